@@ -18,10 +18,13 @@ import io.shareddb.protocol.wire.PayloadDecoder;
 import io.shareddb.protocol.wire.PayloadEncoder;
 import io.shareddb.protocol.wire.SequenceCounter;
 import io.shareddb.proxy.config.ProxyConfig;
+import io.shareddb.proxy.core.NodeMemory;
 import io.shareddb.proxy.mysql.auth.Accounts;
+import io.shareddb.proxy.mysql.auth.Authentication;
 import io.shareddb.proxy.mysql.auth.ClientCapabilities;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
-import io.shareddb.proxy.mysql.client.ProxyContext;
+import io.shareddb.proxy.mysql.client.ProxyNode;
+import io.shareddb.proxy.mysql.client.SessionRegistry;
 import io.shareddb.proxy.mysql.cluster.LocalEngine;
 import io.shareddb.proxy.mysql.session.ProxySession;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
@@ -49,27 +52,39 @@ final class HandshakeHandler implements Authenticator {
     private static final RefusalLog REFUSALS =
             new RefusalLog(LoggerFactory.getLogger(HandshakeHandler.class), System::nanoTime);
 
-    private final ProxyContext context;
+    private final ProxyNode node;
+    private final Authentication auth;
+    private final SessionRegistry sessions;
+    private final NodeMemory memory;
+    private final ProxySession.Factory sessionFactory;
     private Accounts.@Nullable Entry entry;
     private @Nullable ProxySession session;
 
-    HandshakeHandler(ProxyContext context) {
-        this.context = context;
+    HandshakeHandler(
+            ProxyNode node,
+            Authentication auth,
+            SessionRegistry sessions,
+            NodeMemory memory,
+            ProxySession.Factory sessionFactory) {
+        this.node = node;
+        this.auth = auth;
+        this.sessions = sessions;
+        this.memory = memory;
+        this.sessionFactory = sessionFactory;
     }
 
     /** Sends the greeting to the client of {@code channel}, or rejects the client if a connection limit is reached. */
     void accept(Channel channel) {
-        ProxyMetrics metrics = context.metrics();
+        ProxyMetrics metrics = node.metrics();
         metrics.increment(ProxyCounter.CONNECTIONS);
-        ProxyConfig.Limits limits = context.config().limits();
+        ProxyConfig.Limits limits = node.config().limits();
         Optional<InetAddress> unknownAddress = Optional.of(((InetSocketAddress) channel.remoteAddress()).getAddress())
                 .filter(this::isUnknownAddress);
         // Peers do not count toward maxConnections, and they cannot be told from clients before the login.
-        if (context.sessions().all().size() >= 2L * limits.maxConnections()
-                || context.sessions().unauthenticatedCount() >= limits.maxUnauthenticated()
+        if (sessions.all().size() >= 2L * limits.maxConnections()
+                || sessions.unauthenticatedCount() >= limits.maxUnauthenticated()
                 || (unknownAddress.isPresent()
-                        && !context.sessions()
-                                .hasSlotForUnknownAddress(unknownAddress.get(), limits.maxUnauthenticated()))) {
+                        && !sessions.hasSlotForUnknownAddress(unknownAddress.get(), limits.maxUnauthenticated()))) {
             metrics.increment(ProxyCounter.REFUSED_CONNECTIONS);
             channel.pipeline().addLast(new io.netty.channel.ChannelInboundHandlerAdapter() {
                 @Override
@@ -81,12 +96,12 @@ final class HandshakeHandler implements Authenticator {
             });
             return;
         }
-        long id = context.sessions().nextId(context.cluster().nodeNumber());
-        ProxySession proxySession = new ProxySession(context, id, channel);
+        long id = sessions.nextId(node.cluster().nodeNumber());
+        ProxySession proxySession = sessionFactory.create(id, channel);
         session = proxySession;
-        context.sessions().add(proxySession.handle(), unknownAddress);
+        sessions.add(proxySession.handle(), unknownAddress);
         channel.closeFuture().addListener(closed -> proxySession.channelClosed());
-        String version = context.engine().lastKnown().map(LocalEngine::version).orElse(FALLBACK_VERSION);
+        String version = node.engine().lastKnown().map(LocalEngine::version).orElse(FALLBACK_VERSION);
         ServerLoginConfig config = new ServerLoginConfig(
                 version,
                 id,
@@ -94,12 +109,11 @@ final class HandshakeHandler implements Authenticator {
                 io.shareddb.protocol.capability.Collation.UTF8MB4_GENERAL_CI,
                 ServerStatus.AUTOCOMMIT,
                 io.shareddb.protocol.auth.NativePassword.NAME,
-                context.config().tls().context(),
-                context.config().timeouts().handshake(),
+                node.config().tls().context(),
+                node.config().timeouts().handshake(),
                 1 << 24,
-                attempt ->
-                        ClientCapabilities.compression(attempt, context.memory().decompressionKilobytes()));
-        ServerLogin.addTo(channel.pipeline(), config, this, context.authWorker(), context.random())
+                attempt -> ClientCapabilities.compression(attempt, memory.decompressionKilobytes()));
+        ServerLogin.addTo(channel.pipeline(), config, this, auth.authWorker(), auth.random())
                 .session()
                 .whenComplete((attempt, failure) -> {
                     if (failure == null) {
@@ -111,8 +125,8 @@ final class HandshakeHandler implements Authenticator {
     /** Returns whether {@code address} belongs to no known client or node. A new node can have such an address. */
     private boolean isUnknownAddress(InetAddress address) {
         return !address.isLoopbackAddress()
-                && !context.config().clients().allows(address)
-                && context.cluster().otherEndpoints().stream().noneMatch(node -> address.equals(node.getAddress()));
+                && !node.config().clients().allows(address)
+                && node.cluster().otherEndpoints().stream().noneMatch(other -> address.equals(other.getAddress()));
     }
 
     private static void installSession(Channel channel, ProxySession session) {
@@ -130,8 +144,8 @@ final class HandshakeHandler implements Authenticator {
             return CompletableFuture.completedFuture(peerKey.map(Credential.PlainPassword::new));
         }
         boolean fromApi =
-                context.api().isApiLogin(attempt.login().attributes()); // The API has already admitted its caller.
-        if (!fromApi && !context.config().clients().allows(address)) {
+                auth.api().isApiLogin(attempt.login().attributes()); // The API has already admitted its caller.
+        if (!fromApi && !node.config().clients().allows(address)) {
             REFUSALS.warn(
                     "this node",
                     attempt.host(),
@@ -139,24 +153,24 @@ final class HandshakeHandler implements Authenticator {
                     "its address is not in ALLOWED_CLIENTS");
             return refuse(ProxyErrors.addressRefused(attempt.host()));
         }
-        if (!fromApi && context.config().tls().required() && !attempt.encrypted()) {
+        if (!fromApi && node.config().tls().required() && !attempt.encrypted()) {
             return refuse(ProxyErrors.tlsRequired());
         }
-        ProxyConfig.Limits limits = context.config().limits();
-        if (context.sessions().clientCount() >= limits.maxConnections()) {
+        ProxyConfig.Limits limits = node.config().limits();
+        if (sessions.clientCount() >= limits.maxConnections()) {
             return refuse(ProxyErrors.tooManyConnections());
         }
-        int clientsFromAddress = context.sessions().clientCount(address);
+        int clientsFromAddress = sessions.clientCount(address);
         if (limits.maxPerAddress() > 0 && clientsFromAddress >= limits.maxPerAddress()) {
             return refuse(ProxyErrors.tooManyFromAddress(attempt.user(), clientsFromAddress));
         }
         Optional<Accounts.Entry> clusterAccount =
-                context.api().clusterAccount(attempt.user(), attempt.login().attributes());
+                auth.api().clusterAccount(attempt.user(), attempt.login().attributes());
         CompletionStage<Optional<Accounts.Entry>> account = clusterAccount.isPresent()
                 ? CompletableFuture.completedFuture(clusterAccount)
-                : (fromApi ? context.accounts().forAnyNode() : context.accounts()).find(attempt.user(), address);
+                : (fromApi ? auth.accounts().forAnyNode() : auth.accounts()).find(attempt.user(), address);
         CompletableFuture<Boolean> delayed = new CompletableFuture<>();
-        Duration delay = context.failedLogins().remainingDelay(address, attempt.user());
+        Duration delay = auth.failedLogins().remainingDelay(address, attempt.user());
         if (delay.isZero()) {
             delayed.complete(true);
         } else {
@@ -169,7 +183,7 @@ final class HandshakeHandler implements Authenticator {
     }
 
     private InetAddress address(LoginAttempt attempt) {
-        return context.api()
+        return auth.api()
                 .clientAddress(attempt.login().attributes(), ((InetSocketAddress) attempt.peer()).getAddress());
     }
 
@@ -178,11 +192,11 @@ final class HandshakeHandler implements Authenticator {
     }
 
     private Optional<String> peerKey(LoginAttempt attempt) {
-        return context.peers().keyOf(attempt.user(), attempt.login().attributes());
+        return auth.peers().keyOf(attempt.user(), attempt.login().attributes());
     }
 
     private <T> CompletionStage<T> refuse(ErrPacket error) {
-        context.metrics().increment(ProxyCounter.REFUSED_CONNECTIONS);
+        node.metrics().increment(ProxyCounter.REFUSED_CONNECTIONS);
         return CompletableFuture.failedFuture(new SqlException(error));
     }
 
@@ -192,14 +206,14 @@ final class HandshakeHandler implements Authenticator {
         ProxySession proxySession = session;
         InetAddress address = address(attempt);
         Optional<SessionLogin.Principal> principal = isPeer(attempt)
-                ? context.peers().principal(attempt.user(), attempt.login().attributes())
+                ? auth.peers().principal(attempt.user(), attempt.login().attributes())
                 : presented.flatMap(secret -> Optional.ofNullable(found)
                         .map(accountEntry -> new SessionLogin.Principal(
                                 accountEntry.account(), secret, address, attempt.encrypted())));
         if (principal.isEmpty() || proxySession == null) {
             return CompletableFuture.failedFuture(new SqlException(Authenticator.accessDenied(attempt)));
         }
-        context.failedLogins().recordSuccess(address, attempt.user());
+        auth.failedLogins().recordSuccess(address, attempt.user());
         if (found != null) {
             found.onVerified().accept(principal.get().secret());
         }

@@ -23,20 +23,22 @@ import io.shareddb.proxy.core.NodeMemory;
 import io.shareddb.proxy.core.PoisonQueryGuard;
 import io.shareddb.proxy.mysql.auth.Accounts;
 import io.shareddb.proxy.mysql.auth.ApiLogin;
+import io.shareddb.proxy.mysql.auth.Authentication;
 import io.shareddb.proxy.mysql.auth.FailedLogins;
 import io.shareddb.proxy.mysql.auth.PeerCredentials;
 import io.shareddb.proxy.mysql.backend.BackendPool;
 import io.shareddb.proxy.mysql.backend.EngineConnector;
 import io.shareddb.proxy.mysql.client.AppliedWatermark;
-import io.shareddb.proxy.mysql.client.BinlogReaders;
 import io.shareddb.proxy.mysql.client.IdleReaper;
-import io.shareddb.proxy.mysql.client.ProxyContext;
+import io.shareddb.proxy.mysql.client.OneShotQueries;
+import io.shareddb.proxy.mysql.client.ProxyNode;
 import io.shareddb.proxy.mysql.client.SessionHandle;
 import io.shareddb.proxy.mysql.client.SessionRegistry;
 import io.shareddb.proxy.mysql.cluster.ClusterAccess;
 import io.shareddb.proxy.mysql.cluster.EngineCache;
+import io.shareddb.proxy.mysql.execution.CommandExecutor;
+import io.shareddb.proxy.mysql.session.ProxySession;
 import io.shareddb.proxy.mysql.session.WorkCounter;
-import io.shareddb.proxy.mysql.sql.ClassificationCache;
 import io.shareddb.proxy.mysql.sql.SessionPin;
 import io.shareddb.proxy.stats.ProxyMetrics;
 import io.shareddb.proxy.stats.StatementStatistics;
@@ -76,26 +78,58 @@ public final class MySqlProxy implements ClientEndpoint {
     private static final int MAX_DIGESTS = 1_000;
     private static final Duration SHUTDOWN_GRACE = Duration.ofSeconds(3);
 
-    private final ProxyContext context;
     private final AtomicReference<ProxyConfig> config;
+    private final ProxyNode node;
+    private final Authentication auth;
+    private final SessionRegistry sessions;
+    private final BackendPool pool;
+    private final AppliedWatermark watermark;
+    private final StatementStatistics statistics = new StatementStatistics(MAX_DIGESTS, System::currentTimeMillis);
+    private final NodeMemory memory = new NodeMemory(Runtime.getRuntime().maxMemory());
+    private final ProxySession.Factory sessionFactory;
     private final EventLoopGroup loops;
-    private final ExecutorService authExecutor;
+    private final ExecutorService authExecutor = newAuthExecutor();
     private final int port; // 0 if the system chooses it
     private @Nullable Channel listener; // guarded by this
     private boolean closed; // guarded by this
     private final Topology.Registration registration;
 
     private MySqlProxy(
-            ProxyContext context,
-            AtomicReference<ProxyConfig> config,
-            EventLoopGroup loops,
-            ExecutorService authExecutor) {
-        this.context = context;
-        this.config = config;
-        this.loops = loops;
-        this.authExecutor = authExecutor;
-        this.port = context.config().port();
-        this.registration = context.cluster().onChange(this::roleChanged);
+            ProxyConfig initial, ClusterAccess cluster, CommitGate gate, Accounts accounts, PeerCredentials peers) {
+        SecureRandom random = new SecureRandom();
+        this.config = new AtomicReference<>(initial);
+        this.port = initial.port();
+        this.node = new ProxyNode(
+                config::get, cluster, new EngineCache(cluster), new ProxyMetrics(SessionPin.Reason.labels()));
+        this.auth = new Authentication(
+                accounts,
+                peers,
+                ApiLogin.create(random),
+                new FailedLogins(System::nanoTime),
+                new AuthWorker(authExecutor),
+                random);
+        this.sessions = new SessionRegistry(random);
+        this.pool = new BackendPool(initial.timeouts().engineIdle().dividedBy(2), node.metrics(), cluster::accountsSeq);
+        this.watermark =
+                new AppliedWatermark(cluster.history(), initial.timeouts().ownWriteWait());
+        IdleReaper idleReaper = new IdleReaper(initial, sessions, pool);
+        EngineConnector connector = new EngineConnector();
+        CommandExecutor.Shared shared = new CommandExecutor.Shared(
+                gate,
+                watermark,
+                pool,
+                idleReaper,
+                connector,
+                peers,
+                new OneShotQueries(node, connector, peers),
+                new PoisonQueryGuard(System::nanoTime),
+                statistics,
+                memory,
+                newCheckExecutor());
+        this.sessionFactory = new ProxySession.Factory(node, auth, sessions, shared);
+        this.loops = EventLoops.start(initial.eventLoops(), "proxy");
+        idleReaper.start(loops);
+        this.registration = cluster.onChange(this::roleChanged);
     }
 
     /**
@@ -119,55 +153,29 @@ public final class MySqlProxy implements ClientEndpoint {
     /** Creates a proxy whose port stays closed until {@link #listen}. */
     public static MySqlProxy create(
             ProxyConfig config, ClusterAccess cluster, CommitGate gate, Accounts accounts, PeerCredentials peers) {
-        SecureRandom random = new SecureRandom();
-        ThreadPoolExecutor authExecutor = new ThreadPoolExecutor(
+        return new MySqlProxy(config, cluster, gate, accounts, peers);
+    }
+
+    private static ExecutorService newAuthExecutor() {
+        ThreadPoolExecutor executor = new ThreadPoolExecutor(
                 1,
                 1,
                 10,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(1000),
                 new DefaultThreadFactory("proxy-auth", true));
-        authExecutor.allowCoreThreadTimeOut(true);
-        SessionRegistry sessions = new SessionRegistry(random);
-        ProxyMetrics metrics = new ProxyMetrics(SessionPin.Reason.labels());
-        BackendPool pool = new BackendPool(config.timeouts().engineIdle().dividedBy(2), metrics, cluster::accountsSeq);
-        AtomicReference<ProxyConfig> current = new AtomicReference<>(config);
-        ProxyContext context = new ProxyContext(
-                current::get,
-                cluster,
-                new EngineCache(cluster),
-                new EngineConnector(),
-                new ClassificationCache(),
-                gate,
-                accounts,
-                peers,
-                ApiLogin.create(random),
-                metrics,
-                new StatementStatistics(MAX_DIGESTS, System::currentTimeMillis),
-                sessions,
-                new NodeMemory(Runtime.getRuntime().maxMemory()),
-                new AppliedWatermark(cluster.history(), config.timeouts().ownWriteWait()),
-                new PoisonQueryGuard(System::nanoTime),
-                pool,
-                new IdleReaper(config, sessions, pool),
-                new FailedLogins(System::nanoTime),
-                new BinlogReaders(),
-                new AuthWorker(authExecutor),
-                newCheckExecutor(),
-                random);
-        EventLoopGroup loops = EventLoops.start(config.eventLoops(), "proxy");
-        context.idleReaper().start(loops);
-        return new MySqlProxy(context, current, loops, authExecutor);
+        executor.allowCoreThreadTimeOut(true);
+        return executor;
     }
 
     @Override
     public synchronized void listen() throws IOException {
         if (listener == null && !closed) {
-            listener = bind(context, loops);
+            listener = bind(node.config());
             log.info(
                     "listening for clients: address={} maxConnections={} sockets={}",
                     listener.localAddress(),
-                    context.config().limits().maxConnections(),
+                    node.config().limits().maxConnections(),
                     EventLoops.transportName(loops));
         }
     }
@@ -181,8 +189,7 @@ public final class MySqlProxy implements ClientEndpoint {
                 0, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), new DefaultThreadFactory("proxy-check", true));
     }
 
-    private static Channel bind(ProxyContext context, EventLoopGroup loops) throws IOException {
-        ProxyConfig config = context.config();
+    private Channel bind(ProxyConfig config) throws IOException {
         var bound = new ServerBootstrap()
                 .group(loops)
                 .channel(EventLoops.serverChannel(loops))
@@ -196,7 +203,7 @@ public final class MySqlProxy implements ClientEndpoint {
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        new HandshakeHandler(context).accept(channel);
+                        new HandshakeHandler(node, auth, sessions, memory, sessionFactory).accept(channel);
                     }
                 })
                 .bind(new InetSocketAddress(config.host(), config.port()))
@@ -211,15 +218,15 @@ public final class MySqlProxy implements ClientEndpoint {
     }
 
     private void roleChanged(RoleView view) {
-        context.pool().clear();
+        pool.clear();
         if (!view.writable()) {
             // Reads must see the commits that this node acknowledged as leader.
-            context.watermark().recordSeen(context.cluster().history().committedSeq());
+            watermark.recordSeen(node.cluster().history().committedSeq());
         }
         if (!view.readable()) {
-            context.watermark().engineLost();
+            watermark.engineLost();
         }
-        for (SessionHandle session : context.sessions().all()) {
+        for (SessionHandle session : sessions.all()) {
             session.eventLoop().execute(session::roleChanged);
         }
     }
@@ -237,16 +244,16 @@ public final class MySqlProxy implements ClientEndpoint {
 
     /** Returns the credentials with which this node's management API logs in to this proxy. */
     public ApiLogin apiLogin() {
-        return context.api();
+        return auth.api();
     }
 
     @Override
     public Clients clients() {
-        WorkCounter work = new WorkCounter(context.sessions());
+        WorkCounter work = new WorkCounter(sessions);
         return new Clients() {
             @Override
             public void beforeWrites(EngineProcess engine) {
-                context.cluster()
+                node.cluster()
                         .restoreFence()
                         .ifPresent(fence -> fence.setUnfinished(MySqlRestoreEngine.hasUnfinishedRestore(
                                 MySqlProcess.of(engine).access())));
@@ -254,12 +261,12 @@ public final class MySqlProxy implements ClientEndpoint {
 
             @Override
             public int pollWriterCount() {
-                return context.metrics().writers().countAndReset();
+                return node.metrics().writers().countAndReset();
             }
 
             @Override
             public int pollLostStatementCount() {
-                return (int) context.metrics().engineConnectionLosses.sumThenReset();
+                return (int) node.metrics().engineConnectionLosses.sumThenReset();
             }
 
             @Override
@@ -271,34 +278,34 @@ public final class MySqlProxy implements ClientEndpoint {
 
     @Override
     public SessionMonitor monitor() {
-        return new MySqlSessionMonitor(context.sessions(), context.accounts());
+        return new MySqlSessionMonitor(sessions, auth.accounts());
     }
 
     @Override
     public StatementStatistics statistics() {
-        return context.statistics();
+        return statistics;
     }
 
     @Override
     public ProxyMetrics metrics() {
-        return context.metrics();
+        return node.metrics();
     }
 
     @Override
     public int clientCount() {
-        return context.sessions().clientCount();
+        return sessions.clientCount();
     }
 
     /** Returns the number of client and peer sessions, including those that are still logging in. */
     public int sessionCount() {
-        return context.sessions().all().size();
+        return sessions.all().size();
     }
 
     @Override
     public void close() {
         registration.close();
         stopListening().ifPresent(serverChannel -> serverChannel.close().awaitUninterruptibly());
-        for (SessionHandle session : context.sessions().all()) {
+        for (SessionHandle session : sessions.all()) {
             session.eventLoop().execute(session::shutDown);
         }
         awaitSessions();
@@ -316,7 +323,7 @@ public final class MySqlProxy implements ClientEndpoint {
         CountDownLatch never = new CountDownLatch(1);
         long deadlineNanos = System.nanoTime() + SHUTDOWN_GRACE.toNanos();
         try {
-            while (!context.sessions().all().isEmpty() && System.nanoTime() - deadlineNanos < 0) {
+            while (!sessions.all().isEmpty() && System.nanoTime() - deadlineNanos < 0) {
                 boolean unused = never.await(10, TimeUnit.MILLISECONDS);
             }
         } catch (InterruptedException e) {

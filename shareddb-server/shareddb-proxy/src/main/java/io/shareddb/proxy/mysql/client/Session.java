@@ -5,13 +5,18 @@ import io.netty.util.NetUtil;
 import io.shareddb.protocol.auth.Nonce;
 import io.shareddb.protocol.capability.Capabilities;
 import io.shareddb.protocol.handshake.LoginAttempt;
+import io.shareddb.proxy.config.ProxyConfig;
+import io.shareddb.proxy.core.NodeMemory;
 import io.shareddb.proxy.mysql.auth.Accounts;
 import io.shareddb.proxy.mysql.auth.ApiLogin;
 import io.shareddb.proxy.mysql.auth.PeerCredentials;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
+import io.shareddb.proxy.mysql.cluster.ClusterAccess;
+import io.shareddb.proxy.mysql.cluster.EngineCache;
 import io.shareddb.proxy.mysql.state.SessionConnections;
 import io.shareddb.proxy.mysql.state.SessionState;
+import io.shareddb.proxy.stats.ProxyMetrics;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
@@ -23,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * calls none of them. Event loop only, except for {@link #id}, {@link #isPeer} and {@link #engineId}.
  */
 public final class Session {
-    private final ProxyContext context;
+    private final ProxyNode node;
+    private final AppliedWatermark watermark;
     private final long id;
     private final ClientConnection client;
     private final SessionMemory memory;
@@ -37,24 +43,25 @@ public final class Session {
     private SessionState state = new SessionState();
     private int writerRound = -1;
 
-    public Session(ProxyContext context, long id, ClientConnection client) {
-        this.context = context;
+    public Session(ProxyNode node, NodeMemory memory, AppliedWatermark watermark, long id, ClientConnection client) {
+        this.node = node;
+        this.watermark = watermark;
         this.id = id;
         this.client = client;
-        this.memory = new SessionMemory(context.memory(), client::resumeLater);
+        this.memory = new SessionMemory(memory, client::resumeLater);
     }
 
     /** Adopts the options that the client sent in its handshake. */
-    public void admit(LoginAttempt attempt, boolean isPeer) {
+    public void admit(LoginAttempt attempt, boolean isPeer, ApiLogin api) {
         client.peer(isPeer);
         capabilities = attempt.capabilities();
         nonce = attempt.nonce();
         attributes = PeerCredentials.withoutPeerAttributes(attempt.login().attributes());
-        if (context.api().replaysRows(attempt.login().attributes(), isPeer)) {
+        if (api.replaysRows(attempt.login().attributes(), isPeer)) {
             attributes = new HashMap<>(attributes);
             attributes.put(ApiLogin.REPLAY_ATTRIBUTE, "1"); // The attribute is forwarded to the leader.
         }
-        readOnly = context.api().isReadOnly(attempt.login().attributes());
+        readOnly = api.isReadOnly(attempt.login().attributes());
     }
 
     /** Sets the account and the collation with which backends log in. */
@@ -109,8 +116,21 @@ public final class Session {
         return backends.engineId();
     }
 
-    public ProxyContext context() {
-        return context;
+    /** Returns the current configuration. */
+    public ProxyConfig config() {
+        return node.config();
+    }
+
+    public ClusterAccess cluster() {
+        return node.cluster();
+    }
+
+    public EngineCache engine() {
+        return node.engine();
+    }
+
+    public ProxyMetrics metrics() {
+        return node.metrics();
     }
 
     public Capabilities capabilities() {
@@ -155,13 +175,13 @@ public final class Session {
 
     /** Counts this session as a writer, because it has committed on this node's engine. */
     public void countAsWriter() {
-        writerRound = context.metrics().writers().recordCommit(writerRound);
+        writerRound = node.metrics().writers().recordCommit(writerRound);
     }
 
     /** Records that the client may know of the transaction {@code seq}, so reads on this node must see it. */
     public void recordSeen(long seq) {
         state.position().advanceMinSeq(seq);
-        context.watermark().recordSeen(seq);
+        watermark.recordSeen(seq);
     }
 
     /** Returns the client's address and port; empty before the login. */

@@ -8,12 +8,15 @@ import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.SqlException;
 import io.shareddb.protocol.wire.Bytes;
 import io.shareddb.proxy.CommittedHistory;
+import io.shareddb.proxy.mysql.auth.PeerCredentials;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.BackendConnector;
+import io.shareddb.proxy.mysql.backend.BackendPool;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
+import io.shareddb.proxy.mysql.backend.EngineConnector;
 import io.shareddb.proxy.mysql.backend.InternalQuery;
-import io.shareddb.proxy.mysql.client.ProxyContext;
+import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.cluster.LocalEngine;
 import io.shareddb.proxy.mysql.state.SessionConnections;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
@@ -53,7 +56,10 @@ final class BackendFactory {
         void lostWhileOpening();
     }
 
-    private final ProxyContext context;
+    private final Session session;
+    private final BackendPool pool;
+    private final EngineConnector connector;
+    private final PeerCredentials peers;
     private final Channel client;
     private final SessionConnections backends;
     private final Backend.Owner owner;
@@ -67,10 +73,18 @@ final class BackendFactory {
      * @param owner the owner of all backends that this factory opens
      */
     BackendFactory(
-            ProxyContext context, Channel client, SessionConnections backends, Backend.Owner owner, Listener listener) {
-        this.context = context;
-        this.client = client;
-        this.backends = backends;
+            Session session,
+            BackendPool pool,
+            EngineConnector connector,
+            PeerCredentials peers,
+            Backend.Owner owner,
+            Listener listener) {
+        this.session = session;
+        this.pool = pool;
+        this.connector = connector;
+        this.peers = peers;
+        this.client = session.channel();
+        this.backends = session.backends();
         this.owner = owner;
         this.listener = listener;
     }
@@ -83,10 +97,10 @@ final class BackendFactory {
      * @return false if there is no address to connect to, which means that the node's role is changing
      */
     boolean open(ConnectionRole role, RoleView view, SessionLogin login, String database, Optional<String> initialSql) {
-        LocalEngine engine = context.engine().current().orElse(null);
+        LocalEngine engine = session.engine().current().orElse(null);
         boolean local = role == ConnectionRole.READER || view.writable();
         InetSocketAddress leader =
-                local ? null : context.cluster().leaderEndpoint().orElse(null);
+                local ? null : session.cluster().leaderEndpoint().orElse(null);
         SocketAddress address = local && engine != null ? engine.address() : leader;
         if (address == null) {
             return false;
@@ -94,15 +108,14 @@ final class BackendFactory {
         String loginDatabase = databaseAtLogin(database);
         Backend.Route route = new Backend.Route(role, local, view.epoch(), view.leader());
         pendingRoute = route;
-        CommittedHistory history = context.cluster().history();
+        CommittedHistory history = session.cluster().history();
         long seq = role == ConnectionRole.READER && !view.writable() ? history.appliedSeq() : history.committedSeq();
         Attempt attempt =
                 new Attempt(++attemptCount, address, route, engine, leader, login, loginDatabase, initialSql, seq);
-        if (local && context.cluster().sessionDefaults().initConnect()) {
+        if (local && session.cluster().sessionDefaults().initConnect()) {
             connect(attempt);
         } else {
-            context.pool()
-                    .acquire(client.eventLoop(), address, route, login, loginDatabase)
+            pool.acquire(client.eventLoop(), address, route, login, loginDatabase)
                     .ifPresentOrElse(pooled -> reusePooled(pooled, attempt), () -> connect(attempt));
         }
         return true;
@@ -128,8 +141,7 @@ final class BackendFactory {
             long seq) {}
 
     private void reusePooled(Backend pooled, Attempt attempt) {
-        context.pool()
-                .reset(pooled, attempt.login(), context.engine().resetForgetsCharset())
+        pool.reset(pooled, attempt.login(), session.engine().resetForgetsCharset())
                 .thenAccept(usable -> {
                     if (isCancelled(attempt)) {
                         pooled.close();
@@ -157,7 +169,7 @@ final class BackendFactory {
                 pendingRoute = null;
                 listener.openFailed(attempt.route().role(), attempt.address(), failure);
             } else {
-                context.pool().recordLogin(attempt.login().principal(), attempt.seq());
+                pool.recordLogin(attempt.login().principal(), attempt.seq());
                 backend.markReusable(new Backend.Origin(attempt.address(), attempt.login(), attempt.seq()));
                 onLoggedIn(backend, attempt);
             }
@@ -169,17 +181,16 @@ final class BackendFactory {
         InetSocketAddress leader = attempt.leader();
         SessionLogin login = attempt.login();
         if (leader == null) {
-            return context.connector()
-                    .connect(
-                            client.eventLoop(),
-                            Objects.requireNonNull(engine),
-                            login,
-                            attempt.database(),
-                            attempt.route(),
-                            owner);
+            return connector.connect(
+                    client.eventLoop(),
+                    Objects.requireNonNull(engine),
+                    login,
+                    attempt.database(),
+                    attempt.route(),
+                    owner);
         }
-        ClientLoginConfig config = login.peerConfig(context.peers(), attempt.database())
-                .withTls(context.config().tls().contextForPeer(leader));
+        ClientLoginConfig config = login.peerConfig(peers, attempt.database())
+                .withTls(session.config().tls().contextForPeer(leader));
         return BackendConnector.connect(client.eventLoop(), leader, Bytes.EMPTY, config, attempt.route(), owner);
     }
 

@@ -19,12 +19,12 @@ final class BackendSelector implements Router.RoutingContext {
     }
 
     /**
-     * Returns the role of the backend for {@code request}, or null if the command must wait. The backend may not be
+     * Returns the role of the backend for {@code execution}, or null if the command must wait. The backend may not be
      * open yet.
      */
     @Nullable
-    ConnectionRole select(RoleView view, Request request) {
-        return switch (Router.route(role(view), need(request), this)) {
+    ConnectionRole select(RoleView view, Execution execution) {
+        return switch (Router.route(role(view), need(execution), this)) {
             case LOCAL -> ConnectionRole.READER;
             case LEADER -> ConnectionRole.WRITER;
             case WAIT -> null;
@@ -38,8 +38,9 @@ final class BackendSelector implements Router.RoutingContext {
         return view.readable() ? Router.Role.FOLLOWER : Router.Role.UNREADABLE;
     }
 
-    private static Router.EngineRequirement need(Request request) {
-        if (request.requiresLeader() || request.large()) {
+    private static Router.EngineRequirement need(Execution execution) {
+        Request request = execution.request();
+        if (execution.requiresLeader() || request.large()) {
             return Router.EngineRequirement.LEADER;
         }
         Target target = request.statement().target();
@@ -81,11 +82,11 @@ final class BackendSelector implements Router.RoutingContext {
 
     @Override
     public boolean isEngineRunning() {
-        return session.context().engine().current().isPresent();
+        return session.engine().current().isPresent();
     }
 
     @Override
     public boolean isLeaderKnown() {
-        return session.context().cluster().leaderEndpoint().isPresent();
+        return session.cluster().leaderEndpoint().isPresent();
     }
 }

@@ -1,55 +1,92 @@
 package io.shareddb.proxy.mysql.execution;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.proxy.CommitGate;
 import io.shareddb.proxy.core.FailurePolicy;
+import io.shareddb.proxy.core.NodeMemory;
+import io.shareddb.proxy.core.PoisonQueryGuard;
+import io.shareddb.proxy.mysql.auth.PeerCredentials;
 import io.shareddb.proxy.mysql.backend.Backend;
+import io.shareddb.proxy.mysql.backend.BackendPool;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
+import io.shareddb.proxy.mysql.backend.EngineConnector;
+import io.shareddb.proxy.mysql.client.AppliedWatermark;
 import io.shareddb.proxy.mysql.client.ClientConnection;
-import io.shareddb.proxy.mysql.client.ProxyContext;
+import io.shareddb.proxy.mysql.client.IdleReaper;
+import io.shareddb.proxy.mysql.client.OneShotQueries;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import io.shareddb.proxy.stats.ProxyCounter;
+import io.shareddb.proxy.stats.StatementStatistics;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs those commands of a session that need an engine. It is the entry point to the classes that route, send and track
- * a command, and it receives the events of the session's backends. Event loop only.
+ * Runs those commands of a session that need an engine. Each becomes an {@link Execution}. This class connects its
+ * steps, and receives the events of its response and of the session's backends. Event loop only.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel, which ends the session.
 public final class CommandExecutor implements Backend.Owner {
     private static final Logger log = LoggerFactory.getLogger(CommandExecutor.class);
 
     private final Session session;
-    private final ProxyContext context;
     private final ClientConnection client;
     private final StatementRecorder recorder;
-    private final ActiveCommand active;
+    private final CurrentExecution active;
     private final TransactionTokens tokens;
     private final CommitAttribution attribution;
     private final ConnectionLossHandler lossHandler;
-    private final CommandForwarder forwarder;
-    private final Dispatcher dispatcher;
-    private final Runnable onTracked;
+    private final ExecutionSteps steps;
+    private final Shared shared;
 
-    public CommandExecutor(Session session) {
+    /**
+     * The objects that the executors of one proxy share.
+     *
+     * @param checkExecutor checks long statements outside the event loops
+     */
+    public record Shared(
+            CommitGate gate,
+            AppliedWatermark watermark,
+            BackendPool pool,
+            IdleReaper idleReaper,
+            EngineConnector connector,
+            PeerCredentials peers,
+            OneShotQueries queries,
+            PoisonQueryGuard poisonQueries,
+            StatementStatistics statistics,
+            NodeMemory memory,
+            Executor checkExecutor) {}
+
+    public CommandExecutor(Session session, Shared shared) {
         this.session = session;
-        this.context = session.context();
+        this.shared = shared;
         this.client = session.client();
-        this.onTracked = client::finishWithheld;
-        this.recorder = new StatementRecorder(session);
-        this.active = new ActiveCommand(session, recorder);
+        this.recorder = new StatementRecorder(session, shared.statistics());
+        this.active = new CurrentExecution(session, recorder);
         this.tokens = new TransactionTokens(session, active, this);
         this.attribution = new CommitAttribution(session);
-        this.lossHandler = new ConnectionLossHandler(session, active, tokens, recorder);
-        this.forwarder = new CommandForwarder(session, active, tokens, attribution, new ResponseListener());
-        this.dispatcher = new Dispatcher(session, active, tokens, lossHandler, forwarder, this);
+        this.lossHandler = new ConnectionLossHandler(session, shared.poisonQueries(), active, tokens, recorder);
+        ResponseEvents events = new ResponseEvents();
+        this.steps = new ExecutionSteps(
+                session,
+                active,
+                lossHandler,
+                new EnginePath(session, active, events, tokens, attribution, shared.gate(), shared.queries()),
+                new ForwardingPath(session, active, events, shared.poisonQueries()),
+                listener ->
+                        new BackendFactory(session, shared.pool(), shared.connector(), shared.peers(), this, listener),
+                shared.pool(),
+                shared.idleReaper(),
+                shared.watermark());
     }
 
-    public ActiveCommand active() {
+    public CurrentExecution active() {
         return active;
     }
 
@@ -77,53 +114,101 @@ public final class CommandExecutor implements Backend.Owner {
             return;
         }
         active.begin(request);
-        Optional<ErrPacket> refusal = context.poisonQueries().isEmpty() ? Optional.empty() : checkPoisonQuery(request);
-        if (refusal.isEmpty()) {
-            refusal = session.memory().checkRetainLimit(request.retainedBytes());
-        }
+        Optional<ErrPacket> refusal =
+                request instanceof ClientCommand command ? checkAdmission(command) : Optional.empty();
         if (refusal.isPresent()) {
             active.fail(refusal.get());
         } else {
-            dispatcher.dispatch();
+            steps.advance();
         }
     }
 
-    /** Returns the error for a statement that is suspected of crashing engines. */
-    private Optional<ErrPacket> checkPoisonQuery(Request request) {
-        OptionalLong fingerprint = request.fingerprint();
-        return fingerprint.isEmpty()
-                ? Optional.empty()
-                : context.poisonQueries().checkBlocked(fingerprint.getAsLong()).map(ProxyErrors::poisonQuery);
+    /** Returns an error if the command is suspected of crashing engines, or would retain too much memory. */
+    private Optional<ErrPacket> checkAdmission(ClientCommand command) {
+        PoisonQueryGuard guard = shared.poisonQueries();
+        OptionalLong fingerprint = guard.isEmpty() ? OptionalLong.empty() : command.fingerprint();
+        Optional<Duration> blocked =
+                fingerprint.isEmpty() ? Optional.empty() : guard.checkBlocked(fingerprint.getAsLong());
+        return blocked.isPresent()
+                ? blocked.map(ProxyErrors::poisonQuery)
+                : session.memory().checkRetainLimit(command.retainedBytes());
     }
 
-    private void retry(Request request) {
-        request.restartWaitTimer();
-        client.channel().eventLoop().execute(dispatcher::dispatch);
+    /** Receives and checks the long statement that is waiting in the command stream, and then executes it. */
+    public void receiveLong(int command, int textOffset, LongStatementCheck check) {
+        active.receive(new LongStatement(
+                session,
+                shared.memory().longStatements(),
+                shared.checkExecutor(),
+                this::start,
+                command,
+                textOffset,
+                check));
+    }
+
+    private void retry(Execution execution) {
+        execution.restartWaitTimer();
+        client.channel().eventLoop().execute(steps::advance);
     }
 
     /** Consumes bytes of a long command or of a file. This method owns {@code bytes}. */
     public void forwardChunk(ByteBuf bytes) {
         active.longStatement()
                 .filter(LongStatement::isReceiving)
-                .ifPresentOrElse(statement -> statement.receive(bytes), () -> forwarder.forwardChunk(bytes));
+                .ifPresentOrElse(statement -> statement.receive(bytes), () -> streamChunk(bytes));
     }
 
     /** Handles the end of a long command or of a file from the client. */
     public void endOfChunks() {
         active.longStatement()
                 .filter(LongStatement::isReceiving)
-                .ifPresentOrElse(LongStatement::onReceived, forwarder::endOfChunks);
+                .ifPresentOrElse(LongStatement::onReceived, this::endOfStream);
+    }
+
+    private void streamChunk(ByteBuf bytes) {
+        ResponseListener command = active.inFlight();
+        if (command == null) {
+            bytes.release();
+            return;
+        }
+        Channel engine = command.backend().channel();
+        command.backend().write(bytes);
+        if (!engine.isWritable()) {
+            session.channel().config().setAutoRead(false);
+        }
+    }
+
+    private void endOfStream() {
+        client.updateAutoRead();
+        ResponseListener command = active.inFlight();
+
+        Request request = active.current();
+        if (command == null) {
+            ErrPacket error = active.takeRefusal();
+            if (error != null) {
+                if (request != null && !request.hasResponse()) {
+                    client.finish();
+                } else {
+                    client.reply(error);
+                }
+            }
+        } else if (!command.request().hasResponse()) {
+            active.endInFlight();
+            client.finish();
+        } else {
+            command.stream().setRequestSequence(client.commands().lastSequence());
+        }
     }
 
     /** Releases the backends if the session does not depend on them. */
     public void releaseBackends() {
-        dispatcher.releaseBackends();
+        steps.releaseBackends();
     }
 
     /** Reacts to a change of the node's role or of the leader. */
     public void roleChanged() {
         if (!client.isClosed()) {
-            dispatcher.roleChanged(context.cluster().role());
+            steps.roleChanged(session.cluster().role());
             session.nextCommand(); // The backend that blocked the next command may be closed now.
         }
     }
@@ -131,7 +216,7 @@ public final class CommandExecutor implements Backend.Owner {
     /** Releases the backends and cancels any attempt to open one, because the session is being reset. */
     public void reset() {
         releaseOrCloseBackends(areBackendsReusable());
-        dispatcher.reset();
+        steps.reset();
         attribution.reset();
     }
 
@@ -146,7 +231,7 @@ public final class CommandExecutor implements Backend.Owner {
     /** Cancels the response in flight, and closes the backends or returns them to the pool. */
     public void close(boolean reusable) {
         active.stopTimer();
-        InFlightCommand executing = active.inFlight();
+        ResponseListener executing = active.inFlight();
         active.endInFlight();
         releaseOrCloseBackends(reusable);
         if (executing != null) {
@@ -157,7 +242,7 @@ public final class CommandExecutor implements Backend.Owner {
     private void releaseOrCloseBackends(boolean reusable) {
         tokens.release();
         if (reusable) {
-            session.backends().releaseAllTo(context.pool());
+            session.backends().releaseAllTo(shared.pool());
         } else {
             session.backends().closeAll();
         }
@@ -186,7 +271,7 @@ public final class CommandExecutor implements Backend.Owner {
         if (writable) {
             session.memory().responseDrained();
         }
-        InFlightCommand command = active.inFlight();
+        ResponseListener command = active.inFlight();
         if (command != null && writable && !command.isHeld()) { // Data that follows a held OK must stay in the engine.
             command.backend().channel().config().setAutoRead(true);
         }
@@ -201,12 +286,12 @@ public final class CommandExecutor implements Backend.Owner {
         if (client.channel().isWritable() || !client.channel().isActive()) {
             return;
         }
-        InFlightCommand command = active.inFlight();
+        ResponseListener command = active.inFlight();
         if (command != null) {
             command.backend().channel().config().setAutoRead(false);
         }
         if (!session.memory().responseStalled()) {
-            context.metrics().increment(ProxyCounter.SLOW_READERS_CUT);
+            session.metrics().increment(ProxyCounter.SLOW_READERS_CUT);
             log.warn(
                     "closing session {}: responses for slow clients fill a quarter of the operator's heap",
                     session.id());
@@ -217,10 +302,10 @@ public final class CommandExecutor implements Backend.Owner {
     @Override
     public void lost(Backend backend) {
         if (backend.route().role() == ConnectionRole.READER) {
-            context.watermark().engineLost();
+            shared.watermark().engineLost();
         }
         lossHandler.onBackendLost(backend);
-        dispatcher.dispatch();
+        steps.advance();
         session.nextCommand();
     }
 
@@ -234,7 +319,7 @@ public final class CommandExecutor implements Backend.Owner {
 
     @Override
     public void writabilityChanged(Backend backend) {
-        InFlightCommand command = active.inFlight();
+        ResponseListener command = active.inFlight();
         if (backend.channel().isWritable() && command != null && command.backend() == backend) {
             if (client.commands().isForwarding()) {
                 client.channel().config().setAutoRead(true);
@@ -250,7 +335,7 @@ public final class CommandExecutor implements Backend.Owner {
     }
 
     /** Handles the events of the response in flight. */
-    private final class ResponseListener implements InFlightCommand.Listener {
+    private final class ResponseEvents implements ResponseListener.Events {
         @Override
         public void relay(ByteBuf packets) {
             if (!client.channel().isWritable()) {
@@ -266,7 +351,12 @@ public final class CommandExecutor implements Backend.Owner {
         }
 
         @Override
-        public void completed(InFlightCommand command) {
+        public void completed(ResponseListener command) {
+            PoisonQueryGuard guard = shared.poisonQueries();
+            if (!guard.isEmpty()
+                    && (!command.failed() || command.backend().route().local())) {
+                command.request().fingerprint().ifPresent(guard::recordCompletion);
+            }
             recorder.recordCompletion(command);
             if (active.inFlight() != command) {
                 return;
@@ -280,31 +370,35 @@ public final class CommandExecutor implements Backend.Owner {
             }
             active.beginTracking();
             client.withhold();
-            new SessionVariableTracker(session, command, onTracked).track(command);
-        }
-
-        @Override
-        public void needsLeader(InFlightCommand refused) {
-            context.metrics().increment(ProxyCounter.REROUTED_STATEMENTS);
-            active.endInFlight();
-            refused.request().requiresLeader(true);
-            retry(refused.request());
-        }
-
-        @Override
-        public void notExecuted(InFlightCommand refused) {
-            if (lossHandler.notExecuted(refused)) {
-                retry(refused.request());
+            if (command.mayHaveChangedSession()) {
+                new SessionVariableTracker(session, command, client::finishWithheld).track(command);
+            } else {
+                client.finishWithheld();
             }
         }
 
         @Override
-        public void abandon(InFlightCommand command, FailurePolicy.Outcome outcome) {
+        public void needsLeader(ResponseListener refused) {
+            session.metrics().increment(ProxyCounter.REROUTED_STATEMENTS);
+            active.endInFlight();
+            refused.execution().markRefusedLocally();
+            retry(refused.execution());
+        }
+
+        @Override
+        public void notExecuted(ResponseListener refused) {
+            if (lossHandler.notExecuted(refused)) {
+                retry(refused.execution());
+            }
+        }
+
+        @Override
+        public void abandon(ResponseListener command, FailurePolicy.Outcome outcome) {
             lossHandler.abort(command, outcome);
         }
 
         @Override
-        public void disconnect(InFlightCommand command) {
+        public void disconnect(ResponseListener command) {
             recorder.recordFailure(command.request());
             client.close();
         }

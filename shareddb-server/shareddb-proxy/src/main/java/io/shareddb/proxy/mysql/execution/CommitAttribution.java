@@ -29,7 +29,7 @@ final class CommitAttribution {
     }
 
     /** Called when the engine has executed {@code request}, or its first statement. */
-    void onExecuted(Request request) {
+    void onExecuted(ClientCommand request) {
         Statement statement = request.statement();
         if (!(statement.changesRows() || statement.callsRoutine())
                 || statements.size() > MAX_STATEMENTS
@@ -64,7 +64,7 @@ final class CommitAttribution {
     }
 
     private Optional<NodeHistory> history() {
-        return session.context().cluster().nodeHistory();
+        return session.cluster().nodeHistory();
     }
 
     /** Called before a command is sent. */

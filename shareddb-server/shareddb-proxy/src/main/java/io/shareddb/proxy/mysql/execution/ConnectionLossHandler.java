@@ -2,6 +2,7 @@ package io.shareddb.proxy.mysql.execution;
 
 import io.shareddb.proxy.core.FailurePolicy;
 import io.shareddb.proxy.core.FailurePolicy.Outcome;
+import io.shareddb.proxy.core.PoisonQueryGuard;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.client.Session;
@@ -15,7 +16,8 @@ import io.shareddb.proxy.stats.ProxyMetrics;
 /** Handles the loss of a session's backend and reports it to the client. Event loop only. */
 final class ConnectionLossHandler {
     private final Session session;
-    private final ActiveCommand active;
+    private final PoisonQueryGuard poisonQueries;
+    private final CurrentExecution active;
     private final TransactionTokens tokens;
     private final StatementRecorder recorder;
 
@@ -23,19 +25,30 @@ final class ConnectionLossHandler {
     private final SessionConnections backends;
     private boolean engineLost; // Set only for peers, whose own proxy reports the lost state to the client.
 
-    ConnectionLossHandler(Session session, ActiveCommand active, TransactionTokens tokens, StatementRecorder recorder) {
+    ConnectionLossHandler(
+            Session session,
+            PoisonQueryGuard poisonQueries,
+            CurrentExecution active,
+            TransactionTokens tokens,
+            StatementRecorder recorder) {
         this.session = session;
+        this.poisonQueries = poisonQueries;
         this.active = active;
         this.tokens = tokens;
         this.recorder = recorder;
-        this.metrics = session.context().metrics();
+        this.metrics = session.metrics();
         this.backends = session.backends();
+    }
+
+    /** Returns whether the next command must pass {@link #reportLostState}. */
+    boolean hasLostState() {
+        return engineLost || session.state().lost().any();
     }
 
     /** Reports state that was lost with an earlier backend. Returns true if {@code request} must not be executed. */
     boolean reportLostState(Request request) {
         if (engineLost) {
-            if (request.responseType() == null) {
+            if (request instanceof Request.Login || !request.hasResponse()) {
                 session.client().close();
             } else {
                 session.client().refuseAndClose(ProxyErrors.notLeader());
@@ -52,7 +65,7 @@ final class ConnectionLossHandler {
             session.client().refuseAndClose(ProxyErrors.insertIdLost());
             return true;
         }
-        if (!state.lost().transactionLost() || request.command() < 0) {
+        if (!state.lost().transactionLost() || request instanceof Request.Login) {
             return false;
         }
         state.lost().transactionLossReported();
@@ -66,7 +79,7 @@ final class ConnectionLossHandler {
 
     /** Handles a backend that was lost or must be closed now. */
     void onBackendLost(Backend backend) {
-        InFlightCommand command = active.inFlight();
+        ResponseListener command = active.inFlight();
         boolean inTransaction = session.state().inTransaction();
         removeBackend(backend);
         if (command == null || command.backend() != backend) {
@@ -91,7 +104,7 @@ final class ConnectionLossHandler {
     }
 
     /** Ends the command in flight with {@code outcome} and closes its backend. */
-    void abort(InFlightCommand command, Outcome outcome) {
+    void abort(ResponseListener command, Outcome outcome) {
         active.endInFlight();
         removeBackend(command.backend());
         reportOutcome(command, outcome);
@@ -103,7 +116,7 @@ final class ConnectionLossHandler {
      * Handles a former leader's response that it has not executed {@code refused}. Returns true if the caller must
      * retry the command.
      */
-    boolean notExecuted(InFlightCommand refused) {
+    boolean notExecuted(ResponseListener refused) {
         active.endInFlight();
         removeBackend(refused.backend());
         refused.backend().close();
@@ -121,42 +134,42 @@ final class ConnectionLossHandler {
      * Reports the outcome of a command whose backend is lost. The command is never retried, because it may have crashed
      * the engine and would crash the next one too.
      */
-    private void abandon(InFlightCommand command, boolean isWriter, boolean inTransaction) {
+    private void abandon(ResponseListener command, boolean isWriter, boolean inTransaction) {
         if (command.backend().isLost() && !session.client().isKilled()) {
             recordCrash(command.request());
             if (command.backend().route().local()) {
                 metrics.engineConnectionLosses.increment();
             }
         }
-        boolean mayCommit = mayCommit(command.request(), inTransaction);
+        boolean mayCommit = mayCommit(command.execution(), inTransaction);
         reportOutcome(
                 command,
                 FailurePolicy.onConnectionLost(session.client().isKilled(), isWriter, inTransaction, mayCommit));
     }
 
     /** Records that an engine stopped while it was executing {@code request}. */
-    private void recordCrash(Request request) {
-        request.fingerprint().ifPresent(session.context().poisonQueries()::recordCrash);
+    private void recordCrash(ClientCommand request) {
+        request.fingerprint().ifPresent(poisonQueries::recordCrash);
     }
 
-    private static boolean mayCommit(Request request, boolean inTransaction) {
-        return (request.refusedLocally() && !inTransaction)
-                || request.statement().mayCommit(inTransaction);
+    private static boolean mayCommit(Execution execution, boolean inTransaction) {
+        return (execution.refusedLocally() && !inTransaction)
+                || execution.request().statement().mayCommit(inTransaction);
     }
 
     /** Decides how to drain {@code backend}, which is connected to a former leader. */
     FailurePolicy.Drain drainPolicy(Backend backend) {
-        InFlightCommand command = active.inFlight();
+        ResponseListener command = active.inFlight();
         if (command == null || command.backend() != backend || command.isHeld()) {
             return FailurePolicy.Drain.CLOSE;
         }
         boolean inTransaction = session.state().inTransaction();
         return FailurePolicy.onLeaderChange(
-                !backend.route().local(), inTransaction, mayCommit(command.request(), inTransaction));
+                !backend.route().local(), inTransaction, mayCommit(command.execution(), inTransaction));
     }
 
     /** Reports {@code outcome} to the client for a command that is no longer in flight. */
-    private void reportOutcome(InFlightCommand command, Outcome outcome) {
+    private void reportOutcome(ResponseListener command, Outcome outcome) {
         recorder.recordFailure(command.request());
         boolean canSendError =
                 command.stream().canSendError() && !session.client().commands().isForwarding();

@@ -6,7 +6,6 @@ import io.shareddb.engine.mysql.flavor.DdlDialect.RewriteResult;
 import io.shareddb.engine.mysql.flavor.StatementPolicy.Refusal;
 import io.shareddb.engine.mysql.sql.ClientCharset;
 import io.shareddb.engine.mysql.sql.TextTooLargeException;
-import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.relay.StatementText;
 import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.protocol.wire.Packets;
@@ -19,7 +18,6 @@ import io.shareddb.proxy.mysql.state.SessionState;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * Rewrites DDL on the leader so that it has the same result on every engine. Statements from clients of other nodes
@@ -30,27 +28,19 @@ final class DdlRewriter {
             new Refusal("this ALTER TABLE under LOCK TABLES", "it needs its own lock; send UNLOCK TABLES first");
 
     private final EngineCache engine;
-    private final Runnable onReady;
-    private final Consumer<ErrPacket> onRefused;
+    private final Execution.StepListener step;
 
-    /**
-     * Creates a rewriter.
-     *
-     * @param onReady called when a command for which {@link #begin} returned true may proceed
-     * @param onRefused called instead if the command is rejected
-     */
-    DdlRewriter(EngineCache engine, Runnable onReady, Consumer<ErrPacket> onRefused) {
+    DdlRewriter(EngineCache engine, Execution.StepListener step) {
         this.engine = engine;
-        this.onReady = onReady;
-        this.onRefused = onRefused;
+        this.step = step;
     }
 
     /**
      * Starts rewriting {@code request} if it is DDL that needs it. Returns false if the request can be sent unchanged.
      */
-    boolean begin(Backend backend, Request request, SessionState state) {
+    boolean begin(Backend backend, ClientCommand request, SessionState state) {
         ByteBuf packet = request.packet();
-        if (packet == null || request.isRewritten() || !backend.route().local() || !mayBeDdl(request)) {
+        if (packet == null || request.isRewritten()) {
             return false;
         }
         Optional<DdlDialect> dialect =
@@ -68,14 +58,14 @@ final class DdlRewriter {
             lookupSql = ClientCharset.unmarkTrailingBytes(dialect.get().contextQuery(sql, backslashEscapes));
             TextTooLargeException.check(lookupSql);
         } catch (TextTooLargeException e) {
-            onRefused.accept(ProxyErrors.refused(tooLarge(e)));
+            step.stepFailed(ProxyErrors.refused(tooLarge(e)));
             return true;
         }
         InternalQuery.run(backend, lookupSql).thenAccept(lookupResult -> {
             if (lookupResult.isLost() || request.packet() == null) { // A request without a packet has timed out.
-                onReady.run();
+                step.stepCompleted();
             } else if (lookupResult.error().isPresent()) {
-                onRefused.accept(lookupResult.error().get());
+                step.stepFailed(lookupResult.error().get());
             } else {
                 applyRewriting(
                         request,
@@ -104,7 +94,8 @@ final class DdlRewriter {
                 .isTemporaryTable(state.charset().hideTrailingBytes(ClientCharset.unmarkTrailingBytes(marked)));
     }
 
-    private static boolean mayBeDdl(Request request) {
+    /** Returns whether {@link #begin} must be called for {@code request}. */
+    static boolean mayBeDdl(ClientCommand request) {
         Statement prepared = request.statementToPrepare();
         return switch (request.command()) {
             case CommandCode.QUERY -> mayBeDdl(request.statement());
@@ -118,18 +109,18 @@ final class DdlRewriter {
         return statement.kind() == Statement.Kind.OTHER || statement.kind() == Statement.Kind.MAINTENANCE;
     }
 
-    private void applyRewriting(Request request, SessionState state, String sql, RewriteResult rewriteResult) {
+    private void applyRewriting(ClientCommand request, SessionState state, String sql, RewriteResult rewriteResult) {
         Optional<Refusal> refusal = rewriteResult.takesLocks() && state.pins().isPinnedBy(SessionPin.Reason.TABLE_LOCK)
                 ? Optional.of(UNDER_LOCK_TABLES)
                 : rewriteResult.refusal();
         if (refusal.isPresent()) {
-            onRefused.accept(ProxyErrors.refused(refusal.get()));
+            step.stepFailed(ProxyErrors.refused(refusal.get()));
             return;
         }
         request.cleanup(rewriteResult.cleanup().stream()
                 .map(ClientCharset::unmarkTrailingBytes)
                 .toList());
         request.rewrite(sql.length(), ClientCharset.unmarkTrailingBytes(rewriteResult.sql()));
-        onReady.run();
+        step.stepCompleted();
     }
 }

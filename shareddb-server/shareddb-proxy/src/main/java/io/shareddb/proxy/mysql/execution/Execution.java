@@ -1,6 +1,8 @@
 package io.shareddb.proxy.mysql.execution;
 
 import io.netty.channel.EventLoop;
+import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.proxy.mysql.backend.Backend;
 import java.time.Duration;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -8,9 +10,10 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One forwarded command, from its arrival to its response. It owns the request, the phase, the deadline and the
- * response in flight. A step that completes late finds the execution no longer {@linkplain #isWaiting waiting}, and its
- * result is dropped. Event loop only, except for {@link #inFlight}.
+ * One forwarded command, from its arrival to its response. It owns the request, the phase, the deadline, the routing
+ * constraints and the {@link ResponseListener}. {@link ExecutionSteps} advance it until it is sent. A step that
+ * completes late finds the execution no longer {@linkplain #isWaiting waiting}, and its result is dropped. Event loop
+ * only, except for {@link #inFlight}.
  */
 public final class Execution {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -32,6 +35,13 @@ public final class Execution {
         DONE
     }
 
+    /** Receives the result of a step that did not complete immediately. */
+    interface StepListener {
+        void stepCompleted();
+
+        void stepFailed(ErrPacket error);
+    }
+
     /** Receives the timer's events while the command waits to be sent. */
     interface Listener {
         void poll(Execution execution);
@@ -40,13 +50,22 @@ public final class Execution {
     }
 
     private final Request request;
+    private long startNanos;
     private Phase phase = Phase.ROUTING;
-    private volatile @Nullable InFlightCommand inFlight; // Monitoring reads its age from other threads.
+    private volatile @Nullable ResponseListener inFlight; // Monitoring reads its age from other threads.
     private @Nullable ScheduledFuture<?> timer;
     private @Nullable LongAdder waiters; // Counts this command while the timer runs.
+    private boolean requiresLeader;
+    private boolean refusedLocally;
+    private boolean withoutDatabase;
+    private boolean readIndexKnown;
+    private long minSeq;
+    private long acknowledgedSeq = -1; // The highest sequence number that the node had acknowledged at the start.
+    private @Nullable Backend longDataSentTo;
 
     Execution(Request request) {
         this.request = request;
+        this.startNanos = request instanceof ClientCommand command ? command.receivedNanos() : System.nanoTime();
     }
 
     Request request() {
@@ -54,8 +73,8 @@ public final class Execution {
     }
 
     public Phase phase() {
-        InFlightCommand command = inFlight;
-        return command != null && command.isHeld() ? Phase.AWAITING_COMMIT : phase;
+        ResponseListener response = inFlight;
+        return response != null && response.isHeld() ? Phase.AWAITING_COMMIT : phase;
     }
 
     /** Returns whether the command still has to be sent. */
@@ -68,7 +87,7 @@ public final class Execution {
         return phase != Phase.TRACKING && phase != Phase.DONE;
     }
 
-    public @Nullable InFlightCommand inFlight() {
+    public @Nullable ResponseListener inFlight() {
         return inFlight;
     }
 
@@ -80,17 +99,17 @@ public final class Execution {
     }
 
     /** Records that a backend is executing the command. */
-    void markSent(InFlightCommand command) {
+    void markSent(ResponseListener response) {
         phase = Phase.STREAMING;
-        inFlight = command;
+        inFlight = response;
     }
 
     /** Detaches from the response. Late events of that response are dropped, and the command may be sent again. */
     void detachResponse() {
-        InFlightCommand command = inFlight;
-        if (command != null) {
+        ResponseListener response = inFlight;
+        if (response != null) {
             inFlight = null;
-            command.detach();
+            response.detach();
             phase = Phase.ROUTING;
         }
     }
@@ -116,7 +135,7 @@ public final class Execution {
         if (timer != null || !isWaiting()) {
             return;
         }
-        long remainingNanos = request.startNanos() + timeout.toNanos() - System.nanoTime();
+        long remainingNanos = startNanos + timeout.toNanos() - System.nanoTime();
         waiting.increment();
         waiters = waiting;
         timer = loop.schedule(
@@ -131,7 +150,7 @@ public final class Execution {
         if (!isWaiting()) {
             return;
         }
-        if (System.nanoTime() - request.startNanos() >= timeout.toNanos()) {
+        if (System.nanoTime() - startNanos >= timeout.toNanos()) {
             listener.expired(this, timeout);
         } else {
             listener.poll(this);
@@ -147,5 +166,85 @@ public final class Execution {
             waiters.decrement();
             waiters = null;
         }
+    }
+
+    // Routing constraints, which the steps discover.
+
+    /** Returns the {@link System#nanoTime} at which the request started to wait for a backend. */
+    public long startNanos() {
+        return startNanos;
+    }
+
+    /**
+     * Restarts the wait timer before a retry, so that earlier execution time does not count as waiting for a leader.
+     */
+    void restartWaitTimer() {
+        startNanos = System.nanoTime();
+    }
+
+    /** Returns whether the request must run on the leader, regardless of how its statement is classified. */
+    boolean requiresLeader() {
+        return requiresLeader;
+    }
+
+    void requireLeader() {
+        requiresLeader = true;
+    }
+
+    /** Returns whether the leader has provided the read index for a linearizable read. */
+    boolean readIndexKnown() {
+        return readIndexKnown;
+    }
+
+    void readIndexKnown(long seq) {
+        readIndexKnown = true;
+        minSeq = seq;
+    }
+
+    /**
+     * Requires this read to see all transactions up to {@code seq}, which the node has acknowledged. Only the first
+     * call has an effect.
+     */
+    void requireAcknowledgedSeq(long seq) {
+        if (acknowledgedSeq < 0) {
+            acknowledgedSeq = seq;
+        }
+    }
+
+    /** Returns the minimum sequence number that this request must see, in addition to the session's minimum. */
+    long minSeq() {
+        return Math.max(Math.max(minSeq, acknowledgedSeq), request.hint().minSeq());
+    }
+
+    /** Returns the backend to which the buffered long data was sent, or null. */
+    @Nullable
+    Backend longDataSentTo() {
+        return longDataSentTo;
+    }
+
+    void longDataSentTo(Backend backend) {
+        longDataSentTo = backend;
+    }
+
+    /**
+     * Returns whether the session's default database cannot be selected, because it was dropped or access to it was
+     * revoked.
+     */
+    boolean isDatabaseUnavailable() {
+        return withoutDatabase;
+    }
+
+    void markDatabaseUnavailable() {
+        withoutDatabase = true;
+    }
+
+    /** Returns whether the local engine rejected the statement as a write, regardless of its classification. */
+    boolean refusedLocally() {
+        return refusedLocally;
+    }
+
+    void markRefusedLocally() {
+        refusedLocally = true;
+        requiresLeader = true;
     }
 }

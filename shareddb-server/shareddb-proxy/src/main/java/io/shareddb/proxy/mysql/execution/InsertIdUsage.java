@@ -30,14 +30,15 @@ final class InsertIdUsage {
 
     /** Returns whether the text of {@code request} mentions the last insert id. */
     static boolean mayUseInsertId(Request request) {
-        return switch (request.command()) {
-            case CommandCode.QUERY -> request.usesInsertId() || isMentionedIn(request.body());
-            case CommandCode.STMT_EXECUTE, CommandCode.STMT_BULK_EXECUTE -> {
-                PreparedStatement prepared = request.prepared();
-                yield prepared != null && isMentionedIn(prepared.sql());
-            }
-            default -> false;
-        };
+        return request instanceof ClientCommand command
+                && switch (command.command()) {
+                    case CommandCode.QUERY -> command.usesInsertId() || isMentionedIn(command.body());
+                    case CommandCode.STMT_EXECUTE, CommandCode.STMT_BULK_EXECUTE -> {
+                        PreparedStatement prepared = request.prepared();
+                        yield prepared != null && isMentionedIn(prepared.sql());
+                    }
+                    default -> false;
+                };
     }
 
     private static boolean isMentionedIn(byte @Nullable [] sql) {

@@ -15,6 +15,7 @@ import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import java.time.Duration;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,7 +46,8 @@ public final class LongStatement {
     }
 
     private final Session session;
-    private final Consumer<Request> executor;
+    private final Executor checkExecutor;
+    private final Consumer<ClientCommand> executor;
     private final int command;
     private final int textOffset;
     private final LongStatementCheck check;
@@ -61,11 +63,18 @@ public final class LongStatement {
      * @param executor receives the command after it has passed the check
      * @param textOffset the offset of the statement text in the payload, in bytes
      */
-    public LongStatement(
-            Session session, Consumer<Request> executor, int command, int textOffset, LongStatementCheck check) {
-        ByteBudget budget = session.context().memory().longStatements();
+    LongStatement(
+            Session session,
+            ByteBudget budget,
+            Executor checkExecutor,
+            Consumer<ClientCommand> executor,
+            int command,
+            int textOffset,
+            LongStatementCheck check) {
+
         OptionalInt bytes = session.client().commands().largeCommandBytes();
         this.session = session;
+        this.checkExecutor = checkExecutor;
         this.executor = executor;
         this.command = command;
         this.textOffset = textOffset;
@@ -128,8 +137,7 @@ public final class LongStatement {
         }
         state = State.CHECKING;
         CharSequence text = packets.text(textOffset);
-        var unused = CompletableFuture.supplyAsync(
-                        () -> check.check(text), session.context().checkExecutor())
+        var unused = CompletableFuture.supplyAsync(() -> check.check(text), checkExecutor)
                 .whenCompleteAsync(this::onChecked, session.channel().eventLoop());
     }
 
@@ -143,12 +151,12 @@ public final class LongStatement {
         } else if (result.refusal().isPresent()) {
             session.client().reply(result.refusal().get());
         } else if (command == CommandCode.QUERY) {
-            executor.accept(new Request(command, result.statement(), "", ResponseType.RESULTS, null, true)
+            executor.accept(new ClientCommand(command, result.statement(), "", ResponseType.RESULTS, null, true)
                     .usingInsertId(result.usesInsertId()));
         } else {
             Statement preparation = Statement.of(Statement.Kind.READ, Statement.Target.LEADER)
                     .addingPins(SessionPin.Reason.LONG_STATEMENT);
-            executor.accept(new Request(command, preparation, "", ResponseType.PREPARED, null, true)
+            executor.accept(new ClientCommand(command, preparation, "", ResponseType.PREPARED, null, true)
                     .preparing(result.statement()));
         }
     }

@@ -9,7 +9,7 @@ import io.shareddb.proxy.config.Consistency;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.InternalQuery;
 import io.shareddb.proxy.mysql.client.AppliedWatermark;
-import io.shareddb.proxy.mysql.client.ProxyContext;
+import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.cluster.LocalEngine;
 import io.shareddb.proxy.mysql.state.SessionState;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
@@ -31,7 +31,8 @@ import java.util.function.Consumer;
 final class ReadGate {
     private static final long RETRY_MILLIS = 20;
 
-    private final ProxyContext context;
+    private final Session session;
+    private final AppliedWatermark watermark;
     private final EventLoop loop;
     private final Runnable onStepDone;
 
@@ -40,62 +41,66 @@ final class ReadGate {
      *
      * @param onStepDone called after each asynchronous step has completed
      */
-    ReadGate(ProxyContext context, EventLoop loop, Runnable onStepDone) {
-        this.context = context;
-        this.loop = loop;
+    ReadGate(Session session, AppliedWatermark watermark, Runnable onStepDone) {
+        this.session = session;
+        this.watermark = watermark;
+        this.loop = session.channel().eventLoop();
         this.onStepDone = onStepDone;
     }
 
     /**
-     * Returns whether {@code request} needs a read index first. This is true for strong reads. It is also true if the
+     * Returns whether {@code execution} needs a read index first. This is true for strong reads. It is also true if the
      * read requires a higher sequence number than this leader has committed, because the leader may have been deposed
      * without noticing.
      *
      * @param isLeader whether this node believes that it is the leader
      * @param peer whether the session belongs to another node, which has already obtained any read index that it needs
      */
-    boolean needsReadIndex(Request request, SessionState state, boolean isLeader, boolean peer) {
-        if (!request.readsRows() || request.readIndexKnown() || state.inTransaction()) {
+    boolean needsReadIndex(Execution execution, SessionState state, boolean isLeader, boolean peer) {
+        if (!execution.request().readsRows() || execution.readIndexKnown() || state.inTransaction()) {
             return false;
         }
-        return (!peer && consistency(request, state) == Consistency.STRONG)
+        return (!peer && consistency(execution, state) == Consistency.STRONG)
                 || (isLeader
-                        && requiredSeq(request, state)
-                                > context.cluster().history().committedSeq());
+                        && requiredSeq(execution, state)
+                                > session.cluster().history().committedSeq());
     }
 
     /**
      * Returns the minimum sequence number that the read must see. For the node level, the first call fixes the node's
      * acknowledged sequence number.
      */
-    private long requiredSeq(Request request, SessionState state) {
-        return switch (consistency(request, state)) {
-            case EVENTUAL -> request.minSeq();
-            case SESSION, STRONG -> Math.max(state.position().minSeq(), request.minSeq());
+    private long requiredSeq(Execution execution, SessionState state) {
+        return switch (consistency(execution, state)) {
+            case EVENTUAL -> execution.minSeq();
+            case SESSION, STRONG -> Math.max(state.position().minSeq(), execution.minSeq());
             case NODE -> {
-                request.requireAcknowledgedSeq(context.watermark().seenSeq());
-                yield Math.max(state.position().minSeq(), request.minSeq());
+                execution.requireAcknowledgedSeq(watermark.seenSeq());
+                yield Math.max(state.position().minSeq(), execution.minSeq());
             }
         };
     }
 
-    /** Returns an error if the local engine may be far behind and {@code request} does not accept stale data. */
-    Optional<ErrPacket> staleReadError(Request request, SessionState state) {
-        boolean requiresFreshData = request.readsRows() && consistency(request, state) != Consistency.EVENTUAL;
+    /** Returns an error if the local engine may be far behind and {@code execution} does not accept stale data. */
+    Optional<ErrPacket> staleReadError(Execution execution, SessionState state) {
+        boolean requiresFreshData =
+                execution.request().readsRows() && consistency(execution, state) != Consistency.EVENTUAL;
         return requiresFreshData
-                ? context.cluster().readRefusalDuration().map(ProxyErrors::staleRead)
+                ? session.cluster().readRefusalDuration().map(ProxyErrors::staleRead)
                 : Optional.empty();
     }
 
-    private Consistency consistency(Request request, SessionState state) {
-        return request.hint()
+    private Consistency consistency(Execution execution, SessionState state) {
+        return execution
+                .request()
+                .hint()
                 .consistency()
                 .or(state.position()::consistency)
-                .orElse(context.config().consistency());
+                .orElse(session.config().consistency());
     }
 
     /** Obtains the read index from the local log. This node must be the leader. */
-    void requestLocalReadIndex(Request request) {
+    void requestLocalReadIndex(Execution execution) {
         AtomicBoolean completed = new AtomicBoolean();
         Future<?> waitTimeout = loop.schedule(
                 () -> {
@@ -103,16 +108,16 @@ final class ReadGate {
                         onStepDone.run(); // Retries until the command reaches its deadline.
                     }
                 },
-                context.config().timeouts().ownWriteWait().toMillis() + 1,
+                session.config().timeouts().ownWriteWait().toMillis() + 1,
                 TimeUnit.MILLISECONDS);
-        context.cluster()
+        session.cluster()
                 .history()
                 .readIndex()
                 .whenComplete((seq, failure) -> loop.execute(() -> {
                     if (completed.compareAndSet(false, true)) {
                         waitTimeout.cancel(false);
                         if (failure == null) {
-                            request.readIndexKnown(seq);
+                            execution.readIndexKnown(seq);
                             onStepDone.run();
                         } else {
                             loop.schedule(onStepDone, RETRY_MILLIS, TimeUnit.MILLISECONDS);
@@ -122,11 +127,11 @@ final class ReadGate {
     }
 
     /** Obtains the read index from the leader through {@code writer}. */
-    void requestRemoteReadIndex(Backend writer, Request request) {
+    void requestRemoteReadIndex(Backend writer, Execution execution) {
         InternalQuery.run(writer, "SHOW SHAREDDB BARRIER").thenAccept(response -> {
             Optional<String> seq = response.value();
             if (seq.isPresent()) {
-                request.readIndexKnown(Long.parseLong(seq.get()));
+                execution.readIndexKnown(Long.parseLong(seq.get()));
                 onStepDone.run();
             } else {
                 writer.channel().close(); // The node is not the leader. The session handles this as a lost connection.
@@ -139,50 +144,50 @@ final class ReadGate {
      * Starts the next wait on {@code reader}. Returns false if no wait is needed and statements that depend on data may
      * run.
      */
-    boolean startNextStep(Backend reader, Request request, SessionState state) {
-        Consistency consistency = consistency(request, state);
+    boolean startNextStep(Backend reader, Execution execution, SessionState state) {
+        Consistency consistency = consistency(execution, state);
         boolean eventual = consistency == Consistency.EVENTUAL;
-        if (eventual && request.minSeq() == 0) {
+        if (eventual && execution.minSeq() == 0) {
             return false;
         }
-        LocalEngine engine = context.engine()
+        LocalEngine engine = session.engine()
                 .lastKnown()
                 .orElseThrow(() -> new IllegalStateException("a connection to an engine that never was"));
         SessionDialect dialect = engine.flavor().sessions();
-        Duration waitTimeout = context.config().timeouts().ownWriteWait();
+        Duration waitTimeout = session.config().timeouts().ownWriteWait();
         String gtid = state.position().awaitedGtid();
         if (gtid != null && !eventual) {
             String sql = dialect.awaitAppliedQuery(engine.flavor().parseTransactionId(gtid), waitTimeout);
-            awaitEngine(reader, request, sql, outcome -> {
+            awaitEngine(reader, execution, sql, outcome -> {
                 if (outcome == AppliedWatermark.Outcome.APPLIED) {
                     state.position().recordApplied(gtid);
                 }
             });
             return true;
         }
-        long seq = requiredSeq(request, state);
-        AppliedWatermark progress = context.watermark();
-        if (seq <= state.position().appliedSeq() || progress.isApplied(seq)) {
+        long seq = requiredSeq(execution, state);
+
+        if (seq <= state.position().appliedSeq() || watermark.isApplied(seq)) {
             return false;
         }
-        if (progress.isFarBehind()) {
-            request.requiresLeader(true);
+        if (watermark.isFarBehind()) {
+            execution.requireLeader();
             onStepDone.run();
             return true;
         }
-        Optional<CompletionStage<AppliedWatermark.Outcome>> sharedWait = progress.join(seq);
+        Optional<CompletionStage<AppliedWatermark.Outcome>> sharedWait = watermark.join(seq);
         if (sharedWait.isPresent()) {
-            joinWait(sharedWait.get(), request);
+            joinWait(sharedWait.get(), execution);
             return true;
         }
-        CommittedHistory history = context.cluster().history();
+        CommittedHistory history = session.cluster().history();
         long committedSeq = history.committedSeq();
         if (committedSeq < seq) {
-            awaitLog(seq, waitTimeout, request);
+            awaitLog(seq, waitTimeout, execution);
             return true;
         }
-        AppliedWatermark.Wait wait = progress.begin(committedSeq);
-        awaitEngine(reader, request, dialect.awaitAppliedQuery(history.position(), waitTimeout), outcome -> {
+        AppliedWatermark.Wait wait = watermark.begin(committedSeq);
+        awaitEngine(reader, execution, dialect.awaitAppliedQuery(history.position(), waitTimeout), outcome -> {
             if (outcome == AppliedWatermark.Outcome.APPLIED) {
                 state.position().appliedSeq(committedSeq);
             }
@@ -192,19 +197,19 @@ final class ReadGate {
     }
 
     /** Joins the wait of another session for the same sequence number. */
-    private void joinWait(CompletionStage<AppliedWatermark.Outcome> sharedWait, Request request) {
-        context.metrics().increment(ProxyCounter.READ_WAITS);
+    private void joinWait(CompletionStage<AppliedWatermark.Outcome> sharedWait, Execution execution) {
+        session.metrics().increment(ProxyCounter.READ_WAITS);
         sharedWait.thenAccept(outcome -> loop.execute(() -> {
             if (outcome == AppliedWatermark.Outcome.TIMED_OUT) {
-                rerouteToLeader(request);
+                rerouteToLeader(execution);
             }
             onStepDone.run();
         }));
     }
 
     private void awaitEngine(
-            Backend reader, Request request, String sql, Consumer<AppliedWatermark.Outcome> onOutcome) {
-        context.metrics().increment(ProxyCounter.READ_WAITS);
+            Backend reader, Execution execution, String sql, Consumer<AppliedWatermark.Outcome> onOutcome) {
+        session.metrics().increment(ProxyCounter.READ_WAITS);
         InternalQuery.run(reader, sql).thenAccept(response -> {
             boolean applied = response.value().equals(Optional.of("0"));
             onOutcome.accept(
@@ -214,23 +219,23 @@ final class ReadGate {
                                     ? AppliedWatermark.Outcome.UNKNOWN
                                     : AppliedWatermark.Outcome.TIMED_OUT);
             if (!applied) {
-                rerouteToLeader(request);
+                rerouteToLeader(execution);
             }
             onStepDone.run();
         });
     }
 
-    private void awaitLog(long seq, Duration waitTimeout, Request request) {
-        context.metrics().increment(ProxyCounter.READ_WAITS);
+    private void awaitLog(long seq, Duration waitTimeout, Execution execution) {
+        session.metrics().increment(ProxyCounter.READ_WAITS);
         CompletableFuture<Void> logged =
-                context.cluster().history().whenCommitted(seq).toCompletableFuture();
+                session.cluster().history().whenCommitted(seq).toCompletableFuture();
         AtomicBoolean completed = new AtomicBoolean();
         Future<?> timeout = loop.schedule(
                 () -> {
                     if (completed.compareAndSet(false, true)) {
                         logged.cancel(false);
-                        context.watermark().logTimedOut(seq);
-                        rerouteToLeader(request);
+                        watermark.logTimedOut(seq);
+                        rerouteToLeader(execution);
                         onStepDone.run();
                     }
                 },
@@ -244,8 +249,8 @@ final class ReadGate {
         }));
     }
 
-    private void rerouteToLeader(Request request) {
-        context.metrics().increment(ProxyCounter.READ_WAIT_TIMEOUTS);
-        request.requiresLeader(true);
+    private void rerouteToLeader(Execution execution) {
+        session.metrics().increment(ProxyCounter.READ_WAIT_TIMEOUTS);
+        execution.requireLeader();
     }
 }

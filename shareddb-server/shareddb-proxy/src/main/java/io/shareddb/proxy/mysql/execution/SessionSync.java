@@ -1,7 +1,6 @@
 package io.shareddb.proxy.mysql.execution;
 
 import io.shareddb.protocol.packet.ErrPacket;
-import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.backend.InternalQuery;
@@ -24,7 +23,6 @@ final class SessionSync {
     private static final Logger log = LoggerFactory.getLogger(SessionSync.class);
 
     private final ReadGate readGate;
-    private final DdlRewriter ddlRewriter;
     private final Runnable onStepDone;
     private final Consumer<ErrPacket> onError;
 
@@ -32,56 +30,55 @@ final class SessionSync {
      * Creates the synchronizer for one session.
      *
      * @param readGate delays reads until they satisfy their consistency level
-     * @param ddlRewriter rewrites DDL statements
      * @param onStepDone called after each step that {@link #startNextStep} started
      * @param onError called instead of {@code onStepDone} if the engine rejects a required step or is lost during it
      */
-    SessionSync(ReadGate readGate, DdlRewriter ddlRewriter, Runnable onStepDone, Consumer<ErrPacket> onError) {
+    SessionSync(ReadGate readGate, Runnable onStepDone, Consumer<ErrPacket> onError) {
         this.readGate = readGate;
-        this.ddlRewriter = ddlRewriter;
         this.onStepDone = onStepDone;
         this.onError = onError;
     }
 
     /** Starts the next step, or returns false if no step is left. */
-    boolean startNextStep(Backend backend, Request request, SessionState state) {
+    boolean startNextStep(Backend backend, Execution execution, SessionState state) {
+        Request request = execution.request();
         if (request.isContinuation()) {
             return false;
         }
         SessionSettings settings = state.variables();
         boolean writer = backend.route().role() == ConnectionRole.WRITER;
         List<SessionSettings.Entry> missing = settings.entriesAfter(backend.variablesVersion(), writer);
-        String database = missingDatabase(backend, request, settings);
+        String database = missingDatabase(backend, execution, settings);
         boolean refersToLastStatement =
                 request.statement().target() == Target.LAST; // An internal query would become the last statement.
         boolean noTables = request.statement().target() == Target.NO_TABLES
                 || request.statement().kind() == Kind.SET;
-        boolean mustWait = (!database.isEmpty() && !noTables) || (request.dependsOnData() && !refersToLastStatement);
-        if (!writer && mustWait && readGate.startNextStep(backend, request, state)) {
+        boolean dependsOnData = request.readsRows() || request.statement().kind() == Kind.USE;
+        boolean mustWait = (!database.isEmpty() && !noTables) || (dependsOnData && !refersToLastStatement);
+        if (!writer && mustWait && readGate.startNextStep(backend, execution, state)) {
             return true;
         }
         if (!missing.isEmpty()) {
-            replay(backend, request, state, missing.get(0));
+            replay(backend, execution, state, missing.get(0));
             return true;
         }
         backend.variablesVersion(settings.version());
         if (!database.isEmpty()) {
-            selectDatabase(backend, request, database, settings);
+            selectDatabase(backend, execution, database, settings);
             return true;
         }
-        if (writer && ddlRewriter.begin(backend, request, state)) {
-            return true;
-        }
+
         PreparedStatement prepared = request.prepared();
-        return prepared != null && startNextStep(backend, request, prepared);
+        return prepared != null && startNextStep(backend, execution, prepared);
     }
 
     /**
      * Returns the database that the backend must select first, or an empty string for none. This is the session's
      * default database or, to prepare a statement, the default database at the time when the client prepared it.
      */
-    private static String missingDatabase(Backend backend, Request request, SessionSettings settings) {
-        if (request.isDatabaseUnavailable() && backend.database().isEmpty()) {
+    private static String missingDatabase(Backend backend, Execution execution, SessionSettings settings) {
+        Request request = execution.request();
+        if (execution.isDatabaseUnavailable() && backend.database().isEmpty()) {
             return "";
         }
         PreparedStatement prepared = request.prepared();
@@ -97,7 +94,7 @@ final class SessionSync {
      * Selects the database. Unlike other settings, this can fail because the database has not been replicated to the
      * engine yet.
      */
-    private void selectDatabase(Backend backend, Request request, String database, SessionSettings settings) {
+    private void selectDatabase(Backend backend, Execution execution, String database, SessionSettings settings) {
         if (settings.database().isEmpty()) {
             onError.accept(ProxyErrors.noDatabase()); // A selected database cannot be deselected.
             return;
@@ -108,18 +105,18 @@ final class SessionSync {
                 onStepDone.run();
             } else if (backend.route().role() == ConnectionRole.WRITER
                     && backend.database().isEmpty()
-                    && request.command() >= 0
+                    && !(execution.request() instanceof Request.Login)
                     && ProxyErrors.isDatabaseUnavailable(response.error().get())) {
-                request.markDatabaseUnavailable();
+                execution.markDatabaseUnavailable();
                 onStepDone.run();
             } else {
-                onStepFailed(backend, request, response);
+                onStepFailed(backend, execution, response);
             }
         });
     }
 
     /** Handles a failed step. If a reader rejected the step, the request is rerouted to the leader. */
-    private void onStepFailed(Backend backend, Request request, InternalQuery.Result response) {
+    private void onStepFailed(Backend backend, Execution execution, InternalQuery.Result response) {
         if (failIfConnectionLost(response)) {
             return;
         }
@@ -128,8 +125,9 @@ final class SessionSync {
             return;
         }
         if (!response.isLost()) {
-            request.requiresLeader(
-                    true); // The object may not be replicated here yet. The next command tries locally again.
+            execution
+                    .requireLeader(); // The object may not be replicated here yet. The next command tries locally
+                                      // again.
         }
         onStepDone.run();
     }
@@ -149,7 +147,7 @@ final class SessionSync {
         return connectionLost;
     }
 
-    private boolean startNextStep(Backend backend, Request request, PreparedStatement prepared) {
+    private boolean startNextStep(Backend backend, Execution execution, PreparedStatement prepared) {
         Backend.ServerStatement serverStatement = backend.serverStatement(prepared.id());
         if (serverStatement == null) {
             byte[] sql = prepared.sql();
@@ -161,22 +159,20 @@ final class SessionSync {
                     backend.addStatement(prepared.id(), response.statementId());
                     onStepDone.run();
                 } else {
-                    onStepFailed(backend, request, response);
+                    onStepFailed(backend, execution, response);
                 }
             });
             return true;
         }
-        if (prepared.hasBufferedLongData()
-                && request.longDataSentTo() != backend
-                && request.command() != CommandCode.STMT_RESET) {
+        if (prepared.hasBufferedLongData() && execution.longDataSentTo() != backend) {
             prepared.sendBufferedLongData(backend, serverStatement.id());
-            request.longDataSentTo(backend);
+            execution.longDataSentTo(backend);
         }
         return false;
     }
 
     /** Replays a session setting on a backend that lacks it. No command runs on that backend without the setting. */
-    private void replay(Backend backend, Request request, SessionState state, SessionSettings.Entry entry) {
+    private void replay(Backend backend, Execution execution, SessionState state, SessionSettings.Entry entry) {
         InternalQuery.run(backend, entry.sql()).thenAccept(response -> {
             if (failIfConnectionLost(response)) {
                 return;
@@ -188,7 +184,7 @@ final class SessionSync {
             } else if (response.isLost() || ProxyErrors.isNotLeader(error)) {
                 var unused = backend.channel().close();
             } else if (backend.route().role() == ConnectionRole.READER) {
-                request.requiresLeader(true);
+                execution.requireLeader();
             } else {
                 log.info(
                         "closing a session, because its variable {} cannot be restored: {}",

@@ -48,7 +48,7 @@ final class SessionVariableTracker {
      *
      * @param onComplete called when tracking is complete, possibly before {@link #track} returns
      */
-    SessionVariableTracker(Session session, InFlightCommand command, Runnable onComplete) {
+    SessionVariableTracker(Session session, ResponseListener command, Runnable onComplete) {
         this.session = session;
         this.state = session.state();
         this.backend = command.backend();
@@ -56,8 +56,8 @@ final class SessionVariableTracker {
     }
 
     /** Starts tracking the effects of the completed command. */
-    void track(InFlightCommand command) {
-        Request request = command.request();
+    void track(ResponseListener command) {
+        ClientCommand request = command.request();
         Statement statement = request.statement();
         boolean upToDate = isUpToDate();
         if (command.failed()) {
@@ -102,7 +102,7 @@ final class SessionVariableTracker {
      * Fetches the status flags, which an error packet lacks. The error number does not show whether a transaction is
      * open.
      */
-    private void refreshTransactionStatus(InFlightCommand command) {
+    private void refreshTransactionStatus(ResponseListener command) {
         if (!session.backends().contains(backend)) {
             markSettingLost();
             runNextStep();
@@ -131,13 +131,13 @@ final class SessionVariableTracker {
         });
     }
 
-    private void refreshProgramState(InFlightCommand command) {
+    private void refreshProgramState(ResponseListener command) {
         ProgramState programs = state.programs();
         Statement statement = command.request().statement();
         if (backend.route().local() && backend.route().role() == ConnectionRole.WRITER && programs.mayChange()) {
             boolean maySet = command.failed() || command.reported().stateChanged();
             programs.refreshLocally(
-                    session.context().cluster().programs().orElseThrow(),
+                    session.cluster().programs().orElseThrow(),
                     backend.threadId(),
                     backend.channel(),
                     maySet,
@@ -200,7 +200,7 @@ final class SessionVariableTracker {
         }
         boolean byTrigger = statement.changesRows() && !reported.explained();
         if (reported.stateChanged() && !statement.hasOwnSettings() && (statement.callsRoutine() || byTrigger)) {
-            state.pins().pinForRoutine(session.context().metrics());
+            state.pins().pinForRoutine(session.metrics());
         }
     }
 
@@ -215,7 +215,7 @@ final class SessionVariableTracker {
             scheduleQuery("collation_connection"); // The engine reports the character sets, but not the collation.
         }
         if (statement.has(Effect.SETS_ACCESS_MODE)) {
-            scheduleQuery(session.context().engine().isMariaDb() ? "tx_read_only" : "transaction_read_only");
+            scheduleQuery(session.engine().isMariaDb() ? "tx_read_only" : "transaction_read_only");
         }
         if (statement.has(Effect.SETS_ISOLATION) && session.isPeer()) {
             state.markPeerSetting(); // No query is needed, because the engine reports the isolation level.
@@ -234,7 +234,7 @@ final class SessionVariableTracker {
     }
 
     private void markNotReplayable() {
-        state.pins().pinForSetting(session.context().metrics());
+        state.pins().pinForSetting(session.metrics());
     }
 
     private void recordValue(String variable, Optional<String> value, boolean numeric) {
@@ -317,8 +317,7 @@ final class SessionVariableTracker {
     }
 
     private Optional<SessionDialect> dialect() {
-        return session.context().engine().lastKnown().map(engine -> engine.flavor()
-                .sessions());
+        return session.engine().lastKnown().map(engine -> engine.flavor().sessions());
     }
 
     private void restoreTracking() {

@@ -1,5 +1,6 @@
 package io.shareddb.proxy.mysql.execution;
 
+import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.state.PreparedStatement;
 import io.shareddb.proxy.stats.Execution;
@@ -15,18 +16,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StatementRecorder {
     private final Session session;
+    private final StatementStatistics statistics;
 
-    StatementRecorder(Session session) {
+    StatementRecorder(Session session, StatementStatistics statistics) {
         this.session = session;
+        this.statistics = statistics;
     }
 
     /** Returns the counter for an incoming statement, or null if the statement is not counted. */
     public @Nullable StatementCounter counter(String key, String sql) {
         return session.isPeer()
                 ? null
-                : session.context()
-                        .statistics()
-                        .counter(key, sql, session.state().backslashEscapes());
+                : statistics.counter(key, sql, session.state().backslashEscapes());
     }
 
     /** Returns the counter for executions of {@code prepared}, or null if they are not counted. */
@@ -41,12 +42,12 @@ public final class StatementRecorder {
     }
 
     /** Records that {@code request} was not executed or that its outcome is unknown. */
-    public void recordFailure(Request request) {
+    public void recordFailure(ClientCommand request) {
         StatementCounter counter = request.counter();
         if (counter != null) {
             long micros = (System.nanoTime() - request.receivedNanos()) / 1_000;
             Execution execution = new Execution(micros, !session.servesLocally(), true, false, 0, 0);
-            session.context().statistics().record(counter, database(), execution);
+            statistics.record(counter, database(), execution);
             if (SlowStatements.isSlow(micros)) {
                 recordSlow(request, execution, 0, new SlowStatement.Waits(micros, 0, 0, null, null));
             }
@@ -54,8 +55,8 @@ public final class StatementRecorder {
     }
 
     /** Records a command whose response is complete. */
-    public void recordCompletion(InFlightCommand command) {
-        Request request = command.request();
+    public void recordCompletion(ResponseListener command) {
+        ClientCommand request = command.request();
         StatementCounter counter = request.counter();
         if (counter == null && !session.isPeer()) {
             return;
@@ -63,9 +64,15 @@ public final class StatementRecorder {
         long micros = (System.nanoTime() - request.receivedNanos()) / 1_000;
         boolean slow = SlowStatements.isSlow(micros);
         if (counter != null || slow) {
-            Execution execution = command.execution(micros);
+            Execution execution = new Execution(
+                    micros,
+                    command.backend().route().role() == ConnectionRole.WRITER,
+                    command.failed(),
+                    command.usedFullScan(),
+                    command.stream().rows(),
+                    command.rowsChanged());
             if (counter != null) {
-                session.context().statistics().record(counter, database(), execution);
+                statistics.record(counter, database(), execution);
             }
             if (slow) {
                 recordSlow(request, execution, command.backend().threadId(), command.waits());
@@ -77,12 +84,12 @@ public final class StatementRecorder {
         return session.state().variables().database();
     }
 
-    private void recordSlow(Request request, Execution execution, long connectionId, SlowStatement.Waits waits) {
+    private void recordSlow(ClientCommand request, Execution execution, long connectionId, SlowStatement.Waits waits) {
         String text = DisplayedStatement.of(request).summary();
         if (text == null) {
             return;
         }
-        StatementStatistics statistics = session.context().statistics();
+
         String database = database();
         statistics
                 .slow()

@@ -36,7 +36,7 @@ public final class TransactionTokens {
     private static final Set<Integer> NOT_COMMITTED_ERRORS = Set.of(1064, 1205, 1213, 1290, 1399);
 
     private final Session session;
-    private final ActiveCommand active;
+    private final CurrentExecution active;
     private final Backend.Owner owner;
 
     private @Nullable TrackedTransaction transaction;
@@ -46,9 +46,9 @@ public final class TransactionTokens {
      * The result of the step that precedes {@code request}. If {@code answer} is not null, it runs instead of sending
      * the request.
      */
-    private record Prepared(Request request, @Nullable Runnable answer) {}
+    private record Prepared(ClientCommand request, @Nullable Runnable answer) {}
 
-    TransactionTokens(Session session, ActiveCommand active, Backend.Owner owner) {
+    TransactionTokens(Session session, CurrentExecution active, Backend.Owner owner) {
         this.session = session;
         this.active = active;
         this.owner = owner;
@@ -61,11 +61,11 @@ public final class TransactionTokens {
     }
 
     /**
-     * Starts the step that must precede {@code request} and calls {@code done} afterwards. Returns false if no step is
-     * needed.
+     * Starts the step that must precede {@code request} and notifies {@code step} afterwards. Returns false if no step
+     * is needed.
      */
-    public boolean prepare(Request request, Backend backend, Runnable done) {
-        if (!backend.route().local() || (prepared != null && prepared.request() == request)) {
+    boolean prepare(ClientCommand request, Backend backend, Execution.StepListener step) {
+        if (prepared != null && prepared.request() == request) {
             return false;
         }
         if (request.leaderProxyStatement() instanceof ProxyStatement.ShowOutcome query) {
@@ -73,7 +73,7 @@ public final class TransactionTokens {
                     .thenAcceptAsync(
                             answer -> {
                                 prepared = new Prepared(request, answer);
-                                done.run();
+                                step.stepCompleted();
                             },
                             session.channel().eventLoop());
             return true;
@@ -85,7 +85,7 @@ public final class TransactionTokens {
                 .thenAccept(answer -> {
                     ErrPacket error = answer.error().orElse(null);
                     prepared = new Prepared(request, error == null ? null : () -> active.fail(error));
-                    done.run();
+                    step.stepCompleted();
                 });
         return true;
     }
@@ -110,25 +110,25 @@ public final class TransactionTokens {
 
     /** Returns false for a proxy in front of a single engine. The leader of a cluster always has a history. */
     private boolean supportsTokens() {
-        return session.context().cluster().nodeHistory().isPresent();
+        return session.cluster().nodeHistory().isPresent();
     }
 
     private CommitOutcomes outcomes() {
-        return session.context().cluster().nodeHistory().orElseThrow().outcomes();
+        return session.cluster().nodeHistory().orElseThrow().outcomes();
     }
 
     /**
      * Called immediately before {@code request} is sent. Returns true if the request was handled here and must not be
      * sent.
      */
-    boolean intercept(Request request, Backend backend) {
+    boolean intercept(ClientCommand request, Backend backend) {
         Runnable answer = prepared != null && prepared.request() == request ? prepared.answer() : null;
         prepared = null;
         if (answer != null) {
             answer.run();
             return true;
         }
-        if (backend.route().local() && request.leaderProxyStatement() instanceof ProxyStatement.Select select) {
+        if (request.leaderProxyStatement() instanceof ProxyStatement.Select select) {
             issueToken(select.column(), backend);
             return true;
         }
@@ -203,7 +203,7 @@ public final class TransactionTokens {
     }
 
     /** Called when the engine has responded to {@code done} and the log contains any transaction that it committed. */
-    void onCompleted(InFlightCommand done) {
+    void onCompleted(ResponseListener done) {
         if (transaction == null) {
             return;
         }

@@ -47,6 +47,8 @@ public final class BinlogCommands {
             1040, "08004", "Too many connections: this node has " + BinlogReaders.MAX_READERS + " binlog readers");
 
     private final Session session;
+    private final Accounts accounts;
+    private final BinlogReaders binlogReaders;
     private final ClusterAccess cluster;
     private final Runnable beginDump;
 
@@ -55,10 +57,12 @@ public final class BinlogCommands {
      *
      * @param beginDump resets the session and hands its channel over to the dump
      */
-    public BinlogCommands(Session session, Runnable beginDump) {
+    public BinlogCommands(Session session, Accounts accounts, BinlogReaders binlogReaders, Runnable beginDump) {
         this.beginDump = beginDump;
         this.session = session;
-        this.cluster = session.context().cluster();
+        this.accounts = accounts;
+        this.binlogReaders = binlogReaders;
+        this.cluster = session.cluster();
     }
 
     /** Executes a dump command or {@code COM_REGISTER_SLAVE}. This method takes ownership of {@code packet}. */
@@ -90,7 +94,7 @@ public final class BinlogCommands {
         BinlogSettings settings = session.state().binlog();
         Optional<String> unsupported = settings.unsupportedReason();
         Optional<LogArchive> archive = cluster.archive();
-        Optional<LocalEngine> engine = session.context().engine().lastKnown();
+        Optional<LocalEngine> engine = session.engine().lastKnown();
         if (unsupported.isPresent()) {
             session.client().reply(new ErrPacket(1236, "HY000", unsupported.get()));
             return;
@@ -104,7 +108,7 @@ public final class BinlogCommands {
         ReaderRequest request = settings.toRequest(command);
         ReaderDump dump = new ReaderDump(
                 archive.get(), engine.get().flavor().relay(), session.channel(), request, includeAccounts);
-        if (!session.context().binlogReaders().start(dump)) {
+        if (!binlogReaders.start(dump)) {
             session.client().reply(TOO_MANY_READERS);
             return;
         }
@@ -140,9 +144,7 @@ public final class BinlogCommands {
      * called if the session has closed.
      */
     private void withPrivileges(Consumer<Optional<Set<String>>> action) {
-        session.context()
-                .accounts()
-                .privileges(session.account().orElseThrow())
+        accounts.privileges(session.account().orElseThrow())
                 .whenCompleteAsync(
                         (granted, failure) -> {
                             if (!session.isClosed()) {

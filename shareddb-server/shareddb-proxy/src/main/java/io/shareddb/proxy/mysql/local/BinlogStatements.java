@@ -6,7 +6,8 @@ import io.shareddb.log.archive.LogArchive;
 import io.shareddb.protocol.packet.ColumnDefinition;
 import io.shareddb.protocol.packet.TextResult;
 import io.shareddb.protocol.packet.TextRow;
-import io.shareddb.proxy.mysql.client.ProxyContext;
+import io.shareddb.proxy.mysql.auth.Accounts;
+import io.shareddb.proxy.mysql.client.BinlogReaders;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.sql.BinlogStatement;
 import io.shareddb.proxy.mysql.sql.BinlogStatement.Query;
@@ -28,16 +29,13 @@ public final class BinlogStatements {
     private static final String START_POSITION = String.valueOf(BinlogFile.START_POSITION);
 
     private final Session session;
-    private final ProxyContext context;
-    private final boolean mySql;
+    private final Accounts accounts;
+    private final BinlogReaders binlogReaders;
 
-    public BinlogStatements(Session session) {
+    public BinlogStatements(Session session, Accounts accounts, BinlogReaders binlogReaders) {
         this.session = session;
-        this.context = session.context();
-        this.mySql = context.engine()
-                .lastKnown()
-                .filter(engine -> engine.flavor().name().equals("mysql"))
-                .isPresent();
+        this.accounts = accounts;
+        this.binlogReaders = binlogReaders;
     }
 
     /**
@@ -48,18 +46,17 @@ public final class BinlogStatements {
         if (statement instanceof BinlogStatement.Settings settings) {
             session.state().binlog(session.state().binlog().with(settings));
         }
-        Optional<LogArchive> archive = context.cluster().archive();
+        Optional<LogArchive> archive = session.cluster().archive();
         if (!(statement instanceof Query query) || archive.isEmpty() || !isAnsweredLocally(query)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        return context.accounts()
-                .privileges(session.account().orElseThrow())
+        return accounts.privileges(session.account().orElseThrow())
                 .thenApplyAsync(
                         granted -> Collections.disjoint(granted, MONITOR_PRIVILEGES)
                                         && !(query == Query.REPLICA_STATUS && granted.contains("SLAVE MONITOR"))
                                 ? Optional.<TextResult>empty()
                                 : Optional.of(buildResult(query, archive.get())),
-                        context.binlogReaders().lookups())
+                        binlogReaders.lookups())
                 .exceptionally(failure -> Optional.empty())
                 .thenApplyAsync(
                         result -> result.map(Reply.Result::new),
@@ -73,8 +70,8 @@ public final class BinlogStatements {
     private boolean isAnsweredLocally(Query query) {
         return switch (query) {
             case STATUS, FILES ->
-                session.isPeer() || context.cluster().leaderEndpoint().isEmpty();
-            case SELECT_PURGED, SHOW_PURGED, REPLICA_UPDATES -> mySql;
+                session.isPeer() || session.cluster().leaderEndpoint().isEmpty();
+            case SELECT_PURGED, SHOW_PURGED, REPLICA_UPDATES -> isMySql();
             case SLAVE_UPDATES, REPLICA_STATUS -> true;
         };
     }
@@ -87,7 +84,7 @@ public final class BinlogStatements {
             case STATUS -> status(commitPoint);
             case REPLICA_STATUS ->
                 new TextResult(
-                        List.of(ColumnDefinition.text(mySql ? "Replica_IO_State" : "Slave_IO_State")), List.of());
+                        List.of(ColumnDefinition.text(isMySql() ? "Replica_IO_State" : "Slave_IO_State")), List.of());
             case FILES ->
                 new TextResult(
                         List.of(ColumnDefinition.text("Log_name"), ColumnDefinition.number("File_size")),
@@ -125,7 +122,14 @@ public final class BinlogStatements {
             "",
             commitPoint.position().text()
         };
-        int count = mySql ? values.length : values.length - 1;
+        int count = isMySql() ? values.length : values.length - 1;
         return new TextResult(columns.subList(0, count), List.of(TextRow.of(Arrays.copyOf(values, count))));
+    }
+
+    private boolean isMySql() {
+        return session.engine()
+                .lastKnown()
+                .filter(engine -> engine.flavor().name().equals("mysql"))
+                .isPresent();
     }
 }

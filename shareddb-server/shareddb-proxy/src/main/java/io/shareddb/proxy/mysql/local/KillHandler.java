@@ -4,8 +4,7 @@ import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.proxy.mysql.auth.Accounts;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
 import io.shareddb.proxy.mysql.backend.Backend;
-import io.shareddb.proxy.mysql.client.OneShotQuery;
-import io.shareddb.proxy.mysql.client.ProxyContext;
+import io.shareddb.proxy.mysql.client.OneShotQueries;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.client.SessionHandle;
 import io.shareddb.proxy.mysql.client.SessionRegistry;
@@ -34,9 +33,15 @@ public final class KillHandler {
     private static final int PEER_TIMEOUT_SECONDS = 5;
 
     private final Session session;
+    private final SessionRegistry sessions;
+    private final OneShotQueries queries;
+    private final Accounts accounts;
 
-    public KillHandler(Session session) {
+    public KillHandler(Session session, SessionRegistry sessions, OneShotQueries queries, Accounts accounts) {
         this.session = session;
+        this.sessions = sessions;
+        this.queries = queries;
+        this.accounts = accounts;
     }
 
     /** Executes {@code kill}. Completes on the session's event loop. */
@@ -91,7 +96,7 @@ public final class KillHandler {
      */
     private CompletionStage<Optional<ErrPacket>> killOther(KillStatement kill) {
         long id = kill.connectionId();
-        SessionRegistry sessions = session.context().sessions();
+
         boolean isSessionId = SessionRegistry.isSessionId(id);
         Optional<SessionHandle> target = isSessionId ? sessions.find(id) : sessions.findByEngineId(id);
         CompletionStage<Optional<ErrPacket>> result = target.isPresent()
@@ -121,26 +126,20 @@ public final class KillHandler {
     private CompletionStage<Boolean> mayKill(Accounts.Account caller, Accounts.Account owner) {
         return caller.user().equals(owner.user())
                 ? CompletableFuture.completedFuture(true)
-                : session.context().accounts().mayKill(caller, owner);
+                : accounts.mayKill(caller, owner);
     }
 
-    /**
-     * Kills the statement that {@code executing} is running for {@code target}. Must be called on the event loop of
-     * {@code target}.
-     */
-    public static CompletionStage<Optional<ErrPacket>> interrupt(
-            Session target, Backend executing, SessionLogin login, boolean queryOnly) {
-        ProxyContext context = target.context();
+    /** Kills the statement that {@code executing} is running for this session. */
+    public CompletionStage<Optional<ErrPacket>> interrupt(Backend executing, SessionLogin login, boolean queryOnly) {
         executing.markNotReusable();
         KillStatement kill = new KillStatement(executing.threadId(), queryOnly);
         Optional<LocalEngine> engine =
-                context.engine().lastKnown().filter(any -> executing.route().local());
-        OneShotQuery connection = engine.isPresent()
-                ? OneShotQuery.toEngine(context, login, engine.get())
-                : OneShotQuery.toPeer(
-                        context, (InetSocketAddress) executing.channel().remoteAddress(), login, false);
+                session.engine().lastKnown().filter(any -> executing.route().local());
+        OneShotQueries.Destination connection = engine.isPresent()
+                ? queries.toEngine(login, engine.get())
+                : queries.toPeer((InetSocketAddress) executing.channel().remoteAddress(), login, false);
         return connection
-                .run(target.channel().eventLoop(), sql(kill, engine))
+                .run(session.channel().eventLoop(), sql(kill, engine))
                 .thenApply(error -> error.filter(packet -> queryOnly || !ProxyErrors.isUnknownThread(packet)));
     }
 
@@ -154,13 +153,12 @@ public final class KillHandler {
 
     /** Broadcasts the {@code KILL} to the other nodes. The node that owns the session executes it. */
     private CompletionStage<Optional<ErrPacket>> killOnPeers(KillStatement kill) {
-        ProxyContext context = session.context();
         ErrPacket unknownThread = ProxyErrors.unknownThread(kill.connectionId());
         Optional<SessionLogin> login = session.login();
         List<CompletableFuture<Optional<ErrPacket>>> responses = new ArrayList<>();
         for (InetSocketAddress node :
-                login.isPresent() ? context.cluster().otherEndpoints() : List.<InetSocketAddress>of()) {
-            responses.add(OneShotQuery.toPeer(context, node, login.get(), true)
+                login.isPresent() ? session.cluster().otherEndpoints() : List.<InetSocketAddress>of()) {
+            responses.add(queries.toPeer(node, login.get(), true)
                     .run(session.channel().eventLoop(), sql(kill, Optional.empty()))
                     .toCompletableFuture()
                     .completeOnTimeout(Optional.of(unknownThread), PEER_TIMEOUT_SECONDS, TimeUnit.SECONDS)
@@ -176,18 +174,17 @@ public final class KillHandler {
 
     /** Forwards the {@code KILL} of an engine connection to the leader's engine, which checks the permission itself. */
     private CompletionStage<Optional<ErrPacket>> killOnLeader(KillStatement kill) {
-        ProxyContext context = session.context();
         Optional<SessionLogin> login = session.login();
-        Optional<LocalEngine> engine = context.engine()
+        Optional<LocalEngine> engine = session.engine()
                 .lastKnown()
-                .filter(any -> context.cluster().role().writable());
-        Optional<InetSocketAddress> leader = context.cluster().leaderEndpoint();
+                .filter(any -> session.cluster().role().writable());
+        Optional<InetSocketAddress> leader = session.cluster().leaderEndpoint();
         if (login.isEmpty() || (engine.isEmpty() && leader.isEmpty())) {
             return CompletableFuture.completedFuture(Optional.of(ProxyErrors.noLeader(Duration.ZERO)));
         }
-        OneShotQuery connection = engine.isPresent()
-                ? OneShotQuery.toEngine(context, login.get(), engine.get())
-                : OneShotQuery.toPeer(context, leader.orElseThrow(), login.get(), false);
+        OneShotQueries.Destination connection = engine.isPresent()
+                ? queries.toEngine(login.get(), engine.get())
+                : queries.toPeer(leader.orElseThrow(), login.get(), false);
         return connection.run(session.channel().eventLoop(), sql(kill, engine));
     }
 }

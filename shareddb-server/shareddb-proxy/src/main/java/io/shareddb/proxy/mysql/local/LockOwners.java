@@ -1,7 +1,7 @@
 package io.shareddb.proxy.mysql.local;
 
 import io.shareddb.protocol.packet.TextRow;
-import io.shareddb.proxy.mysql.client.PeerQueries;
+import io.shareddb.proxy.mysql.client.OneShotQueries;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.client.SessionHandle;
 import io.shareddb.proxy.mysql.client.SessionRegistry;
@@ -27,10 +27,11 @@ final class LockOwners {
     private LockOwners() {}
 
     /** Returns the session ids, keyed by engine connection id. Completes on the event loop of {@code requester}. */
-    static CompletionStage<Map<Long, Long>> findAll(Session requester) {
-        return localRows(requester.context().sessions())
+    static CompletionStage<Map<Long, Long>> findAll(
+            Session requester, SessionRegistry sessions, OneShotQueries queries) {
+        return localRows(sessions)
                 .thenCombineAsync(
-                        PeerQueries.broadcast(requester, PEER_QUERY, PeerQueries.PEER_TIMEOUT),
+                        queries.broadcast(requester, PEER_QUERY, OneShotQueries.PEER_TIMEOUT),
                         (local, remote) -> resolve(
                                 Stream.concat(local.stream(), remote.stream()).toList()),
                         requester.channel().eventLoop());

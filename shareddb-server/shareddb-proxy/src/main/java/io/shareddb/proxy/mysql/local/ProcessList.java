@@ -5,12 +5,11 @@ import io.shareddb.protocol.packet.ColumnDefinition;
 import io.shareddb.protocol.packet.TextResult;
 import io.shareddb.protocol.packet.TextRow;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
-import io.shareddb.proxy.mysql.client.OneShotQuery;
-import io.shareddb.proxy.mysql.client.PeerQueries;
+import io.shareddb.proxy.mysql.client.OneShotQueries;
 import io.shareddb.proxy.mysql.client.ProcessEntry;
-import io.shareddb.proxy.mysql.client.ProxyContext;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.client.SessionHandle;
+import io.shareddb.proxy.mysql.client.SessionRegistry;
 import io.shareddb.proxy.mysql.cluster.LocalEngine;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -67,6 +66,8 @@ final class ProcessList {
                     ", INFO_BINARY BLOB PATH '$[7]', TID BIGINT PATH '$[9]'"));
 
     private final Session session;
+    private final SessionRegistry sessions;
+    private final OneShotQueries queries;
     private final @Nullable String requestingSql;
 
     /**
@@ -74,8 +75,10 @@ final class ProcessList {
      *
      * @param requestingSql the statement with which {@code session} requests the list, one character per byte
      */
-    ProcessList(Session session, String requestingSql) {
+    ProcessList(Session session, SessionRegistry sessions, OneShotQueries queries, String requestingSql) {
         this.session = session;
+        this.sessions = sessions;
+        this.queries = queries;
         this.requestingSql = ProcessEntry.info(requestingSql.getBytes(StandardCharsets.ISO_8859_1));
     }
 
@@ -83,7 +86,7 @@ final class ProcessList {
     CompletionStage<List<ProcessEntry>> clusterEntries() {
         return localEntries()
                 .thenCombineAsync(
-                        PeerQueries.broadcast(session, PEER_QUERY, Duration.ofSeconds(TIMEOUT_SECONDS)),
+                        queries.broadcast(session, PEER_QUERY, Duration.ofSeconds(TIMEOUT_SECONDS)),
                         (local, rows) -> merge(Stream.concat(
                                 local.stream(),
                                 rows.stream()
@@ -114,9 +117,8 @@ final class ProcessList {
 
     /** Returns the sessions of this node, including peer sessions. */
     CompletionStage<List<ProcessEntry>> localEntries() {
-        ProxyContext context = session.context();
         List<CompletableFuture<Optional<ProcessEntry>>> futures = new ArrayList<>();
-        for (SessionHandle other : context.sessions().all()) {
+        for (SessionHandle other : sessions.all()) {
             futures.add(CompletableFuture.supplyAsync(other::processEntry, other.eventLoop()));
         }
         String user = session.account().map(account -> account.user()).orElse("");
@@ -129,13 +131,12 @@ final class ProcessList {
     }
 
     private CompletionStage<Map<Long, String>> engineStates() {
-        ProxyContext context = session.context();
-        Optional<LocalEngine> engine = context.engine().current();
+        Optional<LocalEngine> engine = session.engine().current();
         Optional<SessionLogin> login = session.login();
         if (engine.isEmpty() || login.isEmpty()) {
             return CompletableFuture.completedFuture(Map.of());
         }
-        return OneShotQuery.toEngine(context, login.get(), engine.get())
+        return queries.toEngine(login.get(), engine.get())
                 .query(session.channel().eventLoop(), STATES_QUERY)
                 .thenApply(rows -> {
                     Map<Long, String> states = new HashMap<>();

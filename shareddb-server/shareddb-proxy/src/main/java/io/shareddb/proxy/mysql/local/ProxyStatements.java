@@ -11,10 +11,10 @@ import io.shareddb.proxy.config.ClientTls;
 import io.shareddb.proxy.config.Consistency;
 import io.shareddb.proxy.mysql.auth.ClientCapabilities;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
-import io.shareddb.proxy.mysql.client.PeerQueries;
+import io.shareddb.proxy.mysql.client.OneShotQueries;
 import io.shareddb.proxy.mysql.client.ProcessEntry;
-import io.shareddb.proxy.mysql.client.ProxyContext;
 import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.client.SessionRegistry;
 import io.shareddb.proxy.mysql.cluster.ClusterAccess;
 import io.shareddb.proxy.mysql.programs.ProgramState;
 import io.shareddb.proxy.mysql.sql.ProxyStatement;
@@ -42,9 +42,13 @@ public final class ProxyStatements {
     private static final String SESSIONS = "sessions";
 
     private final Session session;
+    private final SessionRegistry sessions;
+    private final OneShotQueries queries;
 
-    public ProxyStatements(Session session) {
+    public ProxyStatements(Session session, SessionRegistry sessions, OneShotQueries queries) {
         this.session = session;
+        this.sessions = sessions;
+        this.queries = queries;
     }
 
     /**
@@ -123,22 +127,18 @@ public final class ProxyStatements {
     /** Returns where the previous statement was executed. */
     private String lastEngine() {
         boolean remote = session.state().lastRole() == ConnectionRole.WRITER
-                && !session.context().cluster().role().writable();
+                && !session.cluster().role().writable();
         return remote ? "leader" : "local";
     }
 
     private Consistency consistency() {
-        return session.state()
-                .position()
-                .consistency()
-                .orElse(session.context().config().consistency());
+        return session.state().position().consistency().orElse(session.config().consistency());
     }
 
     /** Returns a sequence number that covers everything the session has written and read. */
     private long seq() {
         return Math.max(
-                session.state().position().minSeq(),
-                session.context().cluster().history().committedSeq());
+                session.state().position().minSeq(), session.cluster().history().committedSeq());
     }
 
     private Optional<Reply> assign(ProxyStatement.Assign assign) {
@@ -186,8 +186,7 @@ public final class ProxyStatements {
     }
 
     private CompletionStage<Reply> readIndex() {
-        return session.context()
-                .cluster()
+        return session.cluster()
                 .history()
                 .readIndex()
                 .handleAsync(
@@ -196,37 +195,35 @@ public final class ProxyStatements {
     }
 
     private CompletionStage<Reply> adoptVariables(long seq) {
-        ClusterAccess cluster = session.context().cluster();
+        ClusterAccess cluster = session.cluster();
         return cluster.history()
                 .whenCommitted(seq)
                 .toCompletableFuture()
-                .orTimeout(PeerQueries.PEER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                .thenCompose(reached -> cluster.adoptVariables(PeerQueries.PEER_TIMEOUT))
+                .orTimeout(OneShotQueries.PEER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .thenCompose(reached -> cluster.adoptVariables(OneShotQueries.PEER_TIMEOUT))
                 .toCompletableFuture()
-                .orTimeout(PeerQueries.PEER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .orTimeout(OneShotQueries.PEER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .handleAsync(
                         (done, failure) -> seqResult(seq), session.channel().eventLoop());
     }
 
     /** Counts the clients of all nodes. */
     private CompletionStage<Reply> threadsConnected() {
-        return PeerQueries.broadcast(session, "SHOW SHAREDDB STATUS", PeerQueries.PEER_TIMEOUT)
+        return queries.broadcast(session, "SHOW SHAREDDB STATUS", OneShotQueries.PEER_TIMEOUT)
                 .thenApply(status -> {
                     long remote = status.stream()
                             .filter(row -> SESSIONS.equals(row.text(0)))
                             .mapToLong(row -> Long.parseLong(String.valueOf(row.text(1))))
                             .sum();
                     Rows rows = new Rows();
-                    rows.add(
-                            "Threads_connected",
-                            remote + session.context().sessions().clientCount());
+                    rows.add("Threads_connected", remote + sessions.clientCount());
                     return new Reply.Result(rows.result());
                 });
     }
 
     private CompletionStage<Reply> writers() {
         List<ColumnDefinition> columns = Collections.nCopies(LockOwners.COLUMNS, ColumnDefinition.text("id"));
-        return LockOwners.localRows(session.context().sessions())
+        return LockOwners.localRows(sessions)
                 .thenApplyAsync(
                         rows -> new Reply.Result(new TextResult(columns, rows)),
                         session.channel().eventLoop());
@@ -234,7 +231,7 @@ public final class ProxyStatements {
 
     private CompletionStage<Reply> sessions() {
         List<ColumnDefinition> columns = Collections.nCopies(ProcessEntry.COLUMNS, ColumnDefinition.text("session"));
-        return new ProcessList(session, "")
+        return new ProcessList(session, sessions, queries, "")
                 .localEntries()
                 .thenApplyAsync(
                         entries -> new Reply.Result(new TextResult(
@@ -245,17 +242,16 @@ public final class ProxyStatements {
 
     /** Lists the sessions of the cluster for the statement {@code text}. */
     public CompletionStage<Reply> showProcessList(String text, boolean full) {
-        boolean mariaDb = session.context().engine().isMariaDb();
-        return new ProcessList(session, text)
+        boolean mariaDb = session.engine().isMariaDb();
+        return new ProcessList(session, sessions, queries, text)
                 .clusterEntries()
                 .thenApply(entries -> new Reply.Result(ProcessList.result(entries, full, mariaDb)));
     }
 
     private TextResult status() {
-        ProxyContext context = session.context();
         SessionState state = session.state();
-        RoleView view = context.cluster().role();
-        CommittedHistory history = context.cluster().history();
+        RoleView view = session.cluster().role();
+        CommittedHistory history = session.cluster().history();
         Rows rows = new Rows();
         rows.add("node_state", view.state().toString());
         rows.add("leader", view.leader().map(NodeId::toString).orElse(""));
@@ -268,12 +264,12 @@ public final class ProxyStatements {
         rows.add("session_prepared_statements", state.prepared().count());
         rows.add("session_tls", ClientTls.describe(session.channel(), false));
         rows.add("session_compression", ClientCapabilities.compressionName(session.capabilities()));
-        ProxyMetrics metrics = context.metrics();
-        rows.add(SESSIONS, context.sessions().clientCount());
+        ProxyMetrics metrics = session.metrics();
+        rows.add(SESSIONS, sessions.clientCount());
         for (ProxyCounter counter : ProxyCounter.values()) {
             counter.statusName().ifPresent(name -> rows.add(name, metrics.count(counter)));
             if (counter == ProxyCounter.REFUSED_CONNECTIONS) {
-                rows.add("unauthenticated", context.sessions().unauthenticatedCount());
+                rows.add("unauthenticated", sessions.unauthenticatedCount());
             }
         }
         metrics.pinCounts().forEach((reason, count) -> rows.add("tied_by_" + reason, count));

@@ -3,8 +3,10 @@ package io.shareddb.proxy.mysql.local;
 import io.netty.buffer.ByteBuf;
 import io.shareddb.engine.mysql.sql.ClientCharset;
 import io.shareddb.protocol.capability.Capability;
+import io.shareddb.proxy.mysql.client.OneShotQueries;
 import io.shareddb.proxy.mysql.client.ProcessEntry;
 import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.client.SessionRegistry;
 import io.shareddb.proxy.mysql.sql.KillStatement;
 import io.shareddb.proxy.mysql.sql.ProxyStatement;
 import io.shareddb.proxy.mysql.sql.SessionReferences;
@@ -21,6 +23,8 @@ import java.util.concurrent.CompletionStage;
  */
 public final class SessionQueries {
     private final Session session;
+    private final SessionRegistry sessions;
+    private final OneShotQueries queries;
     private final KillHandler killHandler;
 
     /**
@@ -31,8 +35,10 @@ public final class SessionQueries {
      */
     public record Preparation(String sql, String template) {}
 
-    public SessionQueries(Session session, KillHandler killHandler) {
+    public SessionQueries(Session session, SessionRegistry sessions, OneShotQueries queries, KillHandler killHandler) {
         this.session = session;
+        this.sessions = sessions;
+        this.queries = queries;
         this.killHandler = killHandler;
     }
 
@@ -64,7 +70,7 @@ public final class SessionQueries {
             return new Preparation(text, "");
         }
         String sql = ProxyStatement.parse(text).orElse(null) instanceof ProxyStatement.ShowProcessList show
-                ? ProcessList.query(show.full(), session.context().engine().isMariaDb())
+                ? ProcessList.query(show.full(), session.engine().isMariaDb())
                 : withSessionId(text);
         String placeholder = KillStatement.Computed.parse(sql)
                 .map(kill -> "DO " + kill.id())
@@ -94,11 +100,11 @@ public final class SessionQueries {
     /** Substitutes the lock owners and the process list into {@code sql}, which the client sent as {@code text}. */
     private CompletionStage<String> withClusterState(String sql, String text) {
         CompletionStage<String> withOwners = SessionReferences.readsLockOwner(sql, backslashEscapes())
-                ? LockOwners.findAll(session)
+                ? LockOwners.findAll(session, sessions, queries)
                         .thenApply(owners -> SessionReferences.withLockOwners(sql, backslashEscapes(), owners))
                 : CompletableFuture.completedFuture(sql);
         return SessionReferences.readsProcessList(sql, backslashEscapes())
-                ? withOwners.thenCompose(sqlWithOwners -> new ProcessList(session, text)
+                ? withOwners.thenCompose(sqlWithOwners -> new ProcessList(session, sessions, queries, text)
                         .clusterEntries()
                         .thenApply(entries -> withProcessList(sqlWithOwners, entries)))
                 : withOwners;
@@ -117,7 +123,7 @@ public final class SessionQueries {
         return SessionReferences.withProcessList(
                 sql,
                 backslashEscapes(),
-                ProcessList.table(entries, session.context().engine().isMariaDb()));
+                ProcessList.table(entries, session.engine().isMariaDb()));
     }
 
     private boolean backslashEscapes() {

@@ -75,6 +75,11 @@ public final class ProgramState {
         return statement.changesRows() || statement.callsRoutine() || statement.kind() == Statement.Kind.OTHER;
     }
 
+    /** Returns whether {@link #holdsState} needs no update after a statement that succeeded. */
+    public boolean isCurrent() {
+        return !mayChange() && !announced;
+    }
+
     /** Returns whether the current statement may change {@link #holdsState}. */
     public boolean mayChange() {
         return !expected.isEmpty();

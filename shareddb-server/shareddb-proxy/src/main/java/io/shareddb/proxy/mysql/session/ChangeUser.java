@@ -19,6 +19,7 @@ import io.shareddb.protocol.wire.Bytes;
 import io.shareddb.protocol.wire.Fields;
 import io.shareddb.protocol.wire.MalformedPacketException;
 import io.shareddb.proxy.mysql.auth.Accounts;
+import io.shareddb.proxy.mysql.auth.Authentication;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
@@ -44,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel; channelInactive handles it.
 final class ChangeUser {
     private final Session session;
+    private final Authentication auth;
     private final SessionStarter starter;
     private final String user;
     private final String database;
@@ -56,6 +58,7 @@ final class ChangeUser {
 
     private ChangeUser(
             Session session,
+            Authentication auth,
             SessionStarter starter,
             String user,
             Bytes initialResponse,
@@ -63,18 +66,18 @@ final class ChangeUser {
             int collation,
             String method) {
         this.session = session;
+        this.auth = auth;
         this.starter = starter;
         this.user = user;
         this.database = database;
         this.collation = collation;
         this.method = method;
         this.initialResponse = initialResponse;
-        this.nonce =
-                session.nonce().orElseGet(() -> Nonce.random(session.context().random()));
+        this.nonce = session.nonce().orElseGet(() -> Nonce.random(auth.random()));
     }
 
     /** Parses the command. The caller keeps ownership of {@code packet}. */
-    static ChangeUser read(Session session, SessionStarter starter, ByteBuf packet) {
+    static ChangeUser read(Session session, Authentication auth, SessionStarter starter, ByteBuf packet) {
         ByteBuf body = packet.slice(packet.readerIndex() + HEADER_BYTES + 1, packet.readableBytes() - HEADER_BYTES - 1);
         String user = Fields.readTerminatedString(body);
         int length = Fields.readInt1(body);
@@ -87,7 +90,7 @@ final class ChangeUser {
         String database = databaseName.toString(Collation.charset(collation));
         boolean hasMethod = session.capabilities().has(Capability.PLUGIN_AUTH) && body.isReadable();
         String method = hasMethod ? Fields.readTerminatedString(body) : NativePassword.NAME;
-        return new ChangeUser(session, starter, user, offered, database, collation, method);
+        return new ChangeUser(session, auth, starter, user, offered, database, collation, method);
     }
 
     /** Looks up the account and starts the authentication. */
@@ -96,9 +99,9 @@ final class ChangeUser {
             authenticate(Optional.empty());
             return;
         }
-        session.context().accounts().find(user, address()).whenComplete((found, failure) -> session.channel()
-                .eventLoop()
-                .execute(() -> {
+        auth.accounts()
+                .find(user, address())
+                .whenComplete((found, failure) -> session.channel().eventLoop().execute(() -> {
                     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
                     if (cause == null) {
                         authenticate(found);
@@ -117,13 +120,12 @@ final class ChangeUser {
         entry = found.orElse(null);
         Credential credential = found.map(Accounts.Entry::credential)
                 .orElseGet(() -> new Credential.PlainPassword(
-                        Nonce.random(session.context().random()).bytes().toHex()));
+                        Nonce.random(auth.random()).bytes().toHex()));
         // Prefer the client's own method, so that the client need not support another one.
         boolean supportsClientMethod = credential.methods().contains(method)
                 || credential.fallbackMethods().contains(method);
         String selected = supportsClientMethod ? method : credential.methods().get(0);
-        exchange = ServerExchange.of(
-                selected, credential, nonce, isEncrypted(), session.context().authWorker());
+        exchange = ServerExchange.of(selected, credential, nonce, isEncrypted(), auth.authWorker());
         Bytes response = initialResponse;
         initialResponse = Bytes.EMPTY;
         if (!response.isEmpty() && selected.equals(method)) {
@@ -190,7 +192,7 @@ final class ChangeUser {
         LoginSecret secret =
                 step.presentedSecret().orElseThrow(() -> new IllegalStateException("nothing shown of " + user));
         account.onVerified().accept(secret);
-        session.context().failedLogins().recordSuccess(address(), user);
+        auth.failedLogins().recordSuccess(address(), user);
         int okSequence = sequence;
         starter.initialize(
                         new SessionLogin.Principal(account.account(), secret, address(), isEncrypted()),

@@ -17,8 +17,8 @@ import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.cluster.LocalEngine;
+import io.shareddb.proxy.mysql.execution.ClientCommand;
 import io.shareddb.proxy.mysql.execution.LongStatementCheck;
-import io.shareddb.proxy.mysql.execution.Request;
 import io.shareddb.proxy.mysql.execution.StatementRecorder;
 import io.shareddb.proxy.mysql.execution.TransactionTokens;
 import io.shareddb.proxy.mysql.local.BinlogStatements;
@@ -73,17 +73,28 @@ final class CommandParser {
     }
 
     private final Session session;
+    private final ClassificationCache classifications;
     private final StatementRecorder recorder;
     private final ProxyStatements proxyStatements;
     private final KillHandler killHandler;
     private final SessionQueries sessionQueries;
+    private final BinlogStatements binlogStatements;
 
-    CommandParser(Session session, StatementRecorder recorder, KillHandler killHandler) {
+    CommandParser(
+            Session session,
+            ClassificationCache classifications,
+            StatementRecorder recorder,
+            KillHandler killHandler,
+            ProxyStatements proxyStatements,
+            SessionQueries sessionQueries,
+            BinlogStatements binlogStatements) {
         this.session = session;
+        this.classifications = classifications;
         this.recorder = recorder;
-        this.proxyStatements = new ProxyStatements(session);
         this.killHandler = killHandler;
-        this.sessionQueries = new SessionQueries(session, killHandler);
+        this.proxyStatements = proxyStatements;
+        this.sessionQueries = sessionQueries;
+        this.binlogStatements = binlogStatements;
     }
 
     /** Parses a complete command. This method takes ownership of {@code packet}. */
@@ -103,7 +114,7 @@ final class CommandParser {
             case CommandCode.STATISTICS -> forward(command, NO_TABLES, ResponseType.TEXT, packet);
             case CommandCode.PROCESS_INFO -> {
                 packet.release();
-                yield session.context().engine().knowsProcessInfo()
+                yield session.engine().knowsProcessInfo()
                         ? Plan.replyWith(proxyStatements.showProcessList("", false))
                         : Plan.reject(ProxyErrors.unknownCommand(command));
             }
@@ -127,7 +138,7 @@ final class CommandParser {
     }
 
     private Plan forward(int command, Statement statement, ResponseType responseType, ByteBuf packet) {
-        return new Plan.Forward(new Request(command, statement, "", responseType, packet, false));
+        return new Plan.Forward(new ClientCommand(command, statement, "", responseType, packet, false));
     }
 
     /**
@@ -169,10 +180,10 @@ final class CommandParser {
             return query(StatementText.replace(packet, text.get(), DumpedClusterTables.REPLACEMENT));
         }
         Optional<String> normalizedSql = backslashEscapes() ? ClassificationCache.normalize(sql) : Optional.empty();
-        Optional<Statement> cached = normalizedSql.flatMap(session.context().classifications()::find);
+        Optional<Statement> cached = normalizedSql.flatMap(classifications::find);
         if (cached.isPresent()) {
             return new Plan.Forward(
-                    new Request(CommandCode.QUERY, cached.get(), "", ResponseType.RESULTS, packet, false)
+                    new ClientCommand(CommandCode.QUERY, cached.get(), "", ResponseType.RESULTS, packet, false)
                             .withText(sql)
                             .countedBy(recorder.counter(normalizedSql.get(), sql)));
         }
@@ -184,8 +195,7 @@ final class CommandParser {
             ByteBuf copy = Unpooled.wrappedBuffer(ByteBufUtil.getBytes(packet));
             packet.release();
             return new Plan.Deferred(
-                    new BinlogStatements(session).execute(binlog.get()).thenApply(result -> result.<Plan>map(
-                                    Plan.Local::new)
+                    binlogStatements.execute(binlog.get()).thenApply(result -> result.<Plan>map(Plan.Local::new)
                             .orElseGet(() -> query(sql, text.get(), normalizedSql, copy))));
         } else {
             return query(sql, text.get(), normalizedSql, packet);
@@ -239,12 +249,13 @@ final class CommandParser {
             return local.get();
         }
         Statement statement = classify(sql);
-        if (session.context().engine().lastKnown().isPresent()) {
-            normalizedSql.ifPresent(found -> session.context().classifications().put(found, statement));
+        if (session.engine().lastKnown().isPresent()) {
+            normalizedSql.ifPresent(found -> classifications.put(found, statement));
         }
         log.trace("session {}: {}: {}", session.id(), statement, sql);
         String replaySql = statement.kind() == Kind.SET ? text : "";
-        Request request = new Request(CommandCode.QUERY, statement, replaySql, ResponseType.RESULTS, packet, false)
+        ClientCommand request = new ClientCommand(
+                        CommandCode.QUERY, statement, replaySql, ResponseType.RESULTS, packet, false)
                 .withText(sql)
                 .countedBy(recorder.counter(normalizedSql.orElse(sql), sql));
         return new Plan.Forward(mayConcernProxy ? request.withHint(ReadHint.of(sql)) : request);
@@ -255,7 +266,7 @@ final class CommandParser {
      * rejected.
      */
     private Optional<String> skipClusterObjects(String sql) {
-        return session.context().engine().lastKnown().flatMap(engine -> engine.flavor()
+        return session.engine().lastKnown().flatMap(engine -> engine.flavor()
                 .statements()
                 .skipReservedStatements(
                         sql, backslashEscapes(), session.state().variables().database()));
@@ -266,7 +277,7 @@ final class CommandParser {
         Optional<ProxyStatement> local = ProxyStatement.parse(sql);
         if (local.isPresent() && TransactionTokens.handles(local.get())) {
             return Optional.of(new Plan.Forward(
-                    new Request(CommandCode.QUERY, READ_ON_LEADER, "", ResponseType.RESULTS, packet, false)
+                    new ClientCommand(CommandCode.QUERY, READ_ON_LEADER, "", ResponseType.RESULTS, packet, false)
                             .leaderProxyStatement(local.get())));
         }
         Optional<Plan> result = local.flatMap(statement -> proxyStatements.execute(statement, text))
@@ -289,7 +300,7 @@ final class CommandParser {
         if (isReplayOfRows(sql)) {
             return Optional.empty();
         }
-        Optional<LocalEngine> engine = session.context().engine().lastKnown();
+        Optional<LocalEngine> engine = session.engine().lastKnown();
         if (engine.isEmpty()) {
             return Optional.empty(); // The node that executes the statement checks it again.
         }
@@ -332,11 +343,11 @@ final class CommandParser {
             return Plan.reject(refusal.get());
         }
         Statement found = classify(sql);
-        return new Plan.Forward(
-                new Request(CommandCode.STMT_PREPARE, preparation(found), "", ResponseType.PREPARED, packet, false)
-                        .preparing(found)
-                        .withText(preparation.template())
-                        .withHint(ReadHint.of(sql)));
+        return new Plan.Forward(new ClientCommand(
+                        CommandCode.STMT_PREPARE, preparation(found), "", ResponseType.PREPARED, packet, false)
+                .preparing(found)
+                .withText(preparation.template())
+                .withHint(ReadHint.of(sql)));
     }
 
     /** Returns the classification of the prepare step, which executes nothing but needs the statement's tables. */
@@ -358,7 +369,8 @@ final class CommandParser {
         }
         trackCursor(command, packet, HEADER_BYTES);
         boolean includesTypes = prepared.recordTypes(command, packet, HEADER_BYTES);
-        Request request = new Request(command, prepared.statementFor(packet), "", ResponseType.EXECUTION, packet, false)
+        ClientCommand request = new ClientCommand(
+                        command, prepared.statementFor(packet), "", ResponseType.EXECUTION, packet, false)
                 .withPrepared(prepared)
                 .countedBy(recorder.counter(prepared))
                 .withHint(prepared.hint())
@@ -370,7 +382,7 @@ final class CommandParser {
         return new Plan.Forward(bound == null ? request : request.withRequiredBackend(bound));
     }
 
-    private Plan executeTemplate(PreparedStatement prepared, Request request, ByteBuf packet) {
+    private Plan executeTemplate(PreparedStatement prepared, ClientCommand request, ByteBuf packet) {
         Optional<KillStatement.Computed> kill = SessionQueries.asKill(prepared, packet);
         if (kill.isPresent()) {
             request.release();
@@ -404,7 +416,7 @@ final class CommandParser {
             return Plan.reject(ProxyErrors.noCursor(prepared.id()));
         }
         return new Plan.Forward(
-                new Request(CommandCode.STMT_FETCH, READ_ON_LEADER, "", ResponseType.ROWS, packet, false)
+                new ClientCommand(CommandCode.STMT_FETCH, READ_ON_LEADER, "", ResponseType.ROWS, packet, false)
                         .withPrepared(prepared)
                         .withRequiredBackend(backend));
     }
@@ -423,7 +435,7 @@ final class CommandParser {
             return Plan.OK;
         }
         return new Plan.Forward(
-                new Request(CommandCode.STMT_RESET, READ_ON_LEADER, "", ResponseType.RESULTS, packet, false)
+                new ClientCommand(CommandCode.STMT_RESET, READ_ON_LEADER, "", ResponseType.RESULTS, packet, false)
                         .withPrepared(prepared)
                         .withRequiredBackend(backend));
     }
@@ -448,8 +460,9 @@ final class CommandParser {
         }
     }
 
-    private static Request longData(PreparedStatement prepared, @Nullable ByteBuf packet) {
-        Request request = new Request(CommandCode.STMT_SEND_LONG_DATA, READ_ON_LEADER, "", null, packet, packet == null)
+    private static ClientCommand longData(PreparedStatement prepared, @Nullable ByteBuf packet) {
+        ClientCommand request = new ClientCommand(
+                        CommandCode.STMT_SEND_LONG_DATA, READ_ON_LEADER, "", null, packet, packet == null)
                 .withPrepared(prepared);
         Backend bound = prepared.longDataBackend();
         return bound == null ? request : request.withRequiredBackend(bound);
@@ -482,7 +495,8 @@ final class CommandParser {
                     return Plan.fatal(ProxyErrors.unknownPrepared(statementId(head, 1), "mysqld_stmt_execute"));
                 }
                 trackCursor(command, head, 0);
-                Request request = new Request(command, prepared.statement(), "", ResponseType.EXECUTION, null, true)
+                ClientCommand request = new ClientCommand(
+                                command, prepared.statement(), "", ResponseType.EXECUTION, null, true)
                         .withPrepared(prepared)
                         .withTypesIncluded(prepared.recordTypes(command, head, 0));
                 Backend bound = prepared.longDataBackend();
@@ -510,10 +524,9 @@ final class CommandParser {
             session.state().prepared().clearLast();
         }
         if (session.isReadOnly()) { // The read-only rules need all tokens at once.
-            return new Plan.RejectLong(ProxyErrors.readOnlySession());
+            return new Plan.Reject(ProxyErrors.readOnlySession(), Plan.Reject.Mode.WHEN_RECEIVED);
         }
-        Optional<StatementPolicy> policy = session.context()
-                .engine()
+        Optional<StatementPolicy> policy = session.engine()
                 .lastKnown()
                 .filter(any -> !isReplayOfRows(prefix.get()))
                 .map(engine -> engine.flavor().statements());

@@ -115,12 +115,12 @@ final class IdleTimeout {
      * @param underPressure whether other sessions are waiting for engine connections
      */
     void check(long nowNanos, boolean underPressure) {
-        ProxyConfig.Timeouts timeouts = session.context().config().timeouts();
+        ProxyConfig.Timeouts timeouts = session.config().timeouts();
         if (session.isClosed()) {
             return;
         }
         if (stuckNanos(nowNanos) > timeouts.slowReader().toNanos()) {
-            session.context().metrics().increment(ProxyCounter.SLOW_READERS_CUT);
+            session.metrics().increment(ProxyCounter.SLOW_READERS_CUT);
             log.debug("session {} is cut: its client does not read", session.id());
             session.channel().close();
             return;
@@ -135,7 +135,7 @@ final class IdleTimeout {
         }
         long idleNanos = nowNanos - session.client().lastActivityNanos();
         if (idleNanos > idleTimeout(timeouts).toNanos()) {
-            session.context().metrics().increment(ProxyCounter.IDLE_CUT);
+            session.metrics().increment(ProxyCounter.IDLE_CUT);
             log.debug(
                     "session {} was idle for {} ms",
                     session.id(),
@@ -187,8 +187,7 @@ final class IdleTimeout {
      * connection.
      */
     private void disconnect() {
-        Optional<ErrPacket> reason = session.context()
-                .engine()
+        Optional<ErrPacket> reason = session.engine()
                 .lastKnown()
                 .flatMap(engine -> engine.flavor().sessions().idleTimeoutMessage())
                 .map(message -> new ErrPacket(4031, "HY000", message));

@@ -1,25 +1,25 @@
 package io.shareddb.proxy.mysql.session;
 
 import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.proxy.mysql.execution.ClientCommand;
 import io.shareddb.proxy.mysql.execution.LongStatementCheck;
-import io.shareddb.proxy.mysql.execution.Request;
 import io.shareddb.proxy.mysql.local.Reply;
 import io.shareddb.proxy.mysql.sql.KillStatement;
 import java.util.concurrent.CompletionStage;
 
-/** The action that a client command requires. The {@link CommandHandler} executes it. */
+/** The action that a client command requires. The {@link ProxySession} executes it. */
 sealed interface Plan {
     Plan OK = new Local(Reply.OK);
     Plan SILENT = new Silent();
 
     /** Returns a plan that responds with {@code error}. */
     static Plan reject(ErrPacket error) {
-        return new Local(new Reply.Failure(error));
+        return new Reject(error, Reject.Mode.NOW);
     }
 
     /** Returns a plan that responds with {@code error} and closes the session. */
     static Plan fatal(ErrPacket error) {
-        return new Local(new Reply.Fatal(error));
+        return new Reject(error, Reject.Mode.AND_CLOSE);
     }
 
     /** Returns a plan that sends {@code reply} when it completes. */
@@ -27,11 +27,21 @@ sealed interface Plan {
         return new Deferred(reply.thenApply(Local::new));
     }
 
-    /** Forwards {@code request} to an engine. The plan owns the request. */
-    record Forward(Request request) implements Plan {}
+    /** Forwards {@code command} to an engine. The plan owns the command. */
+    record Forward(ClientCommand command) implements Plan {}
 
     /** Sends a reply from the proxy itself. */
     record Local(Reply reply) implements Plan {}
+
+    /** Responds with {@code error} instead of executing the command. */
+    record Reject(ErrPacket error, Mode mode) implements Plan {
+        enum Mode {
+            NOW,
+            /** The client is still sending a long statement, and expects the response after it. */
+            WHEN_RECEIVED,
+            AND_CLOSE
+        }
+    }
 
     /** Completes the command without a response. */
     record Silent() implements Plan {}
@@ -44,7 +54,4 @@ sealed interface Plan {
 
     /** Receives and checks the rest of a long statement. */
     record ReceiveLong(int command, int textOffset, LongStatementCheck check) implements Plan {}
-
-    /** Rejects a long statement after the client has sent all of it. */
-    record RejectLong(ErrPacket error) implements Plan {}
 }

@@ -1,33 +1,57 @@
 package io.shareddb.proxy.mysql.session;
 
+import static io.shareddb.protocol.wire.Packets.HEADER_BYTES;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.shareddb.engine.mysql.flavor.StatementPolicy;
+import io.shareddb.engine.mysql.sql.ClientCharset;
 import io.shareddb.protocol.handshake.LoginAttempt;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.OkPacket;
 import io.shareddb.protocol.packet.SqlException;
 import io.shareddb.protocol.relay.CommandStream;
 import io.shareddb.protocol.relay.ProtocolErrors;
+import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.protocol.wire.MalformedPacketException;
+import io.shareddb.proxy.mysql.auth.Authentication;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
+import io.shareddb.proxy.mysql.backend.Backend;
+import io.shareddb.proxy.mysql.backend.ConnectionRole;
+import io.shareddb.proxy.mysql.backend.InternalQuery;
+import io.shareddb.proxy.mysql.client.BinlogReaders;
 import io.shareddb.proxy.mysql.client.ClientConnection;
-import io.shareddb.proxy.mysql.client.ProxyContext;
+import io.shareddb.proxy.mysql.client.OneShotQueries;
+import io.shareddb.proxy.mysql.client.ProxyNode;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.client.SessionHandle;
+import io.shareddb.proxy.mysql.client.SessionRegistry;
 import io.shareddb.proxy.mysql.execution.CommandExecutor;
 import io.shareddb.proxy.mysql.execution.LongStatement;
+import io.shareddb.proxy.mysql.execution.Request;
+import io.shareddb.proxy.mysql.local.BinlogCommands;
+import io.shareddb.proxy.mysql.local.BinlogStatements;
+import io.shareddb.proxy.mysql.local.KillHandler;
+import io.shareddb.proxy.mysql.local.ProxyStatements;
+import io.shareddb.proxy.mysql.local.SessionQueries;
+import io.shareddb.proxy.mysql.sql.ClassificationCache;
+import io.shareddb.proxy.mysql.sql.KillStatement;
+import io.shareddb.proxy.mysql.sql.Statement;
+import io.shareddb.proxy.mysql.sql.StatementClassifier;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import java.net.InetAddress;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The command loop of one client session. It reads a command, lets the {@link CommandHandler} answer it or pass it to
- * the {@link CommandExecutor}, and continues with the next one. Event loop only.
+ * The command loop of one client session. It reads a command, lets the {@link CommandParser} plan it, answers it or
+ * passes it to the {@link CommandExecutor}, and continues with the next one. Event loop only.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel, which closes the session.
 public final class ProxySession extends ChannelInboundHandlerAdapter {
@@ -38,20 +62,60 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
     private final CommandExecutor executor;
     private final IdleTimeout idleTimeout;
     private final SessionStarter starter;
-    private final CommandHandler handler;
+    private final CommandParser parser;
+    private final KillHandler killHandler;
+    private final BinlogCommands binlogCommands;
+    private final Authentication auth;
+    private final SessionRegistry sessions;
     private final SessionHandle handle;
+    private @Nullable ChangeUser changeUser;
 
-    /** Creates the session of {@code channel}, which must be registered with its event loop. */
-    public ProxySession(ProxyContext context, long id, Channel channel) {
-        CommandStream commands =
-                new CommandStream(channel.alloc(), context.config().limits().maxPayloadBytes(), new Commands());
+    /** Creates the sessions of one proxy, and gives each of their parts the shared objects it needs. Thread-safe. */
+    public static final class Factory {
+        private final ProxyNode node;
+        private final Authentication auth;
+        private final SessionRegistry sessions;
+        private final CommandExecutor.Shared shared;
+        private final ClassificationCache classifications = new ClassificationCache();
+        private final BinlogReaders binlogReaders = new BinlogReaders();
+
+        public Factory(ProxyNode node, Authentication auth, SessionRegistry sessions, CommandExecutor.Shared shared) {
+            this.node = node;
+            this.auth = auth;
+            this.sessions = sessions;
+            this.shared = shared;
+        }
+
+        /** Creates the session of {@code channel}, which must be registered with its event loop. */
+        public ProxySession create(long id, Channel channel) {
+            return new ProxySession(this, id, channel);
+        }
+    }
+
+    private ProxySession(Factory factory, long id, Channel channel) {
+        CommandExecutor.Shared shared = factory.shared;
+        OneShotQueries queries = shared.queries();
+        CommandStream commands = new CommandStream(
+                channel.alloc(), factory.node.config().limits().maxPayloadBytes(), new Commands());
+        this.auth = factory.auth;
+        this.sessions = factory.sessions;
         this.client = new ClientConnection(channel, commands, new Lifecycle());
-        this.session = new Session(context, id, client);
-        this.executor = new CommandExecutor(session);
+        this.session = new Session(factory.node, shared.memory(), shared.watermark(), id, client);
+        this.executor = new CommandExecutor(session, shared);
         this.idleTimeout = new IdleTimeout(session, executor);
-        this.starter = new SessionStarter(session, executor, idleTimeout);
-        this.handler = new CommandHandler(session, executor, starter);
-        this.handle = new RegisteredSession(session, executor, idleTimeout);
+        this.starter =
+                new SessionStarter(session, auth, sessions, shared.pool(), shared.watermark(), executor, idleTimeout);
+        this.killHandler = new KillHandler(session, sessions, queries, auth.accounts());
+        this.binlogCommands = new BinlogCommands(session, auth.accounts(), factory.binlogReaders, starter::beginDump);
+        this.parser = new CommandParser(
+                session,
+                factory.classifications,
+                executor.recorder(),
+                killHandler,
+                new ProxyStatements(session, sessions, queries),
+                new SessionQueries(session, sessions, queries, killHandler),
+                new BinlogStatements(session, auth.accounts(), factory.binlogReaders));
+        this.handle = new RegisteredSession(session, killHandler, executor, idleTimeout);
     }
 
     /** Returns the view of this session for the registry. */
@@ -122,12 +186,12 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
 
         @Override
         public void onCommand(ByteBuf packet) {
-            handler.onCommand(packet);
+            execute(packet);
         }
 
         @Override
         public void onLargeCommand(ByteBuf head) {
-            handler.onLargeCommand(head);
+            run(parser.parseLarge(head));
         }
 
         @Override
@@ -142,7 +206,9 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
 
         @Override
         public void onAuthResponse(ByteBuf body) {
-            handler.onAuthResponse(body);
+            if (changeUser != null) {
+                changeUser.onAuthResponse(body);
+            }
         }
 
         @Override
@@ -175,7 +241,7 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
         @Override
         public void closed() {
             boolean reusable = executor.areBackendsReusable();
-            session.context().sessions().remove(handle);
+            sessions.remove(handle);
             idleTimeout.close();
             client.discard();
             executor.close(reusable);
@@ -185,5 +251,115 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
             executor.active().discard();
             client.failLogin(ProxyErrors.shutdown());
         }
+    }
+
+    /** Executes a command that concerns the connection itself, or else its plan. This method owns {@code packet}. */
+    private void execute(ByteBuf packet) {
+        int command = packet.getUnsignedByte(packet.readerIndex() + HEADER_BYTES);
+        switch (command) {
+            case CommandCode.QUIT -> {
+                packet.release();
+                client.close();
+            }
+
+            case CommandCode.REGISTER_REPLICA, CommandCode.BINLOG_DUMP, CommandCode.BINLOG_DUMP_GTID ->
+                binlogCommands.execute(packet);
+
+            case CommandCode.PING -> {
+                packet.release();
+                ping();
+            }
+            case CommandCode.RESET_CONNECTION -> {
+                packet.release();
+                starter.reset();
+                client.reply(OkPacket.of(session.state().lastStatus()));
+            }
+            case CommandCode.CHANGE_USER -> {
+                try {
+                    changeUser = ChangeUser.read(session, auth, starter, packet);
+                } finally {
+                    packet.release();
+                }
+                changeUser.start();
+            }
+            default -> run(parser.parse(command, packet));
+        }
+    }
+
+    private void run(Plan plan) {
+        if (plan instanceof Plan.Forward forward) {
+            executor.start(forward.command());
+        } else if (plan instanceof Plan.Local local) {
+            local.reply().sendTo(session);
+        } else if (plan instanceof Plan.Silent) {
+            client.finish();
+        } else if (plan instanceof Plan.Deferred deferred) {
+            runLater(deferred.plan().toCompletableFuture());
+        } else if (plan instanceof Plan.ComputeKill computed) {
+            kill(computed.kill());
+        } else if (plan instanceof Plan.ReceiveLong text) {
+            executor.receiveLong(text.command(), text.textOffset(), text.check());
+        } else if (plan instanceof Plan.Reject reject) {
+            switch (reject.mode()) {
+                case NOW -> client.reply(reject.error());
+                case WHEN_RECEIVED -> executor.active().refuseWhenSent(reject.error());
+                case AND_CLOSE -> client.refuseAndClose(reject.error());
+            }
+        } else {
+            throw new IllegalStateException("unknown plan: " + plan);
+        }
+    }
+
+    /**
+     * Runs {@code plan} when it completes. A failure closes the session, because the client would otherwise wait
+     * forever.
+     */
+    private void runLater(CompletableFuture<Plan> plan) {
+        if (plan.isDone() && !plan.isCompletedExceptionally()) {
+            run(plan.join());
+            return;
+        }
+        plan.thenAccept(this::run).whenComplete((done, failure) -> {
+            if (failure != null) {
+                log.debug("session {} failed: {}", session.id(), failure.toString());
+                session.channel().close();
+            }
+        });
+    }
+
+    /**
+     * Answers {@code COM_PING}. Also pings the backend of a pinned session, so that it does not reach its
+     * {@code wait_timeout}.
+     */
+    private void ping() {
+        Runnable response = () -> client.reply(OkPacket.of(session.state().lastStatus()));
+        Backend writer = session.backends().get(ConnectionRole.WRITER);
+        if (writer == null || !session.state().isPinned() || !writer.isIdle()) {
+            response.run();
+        } else {
+            InternalQuery.ping(writer).thenRun(response);
+        }
+    }
+
+    private void kill(KillStatement kill) {
+        run(Plan.replyWith(killHandler.kill(kill)));
+    }
+
+    /** Evaluates the id expression in the client's session, and then kills the session with that id. */
+    private void kill(KillStatement.Computed kill) {
+        String sql = "SELECT CAST((" + kill.id() + ") AS SIGNED) LIMIT 1";
+        Statement query = StatementClassifier.classify(sql, session.state().backslashEscapes());
+        if (query.kind() != Statement.Kind.READ || query.mayPin()) {
+            client.reply(ProxyErrors.refused(new StatementPolicy.Refusal(
+                    "KILL with this expression", "it may have side effects; compute the id first")));
+            return;
+        }
+        executor.start(new Request.ProxyQuery(query, ClientCharset.unmarkTrailingBytes(sql), response -> {
+            long id = response.value()
+                    .filter(text -> text.matches("\\d+"))
+                    .map(Long::parseLong)
+                    .orElse(0L);
+            response.error().ifPresentOrElse(client::reply, () -> kill(new KillStatement(id, kill.queryOnly())));
+        }));
     }
 }

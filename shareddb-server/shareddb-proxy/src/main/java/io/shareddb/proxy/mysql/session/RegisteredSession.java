@@ -9,12 +9,12 @@ import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.client.ProcessEntry;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.client.SessionHandle;
-import io.shareddb.proxy.mysql.execution.ActiveCommand;
 import io.shareddb.proxy.mysql.execution.CommandExecutor;
+import io.shareddb.proxy.mysql.execution.CurrentExecution;
 import io.shareddb.proxy.mysql.execution.DisplayedStatement;
 import io.shareddb.proxy.mysql.execution.Execution;
-import io.shareddb.proxy.mysql.execution.InFlightCommand;
 import io.shareddb.proxy.mysql.execution.Request;
+import io.shareddb.proxy.mysql.execution.ResponseListener;
 import io.shareddb.proxy.mysql.local.KillHandler;
 import io.shareddb.proxy.mysql.state.SessionState;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
@@ -32,12 +32,14 @@ import org.jspecify.annotations.Nullable;
 /** The {@link SessionHandle} of a session of this proxy. */
 final class RegisteredSession implements SessionHandle {
     private final Session session;
+    private final KillHandler killHandler;
     private final CommandExecutor executor;
-    private final ActiveCommand active;
+    private final CurrentExecution active;
     private final IdleTimeout idleTimeout;
 
-    RegisteredSession(Session session, CommandExecutor executor, IdleTimeout idleTimeout) {
+    RegisteredSession(Session session, KillHandler killHandler, CommandExecutor executor, IdleTimeout idleTimeout) {
         this.session = session;
+        this.killHandler = killHandler;
         this.executor = executor;
         this.active = executor.active();
         this.idleTimeout = idleTimeout;
@@ -85,13 +87,13 @@ final class RegisteredSession implements SessionHandle {
 
     @Override
     public boolean isExecutingLongerThan(long nanos) {
-        InFlightCommand inFlight = active.inFlight();
+        ResponseListener inFlight = active.inFlight();
         return inFlight != null && System.nanoTime() - inFlight.startNanos() > nanos;
     }
 
     @Override
     public void observe(LongFunction<@Nullable Observation> engine) {
-        InFlightCommand inFlight = active.inFlight();
+        ResponseListener inFlight = active.inFlight();
         Observation observation =
                 inFlight == null || !inFlight.backend().route().local()
                         ? null
@@ -161,13 +163,15 @@ final class RegisteredSession implements SessionHandle {
 
     /** Returns how long the session has been processing its current command, or has been idle. */
     private long millisInState() {
-        Request request = active.current();
-        long since = request == null ? session.client().lastActivityNanos() : request.startNanos();
+        Execution execution = active.execution();
+        long since = execution == null || active.current() == null
+                ? session.client().lastActivityNanos()
+                : execution.startNanos();
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since);
     }
 
     private Optional<Backend> executingBackend() {
-        return Optional.ofNullable(active.inFlight()).map(InFlightCommand::backend);
+        return Optional.ofNullable(active.inFlight()).map(ResponseListener::backend);
     }
 
     @Override
@@ -176,7 +180,7 @@ final class RegisteredSession implements SessionHandle {
         if (session.isClosed() || writer == null || !writer.route().local()) {
             return Load.NONE;
         }
-        InFlightCommand inFlight = active.inFlight();
+        ResponseListener inFlight = active.inFlight();
         if (inFlight != null && inFlight.backend() == writer) {
             return Load.EXECUTING;
         }
@@ -192,7 +196,7 @@ final class RegisteredSession implements SessionHandle {
         }
         return executing.isEmpty() || login.isEmpty()
                 ? CompletableFuture.completedFuture(Optional.empty())
-                : KillHandler.interrupt(session, executing.get(), login.get(), queryOnly);
+                : killHandler.interrupt(executing.get(), login.get(), queryOnly);
     }
 
     @Override

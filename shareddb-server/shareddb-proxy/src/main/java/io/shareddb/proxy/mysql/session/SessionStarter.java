@@ -6,11 +6,14 @@ import io.shareddb.protocol.handshake.LoginAttempt;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.OkPacket;
 import io.shareddb.protocol.packet.SqlException;
+import io.shareddb.proxy.mysql.auth.Authentication;
 import io.shareddb.proxy.mysql.auth.ClientCapabilities;
 import io.shareddb.proxy.mysql.auth.PeerCredentials;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
-import io.shareddb.proxy.mysql.client.ProxyContext;
+import io.shareddb.proxy.mysql.backend.BackendPool;
+import io.shareddb.proxy.mysql.client.AppliedWatermark;
 import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.client.SessionRegistry;
 import io.shareddb.proxy.mysql.cluster.SessionDefaults;
 import io.shareddb.proxy.mysql.execution.CommandExecutor;
 import io.shareddb.proxy.mysql.execution.Request;
@@ -33,22 +36,35 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("FutureReturnValueIgnored") // The event loop outlives the session.
 final class SessionStarter {
     private final Session session;
-    private final ProxyContext context;
+    private final Authentication auth;
+    private final SessionRegistry sessions;
+    private final BackendPool pool;
+    private final AppliedWatermark watermark;
     private final CommandExecutor executor;
     private final IdleTimeout idleTimeout;
 
-    SessionStarter(Session session, CommandExecutor executor, IdleTimeout idleTimeout) {
+    SessionStarter(
+            Session session,
+            Authentication auth,
+            SessionRegistry sessions,
+            BackendPool pool,
+            AppliedWatermark watermark,
+            CommandExecutor executor,
+            IdleTimeout idleTimeout) {
         this.session = session;
-        this.context = session.context();
+        this.auth = auth;
+        this.sessions = sessions;
+        this.pool = pool;
+        this.watermark = watermark;
         this.executor = executor;
         this.idleTimeout = idleTimeout;
     }
 
     /** Counts a failed login, and completes with {@code error} after a delay. */
     CompletionStage<ErrPacket> denyLogin(InetAddress address, String user, Supplier<ErrPacket> error) {
-        context.metrics().increment(ProxyCounter.DENIED_LOGINS);
+        session.metrics().increment(ProxyCounter.DENIED_LOGINS);
         CompletableFuture<ErrPacket> result = new CompletableFuture<>();
-        Duration delay = context.failedLogins().recordFailure(address, user);
+        Duration delay = auth.failedLogins().recordFailure(address, user);
         session.channel()
                 .eventLoop()
                 .schedule(() -> result.complete(error.get()), delay.toMillis(), TimeUnit.MILLISECONDS);
@@ -60,11 +76,11 @@ final class SessionStarter {
         if (session.isClosed()) { // The client disconnected while its password was being verified.
             return CompletableFuture.failedFuture(new SqlException(ProxyErrors.shutdown()));
         }
-        session.admit(attempt, isPeer);
+        session.admit(attempt, isPeer, auth.api());
         if (isPeer) {
-            context.sessions().peerAdmitted(session.id());
+            sessions.peerAdmitted(session.id());
         } else {
-            context.sessions().clientAdmitted(session.id(), principal.address());
+            sessions.clientAdmitted(session.id(), principal.address());
         }
         if (ClientCapabilities.isCompressed(session.capabilities())) {
             session.client().commands().acceptAnySequence();
@@ -92,14 +108,13 @@ final class SessionStarter {
                     .variables()
                     .add(List.of("collation_connection"), "SET collation_connection = " + collation, false);
         }
-        boolean loginVerified =
-                principal.account().identity().isEmpty() || context.pool().hasValidRecentLogin(principal);
+        boolean loginVerified = principal.account().identity().isEmpty() || pool.hasValidRecentLogin(principal);
         if (!session.isPeer() && database == null && loginVerified && isEngineAvailable()) {
             return CompletableFuture.completedFuture(OkPacket.of(session.state().lastStatus()));
         }
         CompletionStage<OkPacket> opened = session.client().beginLogin();
         Statement statement = Statement.of(Kind.READ, session.isPeer() ? Target.LEADER : Target.ANY);
-        executor.start(new Request(-1, statement, "", null, null, false));
+        executor.start(new Request.Login(statement));
         return opened;
     }
 
@@ -108,13 +123,13 @@ final class SessionStarter {
      * statement opens the backend.
      */
     private boolean isEngineAvailable() {
-        var view = context.cluster().role();
-        return context.engine().current().isPresent() && (view.writable() || view.readable());
+        var view = session.cluster().role();
+        return session.engine().current().isPresent() && (view.writable() || view.readable());
     }
 
     /** Discards all session state except the default database. The next statement gets a fresh backend. */
     void reset() {
-        if (context.engine().resetForgetsCharset()) {
+        if (session.engine().resetForgetsCharset()) {
             session.useDefaultCollation();
         }
         resetState(session.state().variables().database());
@@ -133,14 +148,11 @@ final class SessionStarter {
         executor.reset();
         session.resetState();
         SessionState state = session.state();
-        SessionDefaults defaults = context.cluster().sessionDefaults();
+        SessionDefaults defaults = session.cluster().sessionDefaults();
         state.applyDefaults(defaults);
         idleTimeout.reset(defaults);
         session.login().ifPresent(login -> state.charset(ClientCharset.ofCollation(login.collation())));
-        state.position()
-                .advanceMinSeq(Math.max(
-                        context.cluster().history().committedSeq(),
-                        context.watermark().seenSeq()));
+        state.position().advanceMinSeq(Math.max(session.cluster().history().committedSeq(), watermark.seenSeq()));
         state.variables().database(database);
         if (session.isReadOnly()) {
             // Reader backends are read-only anyway.

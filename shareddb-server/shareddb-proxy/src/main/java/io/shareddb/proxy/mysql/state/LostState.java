@@ -55,4 +55,8 @@ public final class LostState {
     public boolean stateLost() {
         return stateLost;
     }
+
+    public boolean any() {
+        return transactionLost || stateLost || sequenceValuesLost || insertIdLost;
+    }
 }

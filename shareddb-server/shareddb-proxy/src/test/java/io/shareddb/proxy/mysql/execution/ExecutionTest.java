@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class ExecutionTest {
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final ByteBuf packet = Unpooled.buffer();
-    private final Execution execution = new Execution(new Request(
+    private final Execution execution = new Execution(new ClientCommand(
             CommandCode.QUERY,
             Statement.of(Statement.Kind.READ, Statement.Target.ANY),
             "",

@@ -9,7 +9,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Holds a session's current {@link Execution}, and fails or releases it. Event loop only, except {@link #inFlight}. */
-public final class ActiveCommand {
+public final class CurrentExecution {
     private final Session session;
     private final ClientConnection client;
     private final StatementRecorder recorder;
@@ -19,7 +19,7 @@ public final class ActiveCommand {
     private @Nullable ErrPacket refusal; // The error for a long command that the client is still sending.
     private DisplayedStatement lastStatement = DisplayedStatement.NONE;
 
-    ActiveCommand(Session session, StatementRecorder recorder) {
+    CurrentExecution(Session session, StatementRecorder recorder) {
         this.session = session;
         this.client = session.client();
         this.recorder = recorder;
@@ -41,7 +41,7 @@ public final class ActiveCommand {
     }
 
     /** Returns the current command while a backend executes it. Any thread. */
-    public @Nullable InFlightCommand inFlight() {
+    public @Nullable ResponseListener inFlight() {
         Execution current = execution;
         return current == null ? null : current.inFlight();
     }
@@ -67,7 +67,7 @@ public final class ActiveCommand {
     }
 
     /** Makes {@code statement} the current command, and receives it as soon as it has memory. */
-    public void receive(LongStatement statement) {
+    void receive(LongStatement statement) {
         longStatement = statement;
         statement.resume();
     }
@@ -125,15 +125,13 @@ public final class ActiveCommand {
     private void release(Request request) {
         request.release();
         PreparedStatement prepared = request.prepared();
-        if (request.command() >= 0 && request.responseType() != null) {
+        if (request.hasResponse()) {
             lastStatement = DisplayedStatement.of(request);
         }
-        if (prepared != null
-                && request.command() != CommandCode.STMT_SEND_LONG_DATA
-                && request.command() != CommandCode.STMT_FETCH) {
-            prepared.clearLongData();
-        }
-        if (prepared != null) {
+        if (prepared != null && request instanceof ClientCommand command) {
+            if (command.command() != CommandCode.STMT_SEND_LONG_DATA && command.command() != CommandCode.STMT_FETCH) {
+                prepared.clearLongData();
+            }
             session.state().prepared().recount(prepared);
         }
     }
@@ -142,18 +140,18 @@ public final class ActiveCommand {
     void fail(ErrPacket error) {
         stopTimer();
         Request request = current();
-        if (request != null) {
-            recorder.recordFailure(request);
+        if (request instanceof ClientCommand command) {
+            recorder.recordFailure(command);
         }
         if (client.failLogin(error)) {
             return;
         }
-        if (request != null && request.prepared() != null && request.responseType() == null) {
+        if (request != null && request.prepared() != null && !request.hasResponse()) {
             request.prepared().markLongDataLost();
         }
         if (request != null && request.large() && client.commands().isForwarding()) {
             refuseWhenSent(error);
-        } else if (request != null && request.responseType() == null) {
+        } else if (request != null && !request.hasResponse()) {
             client.finish(); // The client expects no response.
         } else {
             client.reply(error);

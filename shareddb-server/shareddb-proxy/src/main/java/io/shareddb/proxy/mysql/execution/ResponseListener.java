@@ -2,8 +2,6 @@ package io.shareddb.proxy.mysql.execution;
 
 import io.netty.buffer.ByteBuf;
 import io.shareddb.engine.mysql.flavor.StatementPolicy;
-import io.shareddb.log.io.FailureText;
-import io.shareddb.log.position.TransactionId;
 import io.shareddb.protocol.capability.Capability;
 import io.shareddb.protocol.capability.StatusFlag;
 import io.shareddb.protocol.packet.ErrPacket;
@@ -12,22 +10,16 @@ import io.shareddb.protocol.packet.SessionChange;
 import io.shareddb.protocol.relay.ResponseStream;
 import io.shareddb.proxy.core.CommitPolicy;
 import io.shareddb.proxy.core.FailurePolicy.Outcome;
-import io.shareddb.proxy.core.PoisonQueryGuard;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
-import io.shareddb.proxy.mysql.client.PeerQueries;
-import io.shareddb.proxy.mysql.client.ProxyContext;
 import io.shareddb.proxy.mysql.client.Session;
-import io.shareddb.proxy.mysql.cluster.CommitResolution;
 import io.shareddb.proxy.mysql.programs.ProgramState;
 import io.shareddb.proxy.mysql.sql.Statement;
 import io.shareddb.proxy.mysql.state.PreparedStatement;
 import io.shareddb.proxy.mysql.state.SessionState;
 import io.shareddb.proxy.mysql.state.TrackedChanges;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
-import io.shareddb.proxy.stats.Execution;
 import io.shareddb.proxy.stats.Observation;
-import io.shareddb.proxy.stats.ProxyCounter;
 import io.shareddb.proxy.stats.SlowStatement;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,20 +27,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A client command that a backend is currently executing. Event loop only. */
-@SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel; channelInactive handles it.
-public final class InFlightCommand implements ResponseStream.Listener {
+/** Follows the response to the command of an {@link Execution}, and records its effects on the session. There is one
+ * subclass for each {@link BackendPath}. Event loop only.
+ */
+public abstract class ResponseListener implements ResponseStream.Listener {
 
-    private static final Logger log = LoggerFactory.getLogger(InFlightCommand.class);
+    private static final Logger log = LoggerFactory.getLogger(ResponseListener.class);
 
     /** Receives the response and the events that complete or abort it. */
-    interface Listener {
+    interface Events {
         /** Forwards {@code packets} to the client. This method takes ownership of the buffer. */
         void relay(ByteBuf packets);
 
@@ -56,58 +47,46 @@ public final class InFlightCommand implements ResponseStream.Listener {
         void failed(ErrPacket error);
 
         /** Called when the response is complete. */
-        void completed(InFlightCommand done);
+        void completed(ResponseListener done);
 
         /** Called when this follower's engine rejected the command without executing it. */
-        void needsLeader(InFlightCommand command);
+        void needsLeader(ResponseListener command);
 
         /** Called when a former leader rejected the command without executing it. */
-        void notExecuted(InFlightCommand command);
+        void notExecuted(ResponseListener command);
 
         /** Called when the response cannot be completed. The listener must report {@code outcome} to the client. */
-        void abandon(InFlightCommand command, Outcome outcome);
+        void abandon(ResponseListener command, Outcome outcome);
 
         /** Called when the command failed and the session must close without an error packet. */
-        void disconnect(InFlightCommand command);
+        void disconnect(ResponseListener command);
     }
 
-    private final Session session;
-    private final CommitAttribution attribution;
-    private final Listener listener;
-    private final Request request;
-    private final Backend backend;
+    final Session session;
+    final Events events;
+    final ClientCommand request;
+    final Backend backend;
+    private final Execution execution;
     private final ResponseStream stream;
     private @Nullable Map<String, String> variables;
     private boolean stateChanged;
     private boolean stateChangeExplained; // True if the state change has a known cause.
-    private boolean hasCommitted;
-    private boolean storesGlobals; // True if the current OK is held until the new global settings are replicated.
     private boolean failed;
     private boolean interrupted;
-    private boolean hasResult;
-    private @Nullable TransactionId heldGtid;
-    private boolean resolving;
     private boolean detached;
     private final long startNanos = System.nanoTime();
-    private long heldNanos;
     private long rowsChanged;
     private boolean fullScan;
     private @Nullable ObservedWaits observedWaits;
 
-    InFlightCommand(
-            Session session,
-            CommitAttribution attribution,
-            Listener listener,
-            Request request,
-            Backend backend,
-            ResponseStream.ResponseType responseType) {
+    ResponseListener(Session session, Events events, Execution execution, ClientCommand request, Backend backend) {
         this.session = session;
-        this.attribution = attribution;
-        this.listener = listener;
+        this.events = events;
+        this.execution = execution;
         this.request = request;
         this.backend = backend;
         this.stream = new ResponseStream(
-                responseType,
+                Objects.requireNonNullElse(request.responseType(), ResponseStream.ResponseType.RESULTS),
                 backend.handshake().capabilities(),
                 session.capabilities(),
                 session.state().lastStatus(),
@@ -115,7 +94,11 @@ public final class InFlightCommand implements ResponseStream.Listener {
                 this);
     }
 
-    Request request() {
+    Execution execution() {
+        return execution;
+    }
+
+    ClientCommand request() {
         return request;
     }
 
@@ -144,16 +127,18 @@ public final class InFlightCommand implements ResponseStream.Listener {
         return interrupted;
     }
 
-    /** Returns the statistics of this execution, which took {@code micros} microseconds. */
-    public Execution execution(long micros) {
-        return new Execution(
-                micros, backend.route().role() == ConnectionRole.WRITER, failed, fullScan, stream.rows(), rowsChanged);
+    boolean usedFullScan() {
+        return fullScan;
+    }
+
+    long rowsChanged() {
+        return rowsChanged;
     }
 
     /** Returns the waits that were observed for this command. */
     SlowStatement.Waits waits() {
         ObservedWaits waits = observedWaits == null ? new ObservedWaits(startNanos) : observedWaits;
-        return waits.toWaits(startNanos - request.receivedNanos(), heldNanos);
+        return waits.toWaits(startNanos - request.receivedNanos(), heldNanos());
     }
 
     /** Records a sample of the engine's activity for this command. */
@@ -182,19 +167,72 @@ public final class InFlightCommand implements ResponseStream.Listener {
                         current == null ? Map.of() : current, stateChanged, stateChangeExplained);
     }
 
-    /** Detaches this command from its session. The results of pending waits are then ignored. */
+    /** Returns whether the {@link SessionVariableTracker} has anything to record after the response. */
+    boolean mayHaveChangedSession() {
+        Statement statement = request.statement();
+        return failed
+                || stateChanged
+                || variables != null
+                || statement.kind() == Statement.Kind.SET
+                || statement.setsVariables()
+                || statement.mayPin()
+                || !statement.removesPins().isEmpty()
+                || !session.state().programs().isCurrent();
+    }
+
+    /** Detaches this listener from its session. The results of pending waits are then ignored. */
     void detach() {
         detached = true;
     }
 
     /** Returns whether an OK is being held until its GTID is committed to the Raft log. */
     boolean isHeld() {
-        return heldGtid != null;
+        return false;
+    }
+
+    /** Returns how long the last OK was held. */
+    long heldNanos() {
+        return 0;
+    }
+
+    /** Determines the outcome of a {@linkplain #isHeld held} commit from the log. */
+    void resolve() {}
+
+    boolean isDetached() {
+        return detached;
+    }
+
+    /**
+     * Returns whether {@code ok} may be sent to the client now. Otherwise the response stream holds it.
+     *
+     * @param gtid the transaction that the OK reports as committed, or null
+     * @param seq the sequence number that the leader's proxy reported, or 0
+     */
+    abstract boolean mayRelease(OkPacket ok, @Nullable String gtid, long seq);
+
+    /**
+     * Handles an error that the client must not see. Returns false for any other error.
+     *
+     * @param untouched whether no part of the response has been sent to the client
+     */
+    abstract boolean interceptError(ErrPacket error, boolean untouched);
+
+    /** Records a commit on the leader, so that later reads see it. Returns the check that its OK needs. */
+    CommitPolicy.Check recordCommit(String gtid, long seq) {
+        Backend.Route route = backend.route();
+        CommitPolicy.Check check = CommitPolicy.onSuccess(true, route.role() == ConnectionRole.WRITER, route.local());
+        if (check != CommitPolicy.Check.NONE) {
+            session.state().position().recordCommit(gtid);
+            if (seq > 0) {
+                session.state().position().recordCommitSeq(seq);
+            }
+        }
+        return check;
     }
 
     @Override
     public void onData(ByteBuf packets) {
-        listener.relay(packets);
+        events.relay(packets);
     }
 
     @Override
@@ -212,10 +250,7 @@ public final class InFlightCommand implements ResponseStream.Listener {
         if (ok.endOfRows()) {
             session.state().recordSelect(backend.route().role());
         }
-        if (!hasResult && backend.route().local()) {
-            attribution.onExecuted(request);
-        }
-        hasResult = true;
+
         @Nullable String committed = null;
         long seq = 0;
         for (SessionChange change : ok.changes()) {
@@ -227,7 +262,7 @@ public final class InFlightCommand implements ResponseStream.Listener {
                     seq = Long.parseLong(variable.value());
                 } else if (variable.name().equals(ProgramState.CHANGED)) {
                     session.state().programs().onChangeAnnounced();
-                } else if (session.context().engine().isFenced(variable.name(), variable.value())) {
+                } else if (session.engine().isFenced(variable.name(), variable.value())) {
                     abortForPolicyViolation(variable.name());
                     return false;
                 } else if (request.sql().isEmpty()) {
@@ -255,15 +290,7 @@ public final class InFlightCommand implements ResponseStream.Listener {
                 && !statement.setsComputedValues()) {
             backend.expectSettingsRestore(); // The state change comes from DDL that the leader has rewritten.
         }
-        storesGlobals = backend.route().local()
-                && (statement.has(Statement.Effect.SETS_GLOBALS) || statement.has(Statement.Effect.CHANGES_EVENTS))
-                && !ok.status().has(StatusFlag.MORE_RESULTS);
-        boolean passes = passesGate(committed, seq);
-        if (passes && storesGlobals) {
-            replicateVariables();
-            return false;
-        }
-        return passes;
+        return mayRelease(ok, committed, seq);
     }
 
     /** Closes the session before it can cause damage, because a statement has bypassed the statement policy. */
@@ -276,66 +303,6 @@ public final class InFlightCommand implements ResponseStream.Listener {
                                     "a change of " + variable, "this session's writes would not be replicated")),
                             (stream.lastSequence() + 1) & 0xff);
         }
-    }
-
-    /**
-     * Returns whether the OK may be sent now, or false if it must be held until the GTID {@code committed} is in the
-     * log.
-     */
-    private boolean passesGate(@Nullable String committed, long seq) {
-        Backend.Route route = backend.route();
-        CommitPolicy.Check check =
-                CommitPolicy.onSuccess(committed != null, route.role() == ConnectionRole.WRITER, route.local());
-        if (check == CommitPolicy.Check.NONE) {
-            return true;
-        }
-        String gtid = Objects.requireNonNull(committed);
-        hasCommitted = true;
-        session.state().position().recordCommit(gtid);
-        if (seq > 0) {
-            session.state().position().recordCommitSeq(seq);
-        }
-        if (check == CommitPolicy.Check.DONE_BY_LEADER) {
-            return true;
-        }
-        session.countAsWriter();
-        return checkCommittedOrHold(gtid);
-    }
-
-    /** Holds the OK of {@code SET GLOBAL} or of a change to scheduled events until the new values are replicated. */
-    private void replicateVariables() {
-        backend.channel().config().setAutoRead(false);
-        session.context()
-                .cluster()
-                .replicateVariables()
-                .thenComposeAsync(
-                        recorded -> broadcastVariables(), backend.channel().eventLoop())
-                .whenComplete((done, failure) -> backend.channel().eventLoop().execute(() -> {
-                    if (detached) {
-                        return; // The client or the backend has disconnected.
-                    }
-                    backend.channel().config().setAutoRead(true);
-                    if (failure != null) {
-                        log.warn(
-                                "global variables were set, but are not yet stored for all engines: {}",
-                                FailureText.of(failure));
-                    }
-                    boolean isLeader = session.context().cluster().role().writable();
-                    applyStep(CommitPolicy.onVariablesStored(failure == null, isLeader));
-                }));
-    }
-
-    /**
-     * Asks the other nodes to apply the new global variables, because the client's next session may start on any node.
-     * A lagging node applies them later without being asked.
-     */
-    private CompletionStage<Void> broadcastVariables() {
-        if (!request.statement().has(Statement.Effect.SETS_GLOBALS)) {
-            return CompletableFuture.completedFuture(null);
-        }
-        long seq = session.context().cluster().history().committedSeq();
-        return PeerQueries.broadcast(session, "SHOW SHAREDDB VARIABLES " + seq, PeerQueries.PEER_TIMEOUT)
-                .thenRun(() -> {});
     }
 
     private void trackInsertId(OkPacket ok) {
@@ -367,7 +334,10 @@ public final class InFlightCommand implements ResponseStream.Listener {
      */
     @Override
     public Optional<OkPacket> replacement(OkPacket ok) {
-        long seq = shouldReportSeq() ? session.context().cluster().history().committedSeq() : 0;
+        long seq = seqToReport();
+        if (seq == 0 && ok.changes().isEmpty() && !session.isPeer()) {
+            return Optional.empty();
+        }
         List<SessionChange> visibleChanges =
                 session.isPeer() ? ok.changes() : session.state().tracked().filter(ok.changes());
         boolean announcesPrograms =
@@ -397,137 +367,22 @@ public final class InFlightCommand implements ResponseStream.Listener {
                 ok.sessionTrack()));
     }
 
-    private boolean shouldReportSeq() {
-        boolean requested = session.isPeer()
-                || (hasCommitted
-                        && session.state().tracked().seq()
-                        && session.capabilities().has(Capability.SESSION_TRACK));
-        return requested && backend.route().local() && backend.route().role() == ConnectionRole.WRITER;
-    }
-
-    /**
-     * Returns whether the Raft log has committed the GTID, and otherwise holds the OK until it has. This is the
-     * leader's part of the guarantee that no client sees a commit that is missing from the log.
-     */
-    private boolean checkCommittedOrHold(String text) {
-        ProxyContext context = session.context();
-        TransactionId gtid = context.engine().parseGtid(text);
-        if (context.gate().isCommitted(gtid)) {
-            context.metrics().increment(ProxyCounter.PASSED_COMMITS);
-            context.metrics().recordGateWait(0);
-            attribution.onCommitted(gtid);
-            return true;
-        }
-        long holdStartNanos = System.nanoTime();
-        heldGtid = gtid;
-        context.metrics().increment(ProxyCounter.HELD_COMMITS);
-        backend.channel().config().setAutoRead(false);
-        context.gate().whenCommitted(gtid).whenComplete((committed, failure) -> backend.channel()
-                .eventLoop()
-                .execute(() -> onCommitResult(gtid, holdStartNanos, failure == null && committed)));
-        return false;
-    }
-
-    private void onCommitResult(TransactionId gtid, long holdStartNanos, boolean committed) {
-        if (committed) {
-            attribution.onCommitted(gtid);
-        }
-        heldNanos = System.nanoTime() - holdStartNanos;
-        session.context().metrics().recordGateWait(heldNanos);
-        if (detached || resolving) {
-            return; // The client or the backend has disconnected.
-        }
-        applyStep(CommitPolicy.onLogResult(committed, storesGlobals));
-    }
-
-    private void applyStep(CommitPolicy.Step step) {
-        switch (step) {
-            case RELEASE -> {
-                heldGtid = null;
-                backend.channel().config().setAutoRead(true);
-                stream.release();
-                session.client().flush();
-            }
-            case STORE_VARIABLES -> {
-                heldGtid = null;
-                replicateVariables();
-            }
-            case RESOLVE -> resolve();
-            case REPORT_UNKNOWN -> listener.abandon(this, Outcome.UNKNOWN);
-        }
-    }
-
-    /**
-     * Determines the outcome of the held commit from the log. Called when the epoch ended or the engine was lost before
-     * the log committed the transaction.
-     */
-    void resolve() {
-        TransactionId gtid = heldGtid;
-        if (gtid == null || resolving) {
-            return;
-        }
-        resolving = true;
-        ProxyContext context = session.context();
-        new CommitResolution(
-                        context.gate(),
-                        session.channel().eventLoop(),
-                        gtid,
-                        backend.route().epoch(),
-                        context.config().timeouts().leaderWait(),
-                        this::onResolved)
-                .poll();
-    }
-
-    private void onResolved(CommitResolution.Result result) {
-        if (detached) {
-            stream.cancel(); // The client has disconnected.
-            return;
-        }
-        if (result != CommitResolution.Result.UNKNOWN) {
-            session.context().metrics().increment(ProxyCounter.RESOLVED_COMMITS);
-        }
-        boolean globalsNotStored = storesGlobals && result == CommitResolution.Result.COMMITTED;
-        switch (globalsNotStored ? CommitResolution.Result.UNKNOWN : result) {
-            case COMMITTED -> {
-                heldGtid = null;
-                stream.release();
-                session.client().flush();
-                if (!detached) { // The response had further results, which will never arrive.
-                    listener.abandon(this, Outcome.UNKNOWN);
-                }
-            }
-            case DROPPED -> listener.abandon(this, Outcome.ROLLED_BACK);
-            case UNKNOWN -> listener.abandon(this, Outcome.UNKNOWN);
-        }
+    /** Returns the sequence number to add to the current OK, or 0 for none. */
+    long seqToReport() {
+        return 0;
     }
 
     @Override
     public boolean onError(ErrPacket error, boolean untouched) {
         failed = true;
         interrupted = ProxyErrors.bypassesHandlers(error);
-        listener.failed(error);
+        events.failed(error);
         session.state().hasDiagnostics(true);
         if (session.client().isKilled() && !session.isPeer()) {
-            listener.disconnect(this); // Engines also close a killed session without an error packet.
+            events.disconnect(this); // Engines also close a killed session without an error packet.
             return false;
         }
-        if (backend.route().role() == ConnectionRole.READER && untouched && requiresLeader(error) && !request.large()) {
-            backend.endResponse();
-            request.refusedLocally(true);
-            listener.needsLeader(this);
-            return false;
-        }
-        if (!backend.route().local() && untouched && ProxyErrors.isNotLeader(error)) {
-            backend.endResponse();
-            listener.notExecuted(this);
-            return false;
-        }
-        if (!backend.route().local() && (ProxyErrors.isOutcomeUnknown(error) || ProxyErrors.isConnectionLost(error))) {
-            request.fingerprint().ifPresent(session.context().poisonQueries()::recordCrash);
-            session.client().closeAfterCommand();
-        }
-        if (!backend.route().local() && ProxyErrors.isConnectionLost(error)) {
-            listener.disconnect(this); // The client's driver reports the lost connection itself.
+        if (interceptError(error, untouched)) {
             return false;
         }
         // A routine can raise any error after it has changed the session.
@@ -540,16 +395,6 @@ public final class InFlightCommand implements ResponseStream.Listener {
         }
 
         return true;
-    }
-
-    /**
-     * Returns whether the command must be retried on the leader: it writes, or the session must first change its
-     * expired password, which happens on the leader.
-     */
-    private static boolean requiresLeader(ErrPacket error) {
-        return error.number() == ProxyErrors.READ_ONLY_TRANSACTION
-                || error.number() == ProxyErrors.OPTION_PREVENTS
-                || ProxyErrors.isPasswordExpired(error);
     }
 
     @Override
@@ -580,11 +425,8 @@ public final class InFlightCommand implements ResponseStream.Listener {
     @Override
     public void onComplete() {
         backend.endResponse();
-        PoisonQueryGuard suspects = session.context().poisonQueries();
-        if (!suspects.isEmpty() && (!failed || backend.route().local())) {
-            request.fingerprint().ifPresent(suspects::recordCompletion);
-        }
-        listener.completed(this);
+
+        events.completed(this);
     }
 
     @Override

@@ -3,23 +3,19 @@ package io.shareddb.proxy.mysql.execution;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.shareddb.engine.backup.RestoreFence;
-import io.shareddb.engine.mysql.sql.ClientCharset;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.SqlException;
-import io.shareddb.protocol.relay.ResponseStream;
-import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.proxy.mysql.auth.ApiLogin;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
 import io.shareddb.proxy.mysql.backend.Backend;
+import io.shareddb.proxy.mysql.backend.BackendPool;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.backend.InternalQuery;
-import io.shareddb.proxy.mysql.client.ProxyContext;
+import io.shareddb.proxy.mysql.client.AppliedWatermark;
+import io.shareddb.proxy.mysql.client.IdleReaper;
 import io.shareddb.proxy.mysql.client.Session;
-import io.shareddb.proxy.mysql.programs.StoredPrograms;
-import io.shareddb.proxy.mysql.sql.SessionReferences;
 import io.shareddb.proxy.mysql.sql.Statement.Kind;
-import io.shareddb.proxy.mysql.state.PreparedStatement;
 import io.shareddb.proxy.mysql.state.SessionConnections;
 import io.shareddb.proxy.mysql.state.SessionSettings;
 import io.shareddb.proxy.mysql.state.SessionState;
@@ -27,21 +23,20 @@ import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import io.shareddb.proxy.stats.ProxyCounter;
 import java.net.SocketAddress;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Routes the current command and prepares its backend, one step at a time. {@link #dispatch} runs after each event
- * until the command is sent, and reads the node's role again each time. Event loop only.
+ * The steps that take the current {@link Execution} from its arrival to a backend: it is routed, gets a connection,
+ * brings that up to date, and then follows a {@link BackendPath}. {@link #advance} runs after each event until the
+ * command is sent, and reads the node's role again each time. Event loop only.
  */
-final class Dispatcher implements BackendFactory.Listener, Execution.Listener {
-    private static final Logger log = LoggerFactory.getLogger(Dispatcher.class);
+final class ExecutionSteps implements BackendFactory.Listener, Execution.Listener, Execution.StepListener {
+    private static final Logger log = LoggerFactory.getLogger(ExecutionSteps.class);
     private static final long RETRY_MILLIS = 50;
     private static final int MAX_RETRY_FACTOR = 4;
 
@@ -51,30 +46,13 @@ final class Dispatcher implements BackendFactory.Listener, Execution.Listener {
      */
     private static final Duration FORMER_LEADER_GRACE = Duration.ofSeconds(1);
 
-    /** Work that a backend may have to do before it receives a command. */
-    private interface Step {
-        /** Begins the work and returns true, or returns false immediately if there is none. */
-        boolean begin(Dispatcher dispatcher, Execution execution, Backend backend);
-    }
-
-    /** The steps for a backend that connects to the leader's proxy. That proxy performs the other steps. */
-    private static final List<Step> PEER_STEPS =
-            List.of(Dispatcher::syncSession, Dispatcher::sendInternalQuery, Dispatcher::transferFoundRows);
-
-    /** The steps for a backend on this node's engine. */
-    private static final List<Step> ENGINE_STEPS = List.of(
-            Dispatcher::syncSession,
-            Dispatcher::sendInternalQuery,
-            Dispatcher::transferFoundRows,
-            Dispatcher::loadStoredPrograms,
-            Dispatcher::prepareToken);
-
     private final Session session;
-    private final ActiveCommand active;
-    private final TransactionTokens tokens;
+    private final CurrentExecution active;
     private final ConnectionLossHandler lossHandler;
-    private final CommandForwarder forwarder;
-    private final ProxyContext context;
+    private final BackendPath enginePath;
+    private final BackendPath forwardingPath;
+    private final BackendPool pool;
+    private final IdleReaper idleReaper;
     private final SessionConnections backends;
     private final EventLoop loop;
     private final BackendSelector backendSelector;
@@ -86,41 +64,40 @@ final class Dispatcher implements BackendFactory.Listener, Execution.Listener {
     private @Nullable Execution stepExecution; // The command whose step is in progress.
     private int connectFailures;
     private @Nullable ErrPacket connectionLimitError; // Set while the server has no free connection.
-    private boolean stepPending; // A pending operation will call dispatch again.
+    private boolean stepPending; // A pending operation will call advance again.
 
     /**
-     * Creates the dispatcher of a session.
+     * Creates the steps of a session.
      *
-     * @param owner receives the events of the backends that are opened
+     * @param newBackendFactory creates the session's factory, which reports to the given listener
      */
-    Dispatcher(
+    ExecutionSteps(
             Session session,
-            ActiveCommand active,
-            TransactionTokens tokens,
+            CurrentExecution active,
             ConnectionLossHandler lossHandler,
-            CommandForwarder forwarder,
-            Backend.Owner owner) {
+            BackendPath enginePath,
+            BackendPath forwardingPath,
+            Function<BackendFactory.Listener, BackendFactory> newBackendFactory,
+            BackendPool pool,
+            IdleReaper idleReaper,
+            AppliedWatermark watermark) {
         this.session = session;
         this.active = active;
-        this.tokens = tokens;
         this.lossHandler = lossHandler;
-        this.forwarder = forwarder;
-        this.context = session.context();
+        this.enginePath = enginePath;
+        this.forwardingPath = forwardingPath;
+        this.pool = pool;
+        this.idleReaper = idleReaper;
         this.backends = session.backends();
         this.loop = session.channel().eventLoop();
         this.backendSelector = new BackendSelector(session);
-        this.backendFactory = new BackendFactory(context, session.channel(), backends, owner, this);
-
-        this.readGate = new ReadGate(context, loop, this::onStepCompleted);
-        this.sessionSync = new SessionSync(
-                readGate,
-                new DdlRewriter(context.engine(), this::onStepCompleted, this::onStepFailed),
-                this::onStepCompleted,
-                this::onStepFailed);
+        this.backendFactory = newBackendFactory.apply(this);
+        this.readGate = new ReadGate(session, watermark, this::stepCompleted);
+        this.sessionSync = new SessionSync(readGate, this::stepCompleted, this::stepFailed);
     }
 
     /** Takes the next step toward sending the current command. */
-    void dispatch() {
+    void advance() {
         Execution execution = active.execution();
         if (session.isClosed() || execution == null || !execution.isWaiting()) {
             return;
@@ -131,9 +108,9 @@ final class Dispatcher implements BackendFactory.Listener, Execution.Listener {
             return;
         }
         execution.enterPhase(Execution.Phase.ROUTING);
-        RoleView view = context.cluster().role();
+        RoleView view = session.cluster().role();
         closeStaleBackends(view);
-        if (lossHandler.reportLostState(request)) {
+        if (lossHandler.hasLostState() && lossHandler.reportLostState(request)) {
             return;
         }
         Backend requiredBackend = request.requiredBackend();
@@ -142,7 +119,7 @@ final class Dispatcher implements BackendFactory.Listener, Execution.Listener {
             return;
         }
         ConnectionRole role = requiredBackend == null
-                ? backendSelector.select(view, request)
+                ? backendSelector.select(view, execution)
                 : requiredBackend.route().role();
         Backend backend = role == null ? null : withoutDroppedDatabase(backends.get(role));
         if (role == null) {
@@ -153,30 +130,21 @@ final class Dispatcher implements BackendFactory.Listener, Execution.Listener {
             }
             return;
         }
-        if (readGate.needsReadIndex(request, session.state(), view.writable(), session.isPeer())) {
+        if (readGate.needsReadIndex(execution, session.state(), view.writable(), session.isPeer())) {
             fetchReadIndex(view, execution);
             return;
         }
         // Check only once, because a second call could return a different result.
-        Optional<ErrPacket> refusal = checkRefusal(role, view, request);
+        Optional<ErrPacket> refusal = checkRefusal(role, view, execution);
         if (refusal.isPresent()) {
             active.fail(refusal.get());
         } else if (backend == null) {
             openBackend(role, view, execution);
         } else if (!backend.channel().isActive()) { // Nothing was sent yet, so another backend can be used.
             lossHandler.onBackendLost(backend);
-            dispatch();
+            advance();
         } else {
-            stepPending = true;
-            stepExecution = execution;
-            execution.enterPhase(Execution.Phase.SYNCING);
-            if (!beginStep(execution, backend)) {
-                stepPending = false;
-                stepExecution = null;
-                execution.stopTimer();
-                connectFailures = 0;
-                forwarder.send(execution, backend);
-            }
+            syncAndSend(execution, backend);
         }
     }
 
@@ -196,35 +164,72 @@ final class Dispatcher implements BackendFactory.Listener, Execution.Listener {
         return backend;
     }
 
-    /** Begins the first step that has work to do. Returns false if the command can be sent. */
-    private boolean beginStep(Execution execution, Backend backend) {
-        List<Step> steps = backend.route().local() ? ENGINE_STEPS : PEER_STEPS;
-        for (int i = 0; i < steps.size(); i++) { // An iterator would be allocated for each command.
-            if (steps.get(i).begin(this, execution, backend)) {
-                return true;
-            }
+    /** Begins the first step that has work to do on {@code backend}. If there is none, the request itself runs. */
+    private void syncAndSend(Execution execution, Backend backend) {
+        stepPending = true;
+        stepExecution = execution;
+        execution.enterPhase(Execution.Phase.SYNCING);
+        if (sessionSync.startNextStep(backend, execution, session.state())) {
+            return;
         }
-        return false;
+        Request request = execution.request();
+        if (request instanceof ClientCommand command) {
+            BackendPath path = backend.route().local() ? enginePath : forwardingPath;
+            if (!path.beginStep(execution, command, backend, this)) {
+                endSteps(execution);
+                path.send(execution, command, backend);
+            }
+        } else if (request instanceof Request.ProxyQuery query) {
+            runQuery(execution, query, backend);
+        } else {
+            endSteps(execution);
+            completeLogin(backend);
+        }
     }
 
-    private boolean syncSession(Execution execution, Backend backend) {
-        return sessionSync.startNextStep(backend, execution.request(), session.state());
+    private void endSteps(Execution execution) {
+        stepPending = false;
+        stepExecution = null;
+        execution.stopTimer();
+        connectFailures = 0;
     }
 
-    private boolean prepareToken(Execution execution, Backend backend) {
-        return tokens.prepare(execution.request(), backend, this::onStepCompleted);
+    private void runQuery(Execution execution, Request.ProxyQuery query, Backend backend) {
+        execution.stopTimer();
+        InternalQuery.run(backend, query.text()).thenAccept(result -> {
+            stepPending = false;
+            if (execution.isWaiting()) {
+                active.cancel();
+                query.callback().accept(result);
+            } else {
+                advance();
+            }
+        });
+    }
+
+    /** Completes a login or a change of user, which only needed a backend. */
+    private void completeLogin(Backend backend) {
+        active.cancel();
+        if (session.client().isLoggingIn()) {
+            session.state()
+                    .onResponse(backend.route().role(), backend.handshake().ok().status());
+            session.client().completeLogin(backend.handshake().ok());
+        }
     }
 
     /** Returns an error if the command must not be executed now. */
-    private Optional<ErrPacket> checkRefusal(ConnectionRole role, RoleView view, Request request) {
+    private Optional<ErrPacket> checkRefusal(ConnectionRole role, RoleView view, Execution execution) {
         if (role == ConnectionRole.READER) {
-            return readGate.staleReadError(request, session.state());
+            return readGate.staleReadError(execution, session.state());
         }
-        if (view.writable() && isFenced(request)) {
+        if (!view.writable() || !(execution.request() instanceof ClientCommand request)) {
+            return Optional.empty();
+        }
+        if (isFenced(request)) {
             return Optional.of(ProxyErrors.restoring());
         }
-        return view.writable() && request.mayNeedDiskSpace()
-                ? context.cluster().writeRefusalReason().map(ProxyErrors::diskFull)
+        return request.mayNeedDiskSpace()
+                ? session.cluster().writeRefusalReason().map(ProxyErrors::diskFull)
                 : Optional.empty();
     }
 
@@ -232,8 +237,8 @@ final class Dispatcher implements BackendFactory.Listener, Execution.Listener {
      * Returns whether a restore blocks the request. A restore blocks all writers except the cluster itself, but open
      * transactions may end.
      */
-    private boolean isFenced(Request request) {
-        return context.cluster().restoreFence().filter(RestoreFence::isClosed).isPresent()
+    private boolean isFenced(ClientCommand request) {
+        return session.cluster().restoreFence().filter(RestoreFence::isClosed).isPresent()
                 && request.mayWrite()
                 && session.login()
                         .filter(login -> login.principal().account().user().equals(ApiLogin.CLUSTER_USER))
@@ -242,112 +247,37 @@ final class Dispatcher implements BackendFactory.Listener, Execution.Listener {
 
     /** Fetches the read index for a read that must see all committed transactions. */
     private void fetchReadIndex(RoleView view, Execution execution) {
-        Request request = execution.request();
         startTimer(execution);
         Backend writer = backends.get(ConnectionRole.WRITER);
         if (view.writable()) {
             stepPending = true;
-            readGate.requestLocalReadIndex(request);
+            readGate.requestLocalReadIndex(execution);
         } else if (writer != null) {
             stepPending = true;
-            readGate.requestRemoteReadIndex(writer, request);
-        } else if (context.cluster().leaderEndpoint().isPresent()) {
+            readGate.requestRemoteReadIndex(writer, execution);
+        } else if (session.cluster().leaderEndpoint().isPresent()) {
             openBackend(ConnectionRole.WRITER, view, execution);
         }
-    }
-
-    /** Sends the request if it is one of the proxy's own queries. Returns false for a client's command. */
-    private boolean sendInternalQuery(Execution execution, Backend backend) {
-        Request request = execution.request();
-        Consumer<InternalQuery.Result> callback = request.responseHandler();
-        if (callback == null) {
-            return false;
-        }
-        execution.stopTimer();
-        InternalQuery.run(backend, request.text()).thenAccept(result -> {
-            stepPending = false;
-            if (execution.isWaiting()) {
-                active.cancel();
-                callback.accept(result);
-            } else {
-                dispatch();
-            }
-        });
-        return true;
-    }
-
-    /**
-     * Fetches {@code FOUND_ROWS()} from this follower's engine and inlines it in a statement that goes to the leader.
-     */
-    private boolean transferFoundRows(Execution execution, Backend backend) {
-        Request request = execution.request();
-        Backend reader = backends.get(ConnectionRole.READER);
-        SessionState state = session.state();
-        String sql = request.text();
-        if (reader == null
-                || reader == backend
-                || !state.selectedLocally()
-                || request.command() != CommandCode.QUERY
-                || request.isRewritten()
-                || state.charset() != ClientCharset.PLAIN
-                || !SessionReferences.usesFoundRows(sql)) {
-            return false;
-        }
-        state.recordSelect(ConnectionRole.WRITER);
-        InternalQuery.run(reader, "SELECT BINARY FOUND_ROWS()").thenAccept(result -> {
-            if (execution.isWaiting() && result.value().isPresent()) {
-                request.rewrite(
-                        sql.length(),
-                        SessionReferences.withFoundRows(
-                                sql,
-                                state.backslashEscapes(),
-                                Long.parseLong(result.value().get())));
-            }
-            onStepCompleted();
-        });
-        return true;
-    }
-
-    /**
-     * Predicts how the stored programs that the request invokes may change the session state. Returns true if their
-     * definitions must be loaded first.
-     */
-    private boolean loadStoredPrograms(Execution execution, Backend backend) {
-        Request request = execution.request();
-        Optional<StoredPrograms> programs = context.cluster().programs();
-        if (programs.isEmpty() || backend.route().role() != ConnectionRole.WRITER) {
-            return false;
-        }
-        SessionState state = session.state();
-        PreparedStatement prepared =
-                request.responseType() == ResponseStream.ResponseType.EXECUTION ? request.prepared() : null;
-        Optional<CompletionStage<?>> loading = state.programs()
-                .predictEffects(
-                        programs.get(),
-                        request.statement(),
-                        prepared == null ? request::text : prepared::text,
-                        prepared == null ? state.variables().database() : prepared.database(),
-                        state.backslashEscapes());
-        loading.ifPresent(stage -> stage.thenRunAsync(this::onStepCompleted, loop));
-        return loading.isPresent();
     }
 
     /**
      * Handles a failed step. A step can outlive its command's timeout, and its error must not fail the next command.
      */
-    private void onStepFailed(ErrPacket error) {
+    @Override
+    public void stepFailed(ErrPacket error) {
         if (stepExecution != null && stepExecution.isWaiting()) {
             stepExecution = null;
             setupRejected(error);
         } else {
-            onStepCompleted();
+            stepCompleted();
         }
     }
 
-    private void onStepCompleted() {
+    @Override
+    public void stepCompleted() {
         stepPending = false;
         stepExecution = null;
-        dispatch();
+        advance();
     }
 
     /** Releases the backends if no command is in progress and they hold no state that the session needs. */
@@ -358,8 +288,8 @@ final class Dispatcher implements BackendFactory.Listener, Execution.Listener {
         }
         Backend writer = backends.get(ConnectionRole.WRITER);
         if (writer == null || !state.insertIdUnknown()) {
-            context.metrics().increment(ProxyCounter.ENGINE_CONNECTIONS_GIVEN_BACK);
-            backends.releaseAllTo(context.pool());
+            session.metrics().increment(ProxyCounter.ENGINE_CONNECTIONS_GIVEN_BACK);
+            backends.releaseAllTo(pool);
             return;
         }
         stepPending = true;
@@ -367,18 +297,18 @@ final class Dispatcher implements BackendFactory.Listener, Execution.Listener {
             if (result.value().isPresent() && session.state() == state) {
                 state.recordInsertId(result.value().get());
                 if (active.current() == null) {
-                    context.metrics().increment(ProxyCounter.ENGINE_CONNECTIONS_GIVEN_BACK);
-                    backends.releaseAllTo(context.pool());
+                    session.metrics().increment(ProxyCounter.ENGINE_CONNECTIONS_GIVEN_BACK);
+                    backends.releaseAllTo(pool);
                 }
             }
-            onStepCompleted();
+            stepCompleted();
         });
     }
 
     private Duration timeoutFor(Request request) {
-        return request.command() < 0
-                ? context.config().timeouts().handshake().multipliedBy(4).dividedBy(5)
-                : context.config().timeouts().leaderWait();
+        return request instanceof Request.Login
+                ? session.config().timeouts().handshake().multipliedBy(4).dividedBy(5)
+                : session.config().timeouts().leaderWait();
     }
 
     private void openBackend(ConnectionRole role, RoleView view, Execution execution) {
@@ -389,7 +319,7 @@ final class Dispatcher implements BackendFactory.Listener, Execution.Listener {
         SessionSettings variables = session.state().variables();
         boolean skipDatabase =
                 // The default database may no longer exist.
-                request.statement().kind() == Kind.USE || request.isDatabaseUnavailable();
+                request.statement().kind() == Kind.USE || execution.isDatabaseUnavailable();
         stepPending = login.isPresent()
                 && backendFactory.open(
                         role,
@@ -405,7 +335,7 @@ final class Dispatcher implements BackendFactory.Listener, Execution.Listener {
             switch (lossHandler.drainPolicy(writer)) {
                 case FINISH -> {
                     if (!writer.route().local()) {
-                        scheduleClose(writer, context.config().timeouts().leaderWait());
+                        scheduleClose(writer, session.config().timeouts().leaderWait());
                     }
                 }
                 case AWAIT_OUTCOME -> scheduleClose(writer, FORMER_LEADER_GRACE);
@@ -417,12 +347,12 @@ final class Dispatcher implements BackendFactory.Listener, Execution.Listener {
 
     /** Bounds the wait for a former leader, which may be unreachable. */
     private void scheduleClose(Backend writer, Duration delay) {
-        InFlightCommand pendingCommand = active.inFlight();
+        ResponseListener pendingCommand = active.inFlight();
         var unused = loop.schedule(
                 () -> closeIfStillPending(writer, pendingCommand), delay.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private void closeIfStillPending(Backend writer, @Nullable InFlightCommand pendingCommand) {
+    private void closeIfStillPending(Backend writer, @Nullable ResponseListener pendingCommand) {
         if (active.inFlight() == pendingCommand && backends.contains(writer)) {
             lossHandler.onBackendLost(writer);
         }
@@ -435,7 +365,7 @@ final class Dispatcher implements BackendFactory.Listener, Execution.Listener {
             stepPending = false;
         }
         resetBackoff();
-        dispatch();
+        advance();
     }
 
     /** Cancels pending connection attempts, because the session is being reset, possibly with another account. */
@@ -459,7 +389,7 @@ final class Dispatcher implements BackendFactory.Listener, Execution.Listener {
     }
 
     private void startTimer(Execution execution) {
-        execution.startTimer(loop, timeoutFor(execution.request()), context.metrics().waitingForLeader, this);
+        execution.startTimer(loop, timeoutFor(execution.request()), session.metrics().waitingForLeader, this);
     }
 
     @Override
@@ -468,12 +398,12 @@ final class Dispatcher implements BackendFactory.Listener, Execution.Listener {
         if (backend.route().role() == ConnectionRole.READER) {
             session.state().position().onReaderOpened();
         }
-        onStepCompleted();
+        stepCompleted();
     }
 
     @Override
     public void lostWhileOpening() {
-        onStepCompleted();
+        stepCompleted();
     }
 
     @Override
@@ -485,7 +415,7 @@ final class Dispatcher implements BackendFactory.Listener, Execution.Listener {
         }
         if (!ProxyErrors.isConnectionLost(error)) {
             active.fail(error);
-        } else if (request.large() || (request.responseType() == null && request.command() >= 0)) {
+        } else if (request.large() || !request.hasResponse()) {
             session.client().close(); // The client is not waiting for a response.
         } else {
             session.client().refuseAndClose(error);
@@ -497,11 +427,11 @@ final class Dispatcher implements BackendFactory.Listener, Execution.Listener {
         connectionLimitError = null;
         if (failure instanceof SqlException refused && ProxyErrors.isTooManyConnections(refused.error())) {
             connectionLimitError = refused.error();
-            context.idleReaper().evictNow();
+            idleReaper.evictNow();
         } else if (failure instanceof SqlException refused
                 && ProxyErrors.isAccountLimit(refused.error())
                 && connectFailures == 0) {
-            context.pool().clear(); // Pooled backends count toward the account's limit.
+            pool.clear(); // Pooled backends count toward the account's limit.
         } else if (failure instanceof SqlException refused && !ProxyErrors.isNotLeader(refused.error())) {
             loginRefused(role, refused.error());
             return;
@@ -511,22 +441,22 @@ final class Dispatcher implements BackendFactory.Listener, Execution.Listener {
         retryTimer = loop.schedule(
                 () -> {
                     retryTimer = null;
-                    onStepCompleted();
+                    stepCompleted();
                 },
                 RETRY_MILLIS * connectFailures,
                 TimeUnit.MILLISECONDS);
     }
 
     private void loginRefused(ConnectionRole role, ErrPacket error) {
-        Request request = active.current();
-        if (request != null && role == ConnectionRole.READER) {
-            request.requiresLeader(true); // This node may not have applied what the login needs, such as the database.
-            onStepCompleted();
-        } else if (request == null || request.command() < 0) {
+        Execution execution = active.current() == null ? null : active.execution();
+        if (execution != null && role == ConnectionRole.READER) {
+            execution.requireLeader(); // This node may not have applied what the login needs, such as the database.
+            stepCompleted();
+        } else if (execution == null || execution.request() instanceof Request.Login) {
             setupRejected(error);
-        } else if (ProxyErrors.isDatabaseUnavailable(error) && !request.isDatabaseUnavailable()) {
-            request.markDatabaseUnavailable();
-            onStepCompleted();
+        } else if (ProxyErrors.isDatabaseUnavailable(error) && !execution.isDatabaseUnavailable()) {
+            execution.markDatabaseUnavailable();
+            stepCompleted();
         } else if (ProxyErrors.isLoginRefused(error)) {
             session.client().closeAfterCommand();
             setupRejected(ProxyErrors.accountChanged(error));
@@ -540,13 +470,13 @@ final class Dispatcher implements BackendFactory.Listener, Execution.Listener {
         if (stepPending) {
             startTimer(execution);
         } else {
-            dispatch();
+            advance();
         }
     }
 
     @Override
     public void expired(Execution execution, Duration waited) {
-        context.metrics().increment(ProxyCounter.LEADER_TIMEOUTS);
+        session.metrics().increment(ProxyCounter.LEADER_TIMEOUTS);
         active.fail(
                 connectionLimitError == null ? unavailableError(execution.request(), waited) : connectionLimitError);
     }
@@ -555,7 +485,7 @@ final class Dispatcher implements BackendFactory.Listener, Execution.Listener {
         if (session.isPeer()) {
             return ProxyErrors.notLeader();
         }
-        RoleView view = context.cluster().role();
+        RoleView view = session.cluster().role();
         return request.readsRows() && !view.readable()
                 ? ProxyErrors.noReader(waited, view.reason())
                 : ProxyErrors.noLeader(waited);

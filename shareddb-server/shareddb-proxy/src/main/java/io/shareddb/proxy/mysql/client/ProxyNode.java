@@ -1,0 +1,21 @@
+package io.shareddb.proxy.mysql.client;
+
+import io.shareddb.proxy.config.ProxyConfig;
+import io.shareddb.proxy.mysql.cluster.ClusterAccess;
+import io.shareddb.proxy.mysql.cluster.EngineCache;
+import io.shareddb.proxy.stats.ProxyMetrics;
+import java.util.function.Supplier;
+
+/**
+ * The node on which a proxy runs: its configuration, its place in the cluster, its engine and its counters.
+ * Thread-safe.
+ *
+ * @param configuration supplies the configuration, which may change at any time
+ */
+public record ProxyNode(
+        Supplier<ProxyConfig> configuration, ClusterAccess cluster, EngineCache engine, ProxyMetrics metrics) {
+    /** Returns the current configuration. */
+    public ProxyConfig config() {
+        return configuration.get();
+    }
+}

@@ -1,0 +1,124 @@
+package io.shareddb.proxy.mysql.execution;
+
+import io.netty.buffer.ByteBuf;
+import io.shareddb.protocol.wire.CommandCode;
+import io.shareddb.proxy.mysql.backend.Backend;
+import io.shareddb.proxy.mysql.backend.ConnectionRole;
+import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.state.PreparedStatement;
+import io.shareddb.proxy.mysql.wire.ProxyErrors;
+import io.shareddb.proxy.stats.ProxyCounter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes a client's command the last part of the way to a backend that has the session's state. {@link EnginePath}
+ * leads to this node's engine, and {@link ForwardingPath} to the leader's proxy. The command is sent unchanged, with
+ * the backend's id for a prepared statement, or in chunks while the client is still sending. Event loop only.
+ */
+abstract class BackendPath {
+    final Session session;
+    private final CurrentExecution active;
+
+    BackendPath(Session session, CurrentExecution active) {
+        this.session = session;
+        this.active = active;
+    }
+
+    /** Begins the next step that must precede {@code request}. Returns false immediately if there is none. */
+    abstract boolean beginStep(
+            Execution execution, ClientCommand request, Backend backend, Execution.StepListener step);
+
+    /** Called immediately before {@code request} is sent. Returns false if it was handled and must not be sent. */
+    boolean beforeSend(ClientCommand request, Backend backend) {
+        return true;
+    }
+
+    abstract ResponseListener newResponseListener(Execution execution, ClientCommand request, Backend backend);
+
+    /** Sends the command to {@code backend}, after {@link #beginStep} has returned false. */
+    final void send(Execution execution, ClientCommand request, Backend backend) {
+        ConnectionRole role = backend.route().role();
+        if (request.prepared() != null && !translateStatementId(request, request.prepared(), backend)) {
+            active.fail(ProxyErrors.typesMissing());
+            return;
+        }
+        if (!beforeSend(request, backend)) {
+            return;
+        }
+        session.state().lastRole(role);
+        session.metrics()
+                .increment(
+                        role == ConnectionRole.READER ? ProxyCounter.LOCAL_STATEMENTS : ProxyCounter.LEADER_STATEMENTS);
+        if (!request.hasResponse()) {
+            sendWithoutResponse(execution, request, backend);
+            return;
+        }
+        session.state().beginStatement(request.statement(), session.metrics());
+        ResponseListener response = newResponseListener(execution, request, backend);
+        execution.markSent(response);
+        response.stream().setRequestSequence(session.client().commands().lastSequence());
+        ByteBuf packet = packetFor(request, backend);
+        backend.send(packet, response.stream());
+        if (request.large()) {
+            active.longStatement().ifPresentOrElse(statement -> statement.sendTo(backend), this::streamLargeCommand);
+        }
+    }
+
+    /**
+     * Replaces the statement id in a command with the id on {@code backend}. Returns false if the command cannot be
+     * executed there.
+     */
+    private boolean translateStatementId(ClientCommand request, PreparedStatement prepared, Backend backend) {
+        Backend.ServerStatement serverStatement = backend.serverStatement(prepared.id());
+        if (serverStatement == null) {
+            return true; // The statement was never prepared on this backend, so it needs no reset.
+        }
+        ByteBuf packet = request.packet();
+        if (packet != null) {
+            PreparedStatement.setId(packet, serverStatement.id());
+        } else {
+            session.client().commands().setInt(1, (int) serverStatement.id());
+        }
+        if (request.command() == CommandCode.STMT_SEND_LONG_DATA) {
+            prepared.longDataBackend(backend);
+        }
+        return !request.isExecute()
+                || packet != null
+                || request.includesTypes()
+                || serverStatement.typesVersion() == prepared.typesVersion();
+    }
+
+    /** Returns the packet to send, which the caller owns. The request keeps its own reference for a retry. */
+    private @Nullable ByteBuf packetFor(ClientCommand request, Backend backend) {
+        PreparedStatement prepared = request.prepared();
+        ByteBuf packet = request.packet();
+        if (prepared == null || !request.isExecute()) {
+            return request.retainedPacket();
+        }
+        Backend.ServerStatement serverStatement = backend.serverStatement(prepared.id());
+        boolean hasCurrentTypes = serverStatement != null && serverStatement.typesVersion() == prepared.typesVersion();
+        prepared.lastBackend(backend);
+        backend.recordTypesSent(prepared.id(), prepared.typesVersion());
+        return packet == null || hasCurrentTypes || request.includesTypes()
+                ? request.retainedPacket()
+                : prepared.withTypes(session.channel().alloc(), request.command(), packet);
+    }
+
+    private void sendWithoutResponse(Execution execution, ClientCommand request, Backend backend) {
+        ByteBuf packet = request.takePacket();
+        if (packet != null) {
+            backend.write(packet);
+        }
+        if (request.large()) {
+            execution.markSent(newResponseListener(execution, request, backend));
+            streamLargeCommand();
+        } else {
+            session.client().finish();
+        }
+    }
+
+    private void streamLargeCommand() {
+        session.channel().config().setAutoRead(true);
+        session.client().commands().forwardLargeCommand();
+    }
+}

@@ -1,0 +1,330 @@
+package io.shareddb.proxy.mysql.execution;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.shareddb.protocol.relay.ResponseStream;
+import io.shareddb.protocol.wire.CommandCode;
+import io.shareddb.protocol.wire.Packets;
+import io.shareddb.proxy.mysql.backend.Backend;
+import io.shareddb.proxy.mysql.sql.ProxyStatement;
+import io.shareddb.proxy.mysql.sql.ReadHint;
+import io.shareddb.proxy.mysql.sql.SessionPin;
+import io.shareddb.proxy.mysql.sql.Statement;
+import io.shareddb.proxy.mysql.state.PreparedStatement;
+import io.shareddb.proxy.stats.StatementCounter;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/** A client's command, as the parser describes it. It owns its packet, which a step may rewrite. Event loop only. */
+public final class ClientCommand implements Request {
+    private static final int BODY_OFFSET = Packets.HEADER_BYTES + 1;
+    private static final int STATEMENT_ID_BYTES = 4;
+
+    private final int command;
+    private final Statement statement;
+    private final String sql;
+    private final ResponseStream.@Nullable ResponseType responseType;
+    private final boolean large;
+    private final long receivedNanos;
+    private @Nullable ByteBuf packet;
+    private String text = "";
+    private @Nullable StatementCounter counter;
+    private @Nullable PreparedStatement prepared;
+    private @Nullable Statement statementToPrepare;
+    private boolean includesTypes;
+    private boolean usesInsertId;
+    private ReadHint hint = ReadHint.NONE;
+    private @Nullable Backend requiredBackend;
+    private boolean rewritten;
+    private List<String> cleanup = List.of();
+    private @Nullable ProxyStatement leaderProxyStatement;
+
+    /**
+     * Creates a command.
+     *
+     * @param sql the statement to replay on other backends after it succeeds, or empty for none
+     * @param responseType the type of the response, or null if the command has no response
+     * @param packet the complete packet with its header, which the request then owns; null if the bytes are streamed
+     * @param large whether the bytes are streamed in chunks
+     */
+    public ClientCommand(
+            int command,
+            Statement statement,
+            String sql,
+            ResponseStream.@Nullable ResponseType responseType,
+            @Nullable ByteBuf packet,
+            boolean large) {
+        this.command = command;
+        this.statement = statement;
+        this.sql = sql;
+        this.responseType = responseType;
+        this.packet = packet;
+        this.large = large;
+        this.receivedNanos = System.nanoTime();
+    }
+
+    int command() {
+        return command;
+    }
+
+    @Override
+    public Statement statement() {
+        return statement;
+    }
+
+    public String sql() {
+        return sql;
+    }
+
+    ResponseStream.@Nullable ResponseType responseType() {
+        return responseType;
+    }
+
+    @Override
+    public boolean large() {
+        return large;
+    }
+
+    @Override
+    public boolean hasResponse() {
+        return responseType != null;
+    }
+
+    /** Returns whether the command executes a prepared statement. */
+    boolean isExecute() {
+        return command == CommandCode.STMT_EXECUTE || command == CommandCode.STMT_BULK_EXECUTE;
+    }
+
+    /** Returns the {@link System#nanoTime} at which the command was received. */
+    long receivedNanos() {
+        return receivedNanos;
+    }
+
+    /** Returns the statistics counter of this request, or null if the request is not a statement. */
+    public @Nullable StatementCounter counter() {
+        return counter;
+    }
+
+    public ClientCommand countedBy(@Nullable StatementCounter statementCounter) {
+        counter = statementCounter;
+        return this;
+    }
+
+    /** Returns whether the command may need disk space. */
+    boolean mayNeedDiskSpace() {
+        return responseType != null && statement.needsDiskSpace();
+    }
+
+    /** Returns whether the command may write or drop data. */
+    boolean mayWrite() {
+        return mayNeedDiskSpace()
+                || (responseType != null
+                        && statement.kind() == Statement.Kind.MAINTENANCE
+                        && statement.removesPins().isEmpty()
+                        && !statement.setsVariables());
+    }
+
+    @Override
+    public boolean isContinuation() {
+        return command == CommandCode.STMT_FETCH || command == CommandCode.STMT_RESET;
+    }
+
+    @Override
+    public String text() {
+        return text;
+    }
+
+    public ClientCommand withText(String statementText) {
+        text = statementText;
+        return this;
+    }
+
+    @Override
+    public @Nullable PreparedStatement prepared() {
+        return prepared;
+    }
+
+    /** Associates this request with {@code statement}. */
+    public ClientCommand withPrepared(PreparedStatement statement) {
+        prepared = statement;
+        cleanup = statement.cleanup();
+        return this;
+    }
+
+    /** Returns the classification of the statement that this request prepares, or null if it prepares none. */
+    @Nullable
+    Statement statementToPrepare() {
+        return statementToPrepare;
+    }
+
+    public ClientCommand preparing(Statement classification) {
+        statementToPrepare = classification;
+        return this;
+    }
+
+    /** Returns whether this execution includes its parameter types or needs none. */
+    boolean includesTypes() {
+        return includesTypes;
+    }
+
+    public ClientCommand withTypesIncluded(boolean value) {
+        includesTypes = value;
+        return this;
+    }
+
+    /** Returns whether this is a long statement that mentions {@code LAST_INSERT_ID()}. */
+    boolean usesInsertId() {
+        return usesInsertId;
+    }
+
+    ClientCommand usingInsertId(boolean value) {
+        usesInsertId = value;
+        return this;
+    }
+
+    /** Returns the statement if the leader's proxy answers it instead of the engine, or null otherwise. */
+    public @Nullable ProxyStatement leaderProxyStatement() {
+        return leaderProxyStatement;
+    }
+
+    public ClientCommand leaderProxyStatement(ProxyStatement proxyStatement) {
+        leaderProxyStatement = proxyStatement;
+        return this;
+    }
+
+    @Override
+    public ReadHint hint() {
+        return hint;
+    }
+
+    public ClientCommand withHint(ReadHint readHint) {
+        hint = readHint;
+        return this;
+    }
+
+    @Override
+    public @Nullable Backend requiredBackend() {
+        return requiredBackend;
+    }
+
+    public ClientCommand withRequiredBackend(Backend backend) {
+        requiredBackend = backend;
+        return this;
+    }
+
+    /**
+     * Returns a hash of the statement and its parameters that is the same in all sessions. The result is empty for very
+     * common statements such as {@code COMMIT}, and if the request does not hold its packet.
+     */
+    OptionalLong fingerprint() {
+        ByteBuf buffer = packet;
+        PreparedStatement preparedStatement = prepared;
+        boolean common =
+                switch (statement.kind()) {
+                    case BEGIN, COMMIT, ROLLBACK, SAVEPOINT, USE, KILL -> true;
+                    case READ, DML, LOAD, SET, MAINTENANCE, OTHER -> false;
+                };
+        if (common || buffer == null || responseType == null) {
+            return OptionalLong.empty();
+        }
+        // The statement id differs between sessions.
+        int offset = BODY_OFFSET + (preparedStatement == null ? 0 : STATEMENT_ID_BYTES);
+        int length = Math.max(0, buffer.readableBytes() - offset);
+        long hash = ByteBufUtil.hashCode(buffer.slice(buffer.readerIndex() + buffer.readableBytes() - length, length));
+        int text = preparedStatement == null ? command : Arrays.hashCode(preparedStatement.sql());
+        return OptionalLong.of(hash << Integer.SIZE | (text + length & 0xffff_ffffL));
+    }
+
+    /** Returns an estimate of the bytes that the session retains if this command succeeds. */
+    long retainedBytes() {
+        if (statementToPrepare != null) {
+            return (long) PreparedStatement.OVERHEAD_BYTES
+                    + text.length()
+                    + (packet == null ? 0 : packet.readableBytes());
+        }
+        return sql.length()
+                + (statement.mayPin()
+                                && statement.addsPins().stream()
+                                        .anyMatch(pin -> !pin.name().isEmpty())
+                        ? SessionPin.retainedBytes(statement.addsPins())
+                        : 0);
+    }
+
+    /** Returns a copy of the bytes after the command byte, or null if the request does not hold its packet. */
+    byte @Nullable [] body() {
+        ByteBuf buffer = packet;
+        return buffer == null
+                ? null
+                : ByteBufUtil.getBytes(
+                        buffer, buffer.readerIndex() + BODY_OFFSET, buffer.readableBytes() - BODY_OFFSET);
+    }
+
+    /** Returns the statements that the backend must execute if this request is interrupted. */
+    List<String> cleanup() {
+        return cleanup;
+    }
+
+    void cleanup(List<String> statements) {
+        cleanup = statements;
+    }
+
+    /** Returns whether the statement has already been rewritten for the engine. */
+    boolean isRewritten() {
+        return rewritten;
+    }
+
+    /**
+     * Replaces the statement at the end of the packet.
+     *
+     * @param oldBytes the length of the current statement
+     * @param sql the new statement, one character per byte
+     */
+    void rewrite(int oldBytes, String sql) {
+        ByteBuf buffer = packet;
+        if (buffer == null) {
+            throw new IllegalStateException("a command without its packet cannot be rewritten");
+        }
+        int prefixBytes = buffer.readableBytes() - oldBytes;
+        ByteBuf newPacket = buffer.alloc().buffer(prefixBytes + sql.length());
+        newPacket.writeBytes(buffer, buffer.readerIndex(), prefixBytes);
+        newPacket.writeCharSequence(sql, StandardCharsets.ISO_8859_1);
+        newPacket.setMediumLE(0, newPacket.readableBytes() - Packets.HEADER_BYTES);
+        buffer.release();
+        packet = newPacket;
+        rewritten = true;
+    }
+
+    /** Returns the packet without retaining it, or null if there is none. */
+    public @Nullable ByteBuf packet() {
+        return packet;
+    }
+
+    /**
+     * Returns a retained duplicate of the packet, which the caller must release. The request keeps the packet for a
+     * retry.
+     */
+    @Nullable
+    ByteBuf retainedPacket() {
+        ByteBuf buffer = packet;
+        return buffer == null ? null : buffer.retainedDuplicate();
+    }
+
+    /** Removes the packet from this request and transfers its ownership to the caller. */
+    @Nullable
+    ByteBuf takePacket() {
+        ByteBuf buffer = packet;
+        packet = null;
+        return buffer;
+    }
+
+    @Override
+    public void release() {
+        ByteBuf buffer = takePacket();
+        if (buffer != null) {
+            buffer.release();
+        }
+    }
+}

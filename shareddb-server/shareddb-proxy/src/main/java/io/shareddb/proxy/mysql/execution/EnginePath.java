@@ -1,0 +1,94 @@
+package io.shareddb.proxy.mysql.execution;
+
+import io.shareddb.protocol.relay.ResponseStream;
+import io.shareddb.proxy.CommitGate;
+import io.shareddb.proxy.mysql.backend.Backend;
+import io.shareddb.proxy.mysql.backend.ConnectionRole;
+import io.shareddb.proxy.mysql.client.OneShotQueries;
+import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.programs.StoredPrograms;
+import io.shareddb.proxy.mysql.state.PreparedStatement;
+import io.shareddb.proxy.mysql.state.SessionState;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The path to this node's engine. A follower's read needs no step here. The leader rewrites DDL, predicts the effects
+ * of stored programs and handles commit tokens, both for its own clients and for other nodes. Event loop only.
+ */
+final class EnginePath extends BackendPath {
+    private final ResponseListener.Events events;
+    private final TransactionTokens tokens;
+    private final CommitAttribution attribution;
+    private final CommitGate gate;
+    private final OneShotQueries queries;
+
+    EnginePath(
+            Session session,
+            CurrentExecution active,
+            ResponseListener.Events events,
+            TransactionTokens tokens,
+            CommitAttribution attribution,
+            CommitGate gate,
+            OneShotQueries queries) {
+        super(session, active);
+        this.events = events;
+        this.tokens = tokens;
+        this.attribution = attribution;
+        this.gate = gate;
+        this.queries = queries;
+    }
+
+    @Override
+    boolean beginStep(Execution execution, ClientCommand request, Backend backend, Execution.StepListener step) {
+        return backend.route().role() == ConnectionRole.WRITER
+                && (rewriteDdl(request, backend, step)
+                        || loadStoredPrograms(request, step)
+                        || tokens.prepare(request, backend, step));
+    }
+
+    private boolean rewriteDdl(ClientCommand request, Backend backend, Execution.StepListener step) {
+        return DdlRewriter.mayBeDdl(request)
+                && new DdlRewriter(session.engine(), step).begin(backend, request, session.state());
+    }
+
+    /**
+     * Predicts how the stored programs that the request invokes may change the session state. Returns true if their
+     * definitions must be loaded first.
+     */
+    private boolean loadStoredPrograms(ClientCommand request, Execution.StepListener step) {
+        Optional<StoredPrograms> programs = session.cluster().programs();
+        if (programs.isEmpty()) {
+            return false;
+        }
+        SessionState state = session.state();
+        PreparedStatement prepared =
+                request.responseType() == ResponseStream.ResponseType.EXECUTION ? request.prepared() : null;
+        Optional<CompletionStage<?>> loading = state.programs()
+                .predictEffects(
+                        programs.get(),
+                        request.statement(),
+                        prepared == null ? request::text : prepared::text,
+                        prepared == null ? state.variables().database() : prepared.database(),
+                        state.backslashEscapes());
+        loading.ifPresent(stage ->
+                stage.thenRunAsync(step::stepCompleted, session.channel().eventLoop()));
+        return loading.isPresent();
+    }
+
+    @Override
+    boolean beforeSend(ClientCommand request, Backend backend) {
+        if (backend.route().role() == ConnectionRole.WRITER) {
+            if (tokens.intercept(request, backend)) {
+                return false;
+            }
+            attribution.beforeSend();
+        }
+        return true;
+    }
+
+    @Override
+    ResponseListener newResponseListener(Execution execution, ClientCommand request, Backend backend) {
+        return new EngineResponseListener(session, events, execution, request, backend, gate, attribution, queries);
+    }
+}

@@ -1,0 +1,252 @@
+package io.shareddb.proxy.mysql.execution;
+
+import io.shareddb.log.io.FailureText;
+import io.shareddb.log.position.TransactionId;
+import io.shareddb.protocol.capability.Capability;
+import io.shareddb.protocol.capability.StatusFlag;
+import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.protocol.packet.OkPacket;
+import io.shareddb.proxy.CommitGate;
+import io.shareddb.proxy.core.CommitPolicy;
+import io.shareddb.proxy.core.FailurePolicy.Outcome;
+import io.shareddb.proxy.mysql.backend.Backend;
+import io.shareddb.proxy.mysql.backend.ConnectionRole;
+import io.shareddb.proxy.mysql.client.OneShotQueries;
+import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.cluster.CommitResolution;
+import io.shareddb.proxy.mysql.sql.Statement;
+import io.shareddb.proxy.mysql.wire.ProxyErrors;
+import io.shareddb.proxy.stats.ProxyCounter;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Follows a response of this node's engine. On the leader, it applies the commit gate: it holds an OK until the Raft
+ * log has the transaction. Event loop only.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // The event loop outlives the session.
+final class EngineResponseListener extends ResponseListener {
+    private static final Logger log = LoggerFactory.getLogger(EngineResponseListener.class);
+
+    private final CommitGate gate;
+    private final CommitAttribution attribution;
+    private final OneShotQueries queries;
+    private boolean hasResult;
+    private boolean hasCommitted;
+    private boolean storesGlobals; // True if the current OK is held until the new global settings are replicated.
+    private @Nullable TransactionId heldGtid;
+    private long heldNanos;
+    private boolean resolving;
+
+    EngineResponseListener(
+            Session session,
+            Events events,
+            Execution execution,
+            ClientCommand request,
+            Backend backend,
+            CommitGate gate,
+            CommitAttribution attribution,
+            OneShotQueries queries) {
+        super(session, events, execution, request, backend);
+        this.gate = gate;
+        this.attribution = attribution;
+        this.queries = queries;
+    }
+
+    @Override
+    boolean isHeld() {
+        return heldGtid != null;
+    }
+
+    @Override
+    long heldNanos() {
+        return heldNanos;
+    }
+
+    @Override
+    long seqToReport() {
+        boolean requested = session.isPeer()
+                || (hasCommitted
+                        && session.state().tracked().seq()
+                        && session.capabilities().has(Capability.SESSION_TRACK));
+        return requested && backend.route().role() == ConnectionRole.WRITER
+                ? session.cluster().history().committedSeq()
+                : 0;
+    }
+
+    @Override
+    boolean interceptError(ErrPacket error, boolean untouched) {
+        if (backend.route().role() == ConnectionRole.READER && untouched && requiresLeader(error) && !request.large()) {
+            backend.endResponse();
+            events.needsLeader(this);
+            return true;
+        }
+        return false;
+    }
+
+    @Override
+    boolean mayRelease(OkPacket ok, @Nullable String gtid, long seq) {
+        if (!hasResult && backend.route().role() == ConnectionRole.WRITER) {
+            attribution.onExecuted(request);
+        }
+        hasResult = true;
+        Statement statement = request.statement();
+        storesGlobals = (statement.has(Statement.Effect.SETS_GLOBALS) || statement.has(Statement.Effect.CHANGES_EVENTS))
+                && !ok.status().has(StatusFlag.MORE_RESULTS);
+        if (gtid != null && recordCommit(gtid, seq) == CommitPolicy.Check.AWAIT_LOG) {
+            hasCommitted = true;
+            session.countAsWriter();
+            if (!checkCommittedOrHold(gtid)) {
+                return false;
+            }
+        }
+        if (storesGlobals) {
+            replicateVariables();
+            return false;
+        }
+        return true;
+    }
+
+    /** Holds the OK of {@code SET GLOBAL} or of a change to scheduled events until the new values are replicated. */
+    private void replicateVariables() {
+        backend.channel().config().setAutoRead(false);
+        session.cluster()
+                .replicateVariables()
+                .thenComposeAsync(
+                        recorded -> broadcastVariables(), backend.channel().eventLoop())
+                .whenComplete((done, failure) -> backend.channel().eventLoop().execute(() -> {
+                    if (isDetached()) {
+                        return; // The client or the backend has disconnected.
+                    }
+                    backend.channel().config().setAutoRead(true);
+                    if (failure != null) {
+                        log.warn(
+                                "global variables were set, but are not yet stored for all engines: {}",
+                                FailureText.of(failure));
+                    }
+                    boolean isLeader = session.cluster().role().writable();
+                    applyStep(CommitPolicy.onVariablesStored(failure == null, isLeader));
+                }));
+    }
+
+    /**
+     * Asks the other nodes to apply the new global variables, because the client's next session may start on any node.
+     * A lagging node applies them later without being asked.
+     */
+    private CompletionStage<Void> broadcastVariables() {
+        if (!request.statement().has(Statement.Effect.SETS_GLOBALS)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        long seq = session.cluster().history().committedSeq();
+        return queries.broadcast(session, "SHOW SHAREDDB VARIABLES " + seq, OneShotQueries.PEER_TIMEOUT)
+                .thenRun(() -> {});
+    }
+
+    /**
+     * Returns whether the Raft log has committed the GTID, and otherwise holds the OK until it has. This is the
+     * leader's part of the guarantee that no client sees a commit that is missing from the log.
+     */
+    private boolean checkCommittedOrHold(String text) {
+        TransactionId gtid = session.engine().parseGtid(text);
+        if (gate.isCommitted(gtid)) {
+            session.metrics().increment(ProxyCounter.PASSED_COMMITS);
+            session.metrics().recordGateWait(0);
+            attribution.onCommitted(gtid);
+            return true;
+        }
+        long holdStartNanos = System.nanoTime();
+        heldGtid = gtid;
+        session.metrics().increment(ProxyCounter.HELD_COMMITS);
+        backend.channel().config().setAutoRead(false);
+        gate.whenCommitted(gtid).whenComplete((committed, failure) -> backend.channel()
+                .eventLoop()
+                .execute(() -> onCommitResult(gtid, holdStartNanos, failure == null && committed)));
+        return false;
+    }
+
+    private void onCommitResult(TransactionId gtid, long holdStartNanos, boolean committed) {
+        if (committed) {
+            attribution.onCommitted(gtid);
+        }
+        heldNanos = System.nanoTime() - holdStartNanos;
+        session.metrics().recordGateWait(heldNanos);
+        if (isDetached() || resolving) {
+            return; // The client or the backend has disconnected.
+        }
+        applyStep(CommitPolicy.onLogResult(committed, storesGlobals));
+    }
+
+    private void applyStep(CommitPolicy.Step step) {
+        switch (step) {
+            case RELEASE -> {
+                heldGtid = null;
+                backend.channel().config().setAutoRead(true);
+                stream().release();
+                session.client().flush();
+            }
+            case STORE_VARIABLES -> {
+                heldGtid = null;
+                replicateVariables();
+            }
+            case RESOLVE -> resolve();
+            case REPORT_UNKNOWN -> events.abandon(this, Outcome.UNKNOWN);
+        }
+    }
+
+    /**
+     * {@inheritDoc} Called when the epoch ended or the engine was lost before
+     * the log committed the transaction.
+     */
+    @Override
+    void resolve() {
+        TransactionId gtid = heldGtid;
+        if (gtid == null || resolving) {
+            return;
+        }
+        resolving = true;
+        new CommitResolution(
+                        gate,
+                        session.channel().eventLoop(),
+                        gtid,
+                        backend.route().epoch(),
+                        session.config().timeouts().leaderWait(),
+                        this::onResolved)
+                .poll();
+    }
+
+    private void onResolved(CommitResolution.Result result) {
+        if (isDetached()) {
+            stream().cancel(); // The client has disconnected.
+            return;
+        }
+        if (result != CommitResolution.Result.UNKNOWN) {
+            session.metrics().increment(ProxyCounter.RESOLVED_COMMITS);
+        }
+        boolean globalsNotStored = storesGlobals && result == CommitResolution.Result.COMMITTED;
+        switch (globalsNotStored ? CommitResolution.Result.UNKNOWN : result) {
+            case COMMITTED -> {
+                heldGtid = null;
+                stream().release();
+                session.client().flush();
+                if (!isDetached()) { // The response had further results, which will never arrive.
+                    events.abandon(this, Outcome.UNKNOWN);
+                }
+            }
+            case DROPPED -> events.abandon(this, Outcome.ROLLED_BACK);
+            case UNKNOWN -> events.abandon(this, Outcome.UNKNOWN);
+        }
+    }
+
+    /**
+     * Returns whether the command must be retried on the leader: it writes, or the session must first change its
+     * expired password, which happens on the leader.
+     */
+    private static boolean requiresLeader(ErrPacket error) {
+        return error.number() == ProxyErrors.READ_ONLY_TRANSACTION
+                || error.number() == ProxyErrors.OPTION_PREVENTS
+                || ProxyErrors.isPasswordExpired(error);
+    }
+}
