@@ -217,7 +217,7 @@ final class HandshakeHandler implements Authenticator {
         if (found != null) {
             found.onVerified().accept(principal.get().secret());
         }
-        return proxySession.open(attempt, principal.get(), isPeer(attempt));
+        return proxySession.starter().open(attempt, principal.get(), isPeer(attempt));
     }
 
     @Override
@@ -227,6 +227,6 @@ final class HandshakeHandler implements Authenticator {
             return CompletableFuture.completedFuture(Authenticator.accessDenied(attempt));
         }
         InetAddress address = address(attempt);
-        return proxySession.denyLogin(address, attempt.user(), () -> Authenticator.accessDenied(attempt));
+        return proxySession.starter().denyLogin(address, attempt.user(), () -> Authenticator.accessDenied(attempt));
     }
 }

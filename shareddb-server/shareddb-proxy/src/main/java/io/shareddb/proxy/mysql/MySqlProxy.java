@@ -38,7 +38,6 @@ import io.shareddb.proxy.mysql.cluster.ClusterAccess;
 import io.shareddb.proxy.mysql.cluster.EngineCache;
 import io.shareddb.proxy.mysql.execution.CommandExecutor;
 import io.shareddb.proxy.mysql.session.ProxySession;
-import io.shareddb.proxy.mysql.session.WorkCounter;
 import io.shareddb.proxy.mysql.sql.SessionPin;
 import io.shareddb.proxy.stats.ProxyMetrics;
 import io.shareddb.proxy.stats.StatementStatistics;
@@ -46,6 +45,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
@@ -249,7 +249,7 @@ public final class MySqlProxy implements ClientEndpoint {
 
     @Override
     public Clients clients() {
-        WorkCounter work = new WorkCounter(sessions);
+
         return new Clients() {
             @Override
             public void beforeWrites(EngineProcess engine) {
@@ -271,7 +271,11 @@ public final class MySqlProxy implements ClientEndpoint {
 
             @Override
             public CompletionStage<Work> work() {
-                return work.count();
+                // Each session answers on its event loop, so any command that starts later sees the current role.
+                return sessions.collect(session -> Optional.of(session.load()))
+                        .thenApply(loads -> new Work(
+                                Collections.frequency(loads, SessionHandle.Load.EXECUTING),
+                                Collections.frequency(loads, SessionHandle.Load.IN_TRANSACTION)));
             }
         };
     }

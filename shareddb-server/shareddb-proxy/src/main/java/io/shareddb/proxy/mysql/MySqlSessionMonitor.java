@@ -9,7 +9,6 @@ import io.shareddb.proxy.stats.Observation;
 import io.shareddb.proxy.stats.SessionActivity;
 import java.net.InetAddress;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -30,14 +29,7 @@ final class MySqlSessionMonitor implements SessionMonitor {
 
     @Override
     public CompletionStage<List<SessionActivity>> all() {
-        List<CompletableFuture<Optional<SessionActivity>>> futures = new ArrayList<>();
-        for (SessionHandle session : sessions.all()) {
-            futures.add(CompletableFuture.supplyAsync(session::activity, session.eventLoop()));
-        }
-        return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
-                .thenApply(all -> futures.stream()
-                        .flatMap(future -> future.join().stream())
-                        .toList());
+        return sessions.collect(SessionHandle::activity);
     }
 
     @Override

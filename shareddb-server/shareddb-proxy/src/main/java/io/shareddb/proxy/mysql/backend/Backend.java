@@ -36,31 +36,19 @@ public final class Backend extends ChannelInboundHandlerAdapter {
     /** Receives the events of a backend. */
     public interface Owner {
         /** Ignores all events. A pending response is still cancelled if the connection is lost. */
-        Owner NONE = new Owner() {
-            @Override
-            public void lost(Backend backend) {}
-
-            @Override
-            public void killed(Backend backend) {}
-
-            @Override
-            public void readComplete(Backend backend) {}
-
-            @Override
-            public void writabilityChanged(Backend backend) {}
-        };
+        Owner NONE = new Owner() {};
 
         /** Called when the server has closed the connection or violated the protocol. */
-        void lost(Backend backend);
+        default void lost(Backend backend) {}
 
         /** Called when the server reports that the connection was killed. */
-        void killed(Backend backend);
+        default void killed(Backend backend) {}
 
         /** Called when all available bytes have been read. */
-        void readComplete(Backend backend);
+        default void readComplete(Backend backend) {}
 
         /** Called when the channel becomes writable or unwritable. */
-        void writabilityChanged(Backend backend);
+        default void writabilityChanged(Backend backend) {}
     }
 
     /**
@@ -241,7 +229,7 @@ public final class Backend extends ChannelInboundHandlerAdapter {
                 database = schema.name();
             } else if (change instanceof SessionChange.SystemVariable variable
                     && variable.name().equals("character_set_client")) {
-                charset = SessionCharset.of(variable.value());
+                charset = javaCharset(variable.value());
             }
         }
     }
@@ -387,5 +375,31 @@ public final class Backend extends ChannelInboundHandlerAdapter {
             log.warn("closing a connection to the engine: its response cannot be handled", cause);
         }
         ctx.close();
+    }
+
+    /**
+     * Returns the Java character set for an engine's character set.
+     *
+     * @param name a value of {@code character_set_client}
+     * @return the equivalent character set, or UTF-8 if Java has none
+     */
+    private static Charset javaCharset(String name) {
+        String javaName =
+                switch (name) {
+                    case "utf8mb3", "utf8mb4" -> "UTF-8";
+                    case "latin1" -> "windows-1252"; // The engines' latin1 is really this code page.
+                    case "latin7" -> "ISO-8859-13";
+                    case "koi8r" -> "KOI8-R";
+                    case "koi8u" -> "KOI8-U";
+                    case "ujis", "eucjpms" -> "EUC-JP";
+                    case "cp932" -> "windows-31j";
+                    case "binary" -> "UTF-8"; // The engine takes the bytes as it stores identifiers.
+                    default -> name;
+                };
+        try {
+            return Charset.forName(javaName);
+        } catch (IllegalArgumentException e) { // Java has no character set with this name.
+            return StandardCharsets.UTF_8;
+        }
     }
 }

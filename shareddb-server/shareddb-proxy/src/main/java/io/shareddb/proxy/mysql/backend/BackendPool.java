@@ -273,10 +273,4 @@ public final class BackendPool implements Backend.Owner {
         remove(backend);
         backend.close();
     }
-
-    @Override
-    public void readComplete(Backend backend) {}
-
-    @Override
-    public void writabilityChanged(Backend backend) {}
 }

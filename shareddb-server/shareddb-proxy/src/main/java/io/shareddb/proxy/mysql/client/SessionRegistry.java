@@ -5,10 +5,14 @@ import io.shareddb.proxy.core.LoginSlots;
 import java.net.InetAddress;
 import java.security.SecureRandom;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 
 /**
  * The sessions of one proxy, indexed by the connection id in their greeting. Thread-safe.
@@ -113,6 +117,17 @@ public final class SessionRegistry {
 
     public Collection<SessionHandle> all() {
         return sessions.values();
+    }
+
+    /** Applies {@code query} to each session on its event loop, and collects the results that are present. */
+    public <T> CompletionStage<List<T>> collect(Function<SessionHandle, Optional<T>> query) {
+        List<CompletableFuture<Optional<T>>> results = all().stream()
+                .map(session -> CompletableFuture.supplyAsync(() -> query.apply(session), session.eventLoop()))
+                .toList();
+        return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
+                .thenApply(done -> results.stream()
+                        .flatMap(result -> result.join().stream())
+                        .toList());
     }
 
     /** Returns the number of logged-in clients, excluding peers. */

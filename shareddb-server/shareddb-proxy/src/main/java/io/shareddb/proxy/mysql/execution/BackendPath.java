@@ -11,17 +11,19 @@ import io.shareddb.proxy.stats.ProxyCounter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a client's command the last part of the way to a backend that has the session's state. {@link EnginePath}
+ * Sends a client's command to a backend that already has the session's state. {@link EnginePath}
  * leads to this node's engine, and {@link ForwardingPath} to the leader's proxy. The command is sent unchanged, with
  * the backend's id for a prepared statement, or in chunks while the client is still sending. Event loop only.
  */
 abstract class BackendPath {
     final Session session;
+    final ResponseListener.Events events;
     private final CurrentExecution active;
 
-    BackendPath(Session session, CurrentExecution active) {
+    BackendPath(Session session, CurrentExecution active, ResponseListener.Events events) {
         this.session = session;
         this.active = active;
+        this.events = events;
     }
 
     /** Begins the next step that must precede {@code request}. Returns false immediately if there is none. */

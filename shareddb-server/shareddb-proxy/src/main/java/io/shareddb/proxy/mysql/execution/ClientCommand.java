@@ -2,7 +2,7 @@ package io.shareddb.proxy.mysql.execution;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import io.shareddb.protocol.relay.ResponseStream;
+import io.shareddb.protocol.relay.ResponseStream.ResponseType;
 import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.protocol.wire.Packets;
 import io.shareddb.proxy.mysql.backend.Backend;
@@ -25,12 +25,13 @@ public final class ClientCommand implements Request {
 
     private final int command;
     private final Statement statement;
-    private final String sql;
-    private final ResponseStream.@Nullable ResponseType responseType;
+
+    private final @Nullable ResponseType responseType;
     private final boolean large;
     private final long receivedNanos;
     private @Nullable ByteBuf packet;
     private String text = "";
+    private String replaySql = "";
     private @Nullable StatementCounter counter;
     private @Nullable PreparedStatement prepared;
     private @Nullable Statement statementToPrepare;
@@ -45,24 +46,17 @@ public final class ClientCommand implements Request {
     /**
      * Creates a command.
      *
-     * @param sql the statement to replay on other backends after it succeeds, or empty for none
      * @param responseType the type of the response, or null if the command has no response
-     * @param packet the complete packet with its header, which the request then owns; null if the bytes are streamed
-     * @param large whether the bytes are streamed in chunks
+     * @param packet the complete packet with its header, which the command then owns; null if the bytes are streamed
      */
     public ClientCommand(
-            int command,
-            Statement statement,
-            String sql,
-            ResponseStream.@Nullable ResponseType responseType,
-            @Nullable ByteBuf packet,
-            boolean large) {
+            int command, Statement statement, @Nullable ResponseType responseType, @Nullable ByteBuf packet) {
         this.command = command;
         this.statement = statement;
-        this.sql = sql;
+
         this.responseType = responseType;
         this.packet = packet;
-        this.large = large;
+        this.large = packet == null;
         this.receivedNanos = System.nanoTime();
     }
 
@@ -75,11 +69,18 @@ public final class ClientCommand implements Request {
         return statement;
     }
 
-    public String sql() {
-        return sql;
+    /** Returns the statement to replay on other backends after the command has succeeded, or empty for none. */
+    String replaySql() {
+        return replaySql;
     }
 
-    ResponseStream.@Nullable ResponseType responseType() {
+    public ClientCommand withReplaySql(String sql) {
+        replaySql = sql;
+        return this;
+    }
+
+    @Nullable
+    ResponseType responseType() {
         return responseType;
     }
 
@@ -210,7 +211,7 @@ public final class ClientCommand implements Request {
         return requiredBackend;
     }
 
-    public ClientCommand withRequiredBackend(Backend backend) {
+    public ClientCommand withRequiredBackend(@Nullable Backend backend) {
         requiredBackend = backend;
         return this;
     }
@@ -245,7 +246,7 @@ public final class ClientCommand implements Request {
                     + text.length()
                     + (packet == null ? 0 : packet.readableBytes());
         }
-        return sql.length()
+        return replaySql.length()
                 + (statement.mayPin()
                                 && statement.addsPins().stream()
                                         .anyMatch(pin -> !pin.name().isEmpty())

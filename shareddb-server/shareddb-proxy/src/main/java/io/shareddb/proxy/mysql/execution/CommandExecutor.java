@@ -166,13 +166,13 @@ public final class CommandExecutor implements Backend.Owner {
     }
 
     private void streamChunk(ByteBuf bytes) {
-        ResponseListener command = active.inFlight();
-        if (command == null) {
+        ResponseListener response = active.inFlight();
+        if (response == null) {
             bytes.release();
             return;
         }
-        Channel engine = command.backend().channel();
-        command.backend().write(bytes);
+        Channel engine = response.backend().channel();
+        response.backend().write(bytes);
         if (!engine.isWritable()) {
             session.channel().config().setAutoRead(false);
         }
@@ -180,10 +180,10 @@ public final class CommandExecutor implements Backend.Owner {
 
     private void endOfStream() {
         client.updateAutoRead();
-        ResponseListener command = active.inFlight();
+        ResponseListener response = active.inFlight();
 
         Request request = active.current();
-        if (command == null) {
+        if (response == null) {
             ErrPacket error = active.takeRefusal();
             if (error != null) {
                 if (request != null && !request.hasResponse()) {
@@ -192,11 +192,11 @@ public final class CommandExecutor implements Backend.Owner {
                     client.reply(error);
                 }
             }
-        } else if (!command.request().hasResponse()) {
+        } else if (!response.request().hasResponse()) {
             active.endInFlight();
             client.finish();
         } else {
-            command.stream().setRequestSequence(client.commands().lastSequence());
+            response.stream().setRequestSequence(client.commands().lastSequence());
         }
     }
 
@@ -271,9 +271,11 @@ public final class CommandExecutor implements Backend.Owner {
         if (writable) {
             session.memory().responseDrained();
         }
-        ResponseListener command = active.inFlight();
-        if (command != null && writable && !command.isHeld()) { // Data that follows a held OK must stay in the engine.
-            command.backend().channel().config().setAutoRead(true);
+        ResponseListener response = active.inFlight();
+        if (response != null
+                && writable
+                && !response.isHeld()) { // Data that follows a held OK must stay in the engine.
+            response.backend().channel().config().setAutoRead(true);
         }
         session.nextCommand();
     }
@@ -286,9 +288,9 @@ public final class CommandExecutor implements Backend.Owner {
         if (client.channel().isWritable() || !client.channel().isActive()) {
             return;
         }
-        ResponseListener command = active.inFlight();
-        if (command != null) {
-            command.backend().channel().config().setAutoRead(false);
+        ResponseListener response = active.inFlight();
+        if (response != null) {
+            response.backend().channel().config().setAutoRead(false);
         }
         if (!session.memory().responseStalled()) {
             session.metrics().increment(ProxyCounter.SLOW_READERS_CUT);
@@ -319,8 +321,8 @@ public final class CommandExecutor implements Backend.Owner {
 
     @Override
     public void writabilityChanged(Backend backend) {
-        ResponseListener command = active.inFlight();
-        if (backend.channel().isWritable() && command != null && command.backend() == backend) {
+        ResponseListener response = active.inFlight();
+        if (backend.channel().isWritable() && response != null && response.backend() == backend) {
             if (client.commands().isForwarding()) {
                 client.channel().config().setAutoRead(true);
             }
@@ -351,18 +353,18 @@ public final class CommandExecutor implements Backend.Owner {
         }
 
         @Override
-        public void completed(ResponseListener command) {
+        public void completed(ResponseListener response) {
             PoisonQueryGuard guard = shared.poisonQueries();
             if (!guard.isEmpty()
-                    && (!command.failed() || command.backend().route().local())) {
-                command.request().fingerprint().ifPresent(guard::recordCompletion);
+                    && (!response.failed() || response.backend().route().local())) {
+                response.request().fingerprint().ifPresent(guard::recordCompletion);
             }
-            recorder.recordCompletion(command);
-            if (active.inFlight() != command) {
+            recorder.recordCompletion(response);
+            if (active.inFlight() != response) {
                 return;
             }
             active.endInFlight();
-            tokens.onCompleted(command);
+            tokens.onCompleted(response);
             if (active.isPartlySent()) {
                 client.close(); // The engine rejected a partly sent long command,
                 // so the stream is out of sync.
@@ -370,8 +372,8 @@ public final class CommandExecutor implements Backend.Owner {
             }
             active.beginTracking();
             client.withhold();
-            if (command.mayHaveChangedSession()) {
-                new SessionVariableTracker(session, command, client::finishWithheld).track(command);
+            if (response.mayHaveChangedSession()) {
+                new SessionVariableTracker(session, response, client::finishWithheld).track(response);
             } else {
                 client.finishWithheld();
             }
@@ -393,13 +395,13 @@ public final class CommandExecutor implements Backend.Owner {
         }
 
         @Override
-        public void abandon(ResponseListener command, FailurePolicy.Outcome outcome) {
-            lossHandler.abort(command, outcome);
+        public void abandon(ResponseListener response, FailurePolicy.Outcome outcome) {
+            lossHandler.abort(response, outcome);
         }
 
         @Override
-        public void disconnect(ResponseListener command) {
-            recorder.recordFailure(command.request());
+        public void disconnect(ResponseListener response) {
+            recorder.recordFailure(response.request());
             client.close();
         }
     }

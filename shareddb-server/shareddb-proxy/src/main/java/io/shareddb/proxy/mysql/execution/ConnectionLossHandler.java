@@ -79,17 +79,17 @@ final class ConnectionLossHandler {
 
     /** Handles a backend that was lost or must be closed now. */
     void onBackendLost(Backend backend) {
-        ResponseListener command = active.inFlight();
+        ResponseListener response = active.inFlight();
         boolean inTransaction = session.state().inTransaction();
         removeBackend(backend);
-        if (command == null || command.backend() != backend) {
+        if (response == null || response.backend() != backend) {
             backend.close();
-        } else if (command.isHeld()) {
+        } else if (response.isHeld()) {
             backend.detach();
-            command.resolve();
+            response.resolve();
         } else {
             active.endInFlight();
-            abandon(command, backend.route().role() == ConnectionRole.WRITER, inTransaction);
+            abandon(response, backend.route().role() == ConnectionRole.WRITER, inTransaction);
             backend.close();
         }
     }
@@ -104,12 +104,12 @@ final class ConnectionLossHandler {
     }
 
     /** Ends the command in flight with {@code outcome} and closes its backend. */
-    void abort(ResponseListener command, Outcome outcome) {
+    void abort(ResponseListener response, Outcome outcome) {
         active.endInFlight();
-        removeBackend(command.backend());
-        reportOutcome(command, outcome);
-        command.backend().close();
-        command.stream().cancel();
+        removeBackend(response.backend());
+        reportOutcome(response, outcome);
+        response.backend().close();
+        response.stream().cancel();
     }
 
     /**
@@ -134,16 +134,16 @@ final class ConnectionLossHandler {
      * Reports the outcome of a command whose backend is lost. The command is never retried, because it may have crashed
      * the engine and would crash the next one too.
      */
-    private void abandon(ResponseListener command, boolean isWriter, boolean inTransaction) {
-        if (command.backend().isLost() && !session.client().isKilled()) {
-            recordCrash(command.request());
-            if (command.backend().route().local()) {
+    private void abandon(ResponseListener response, boolean isWriter, boolean inTransaction) {
+        if (response.backend().isLost() && !session.client().isKilled()) {
+            recordCrash(response.request());
+            if (response.backend().route().local()) {
                 metrics.engineConnectionLosses.increment();
             }
         }
-        boolean mayCommit = mayCommit(command.execution(), inTransaction);
+        boolean mayCommit = mayCommit(response.execution(), inTransaction);
         reportOutcome(
-                command,
+                response,
                 FailurePolicy.onConnectionLost(session.client().isKilled(), isWriter, inTransaction, mayCommit));
     }
 
@@ -159,21 +159,21 @@ final class ConnectionLossHandler {
 
     /** Decides how to drain {@code backend}, which is connected to a former leader. */
     FailurePolicy.Drain drainPolicy(Backend backend) {
-        ResponseListener command = active.inFlight();
-        if (command == null || command.backend() != backend || command.isHeld()) {
+        ResponseListener response = active.inFlight();
+        if (response == null || response.backend() != backend || response.isHeld()) {
             return FailurePolicy.Drain.CLOSE;
         }
         boolean inTransaction = session.state().inTransaction();
         return FailurePolicy.onLeaderChange(
-                !backend.route().local(), inTransaction, mayCommit(command.execution(), inTransaction));
+                !backend.route().local(), inTransaction, mayCommit(response.execution(), inTransaction));
     }
 
     /** Reports {@code outcome} to the client for a command that is no longer in flight. */
-    private void reportOutcome(ResponseListener command, Outcome outcome) {
-        recorder.recordFailure(command.request());
+    private void reportOutcome(ResponseListener response, Outcome outcome) {
+        recorder.recordFailure(response.request());
         boolean canSendError =
-                command.stream().canSendError() && !session.client().commands().isForwarding();
-        int sequenceId = (command.stream().lastSequence() + 1) & 0xff;
+                response.stream().canSendError() && !session.client().commands().isForwarding();
+        int sequenceId = (response.stream().lastSequence() + 1) & 0xff;
         switch (outcome) {
             case KILLED -> {
                 // Engines simply close the connection. After error 1927, drivers would assume that it is still usable.

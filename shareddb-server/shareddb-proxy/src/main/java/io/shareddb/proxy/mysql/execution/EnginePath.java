@@ -17,7 +17,6 @@ import java.util.concurrent.CompletionStage;
  * of stored programs and handles commit tokens, both for its own clients and for other nodes. Event loop only.
  */
 final class EnginePath extends BackendPath {
-    private final ResponseListener.Events events;
     private final TransactionTokens tokens;
     private final CommitAttribution attribution;
     private final CommitGate gate;
@@ -31,8 +30,7 @@ final class EnginePath extends BackendPath {
             CommitAttribution attribution,
             CommitGate gate,
             OneShotQueries queries) {
-        super(session, active);
-        this.events = events;
+        super(session, active, events);
         this.tokens = tokens;
         this.attribution = attribution;
         this.gate = gate;

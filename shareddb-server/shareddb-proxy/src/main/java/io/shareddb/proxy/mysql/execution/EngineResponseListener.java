@@ -13,12 +13,12 @@ import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.client.OneShotQueries;
 import io.shareddb.proxy.mysql.client.Session;
-import io.shareddb.proxy.mysql.cluster.CommitResolution;
 import io.shareddb.proxy.mysql.sql.Statement;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import io.shareddb.proxy.stats.ProxyCounter;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +30,13 @@ import org.slf4j.LoggerFactory;
 @SuppressWarnings("FutureReturnValueIgnored") // The event loop outlives the session.
 final class EngineResponseListener extends ResponseListener {
     private static final Logger log = LoggerFactory.getLogger(EngineResponseListener.class);
+    private static final long POLL_MILLIS = 20;
+
+    private enum Resolution {
+        COMMITTED,
+        DROPPED,
+        UNKNOWN
+    }
 
     private final CommitGate gate;
     private final CommitAttribution attribution;
@@ -197,8 +204,9 @@ final class EngineResponseListener extends ResponseListener {
     }
 
     /**
-     * {@inheritDoc} Called when the epoch ended or the engine was lost before
-     * the log committed the transaction.
+     * Polls the log for the outcome, because the epoch ended or the engine was lost before the log committed the
+     * transaction. The outcome is certain once the log contains the transaction, or once a later epoch has decided
+     * without it. In the second case, every node discards the transaction.
      */
     @Override
     void resolve() {
@@ -207,26 +215,36 @@ final class EngineResponseListener extends ResponseListener {
             return;
         }
         resolving = true;
-        new CommitResolution(
-                        gate,
-                        session.channel().eventLoop(),
-                        gtid,
-                        backend.route().epoch(),
-                        session.config().timeouts().leaderWait(),
-                        this::onResolved)
-                .poll();
+        pollOutcome(
+                gtid,
+                System.nanoTime() + session.config().timeouts().leaderWait().toNanos());
     }
 
-    private void onResolved(CommitResolution.Result result) {
+    private void pollOutcome(TransactionId gtid, long deadlineNanos) {
+        long decidingEpoch = gate.decidingEpoch(); // Read the epoch first, so that a negative isCommitted is final.
+        if (gate.isCommitted(gtid)) {
+            onResolved(Resolution.COMMITTED);
+        } else if (decidingEpoch > backend.route().epoch()) {
+            onResolved(Resolution.DROPPED);
+        } else if (System.nanoTime() - deadlineNanos >= 0) {
+            onResolved(Resolution.UNKNOWN);
+        } else {
+            session.channel()
+                    .eventLoop()
+                    .schedule(() -> pollOutcome(gtid, deadlineNanos), POLL_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void onResolved(Resolution result) {
         if (isDetached()) {
             stream().cancel(); // The client has disconnected.
             return;
         }
-        if (result != CommitResolution.Result.UNKNOWN) {
+        if (result != Resolution.UNKNOWN) {
             session.metrics().increment(ProxyCounter.RESOLVED_COMMITS);
         }
-        boolean globalsNotStored = storesGlobals && result == CommitResolution.Result.COMMITTED;
-        switch (globalsNotStored ? CommitResolution.Result.UNKNOWN : result) {
+        boolean globalsNotStored = storesGlobals && result == Resolution.COMMITTED;
+        switch (globalsNotStored ? Resolution.UNKNOWN : result) {
             case COMMITTED -> {
                 heldGtid = null;
                 stream().release();

@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The steps that take the current {@link Execution} from its arrival to a backend: it is routed, gets a connection,
- * brings that up to date, and then follows a {@link BackendPath}. {@link #advance} runs after each event until the
+ * The steps that take the current {@link Execution} to a backend: routing, connecting, synchronizing the backend with
+ * the session, and sending on a {@link BackendPath}. {@link #advance} runs after each event until the
  * command is sent, and reads the node's role again each time. Event loop only.
  */
 final class ExecutionSteps implements BackendFactory.Listener, Execution.Listener, Execution.StepListener {
@@ -93,7 +93,7 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
         this.backendSelector = new BackendSelector(session);
         this.backendFactory = newBackendFactory.apply(this);
         this.readGate = new ReadGate(session, watermark, this::stepCompleted);
-        this.sessionSync = new SessionSync(readGate, this::stepCompleted, this::stepFailed);
+        this.sessionSync = new SessionSync(readGate, this);
     }
 
     /** Takes the next step toward sending the current command. */
@@ -347,13 +347,13 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
 
     /** Bounds the wait for a former leader, which may be unreachable. */
     private void scheduleClose(Backend writer, Duration delay) {
-        ResponseListener pendingCommand = active.inFlight();
+        ResponseListener pendingResponse = active.inFlight();
         var unused = loop.schedule(
-                () -> closeIfStillPending(writer, pendingCommand), delay.toMillis(), TimeUnit.MILLISECONDS);
+                () -> closeIfStillPending(writer, pendingResponse), delay.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private void closeIfStillPending(Backend writer, @Nullable ResponseListener pendingCommand) {
-        if (active.inFlight() == pendingCommand && backends.contains(writer)) {
+    private void closeIfStillPending(Backend writer, @Nullable ResponseListener pendingResponse) {
+        if (active.inFlight() == pendingResponse && backends.contains(writer)) {
             lossHandler.onBackendLost(writer);
         }
     }

@@ -19,13 +19,11 @@ import org.jspecify.annotations.Nullable;
  * Event loop only.
  */
 final class ForwardingPath extends BackendPath {
-    private final ResponseListener.Events events;
     private final PoisonQueryGuard poisonQueries;
 
     ForwardingPath(
             Session session, CurrentExecution active, ResponseListener.Events events, PoisonQueryGuard poisonQueries) {
-        super(session, active);
-        this.events = events;
+        super(session, active, events);
         this.poisonQueries = poisonQueries;
     }
 

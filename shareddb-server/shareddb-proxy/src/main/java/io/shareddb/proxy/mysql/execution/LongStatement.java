@@ -151,13 +151,13 @@ public final class LongStatement {
         } else if (result.refusal().isPresent()) {
             session.client().reply(result.refusal().get());
         } else if (command == CommandCode.QUERY) {
-            executor.accept(new ClientCommand(command, result.statement(), "", ResponseType.RESULTS, null, true)
+            executor.accept(new ClientCommand(command, result.statement(), ResponseType.RESULTS, null)
                     .usingInsertId(result.usesInsertId()));
         } else {
             Statement preparation = Statement.of(Statement.Kind.READ, Statement.Target.LEADER)
                     .addingPins(SessionPin.Reason.LONG_STATEMENT);
-            executor.accept(new ClientCommand(command, preparation, "", ResponseType.PREPARED, null, true)
-                    .preparing(result.statement()));
+            executor.accept(
+                    new ClientCommand(command, preparation, ResponseType.PREPARED, null).preparing(result.statement()));
         }
     }
 

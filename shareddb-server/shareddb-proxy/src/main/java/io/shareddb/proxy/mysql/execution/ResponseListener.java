@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Follows the response to the command of an {@link Execution}, and records its effects on the session. There is one
+/**
+ * Follows the response to the command of an {@link Execution}, and records its effects on the session. There is one
  * subclass for each {@link BackendPath}. Event loop only.
  */
 public abstract class ResponseListener implements ResponseStream.Listener {
@@ -50,16 +51,16 @@ public abstract class ResponseListener implements ResponseStream.Listener {
         void completed(ResponseListener done);
 
         /** Called when this follower's engine rejected the command without executing it. */
-        void needsLeader(ResponseListener command);
+        void needsLeader(ResponseListener response);
 
         /** Called when a former leader rejected the command without executing it. */
-        void notExecuted(ResponseListener command);
+        void notExecuted(ResponseListener response);
 
         /** Called when the response cannot be completed. The listener must report {@code outcome} to the client. */
-        void abandon(ResponseListener command, Outcome outcome);
+        void abandon(ResponseListener response, Outcome outcome);
 
         /** Called when the command failed and the session must close without an error packet. */
-        void disconnect(ResponseListener command);
+        void disconnect(ResponseListener response);
     }
 
     final Session session;
@@ -211,7 +212,7 @@ public abstract class ResponseListener implements ResponseStream.Listener {
     abstract boolean mayRelease(OkPacket ok, @Nullable String gtid, long seq);
 
     /**
-     * Handles an error that the client must not see. Returns false for any other error.
+     * Returns true if {@code error} was handled here, so that the client must not receive it.
      *
      * @param untouched whether no part of the response has been sent to the client
      */
@@ -265,7 +266,7 @@ public abstract class ResponseListener implements ResponseStream.Listener {
                 } else if (session.engine().isFenced(variable.name(), variable.value())) {
                     abortForPolicyViolation(variable.name());
                     return false;
-                } else if (request.sql().isEmpty()) {
+                } else if (request.replaySql().isEmpty()) {
                     recordVariable(variable);
                 }
                 session.state().onVariableChanged(variable.name(), variable.value());
@@ -425,7 +426,6 @@ public abstract class ResponseListener implements ResponseStream.Listener {
     @Override
     public void onComplete() {
         backend.endResponse();
-
         events.completed(this);
     }
 

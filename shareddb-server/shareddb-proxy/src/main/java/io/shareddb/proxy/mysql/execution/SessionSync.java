@@ -11,7 +11,6 @@ import io.shareddb.proxy.mysql.state.SessionSettings;
 import io.shareddb.proxy.mysql.state.SessionState;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import java.util.List;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,20 +22,11 @@ final class SessionSync {
     private static final Logger log = LoggerFactory.getLogger(SessionSync.class);
 
     private final ReadGate readGate;
-    private final Runnable onStepDone;
-    private final Consumer<ErrPacket> onError;
+    private final Execution.StepListener step;
 
-    /**
-     * Creates the synchronizer for one session.
-     *
-     * @param readGate delays reads until they satisfy their consistency level
-     * @param onStepDone called after each step that {@link #startNextStep} started
-     * @param onError called instead of {@code onStepDone} if the engine rejects a required step or is lost during it
-     */
-    SessionSync(ReadGate readGate, Runnable onStepDone, Consumer<ErrPacket> onError) {
+    SessionSync(ReadGate readGate, Execution.StepListener step) {
         this.readGate = readGate;
-        this.onStepDone = onStepDone;
-        this.onError = onError;
+        this.step = step;
     }
 
     /** Starts the next step, or returns false if no step is left. */
@@ -96,19 +86,19 @@ final class SessionSync {
      */
     private void selectDatabase(Backend backend, Execution execution, String database, SessionSettings settings) {
         if (settings.database().isEmpty()) {
-            onError.accept(ProxyErrors.noDatabase()); // A selected database cannot be deselected.
+            step.stepFailed(ProxyErrors.noDatabase()); // A selected database cannot be deselected.
             return;
         }
         InternalQuery.use(backend, database).thenAccept(response -> {
             if (response.error().isEmpty()) {
                 backend.database(database);
-                onStepDone.run();
+                step.stepCompleted();
             } else if (backend.route().role() == ConnectionRole.WRITER
                     && backend.database().isEmpty()
                     && !(execution.request() instanceof Request.Login)
                     && ProxyErrors.isDatabaseUnavailable(response.error().get())) {
                 execution.markDatabaseUnavailable();
-                onStepDone.run();
+                step.stepCompleted();
             } else {
                 onStepFailed(backend, execution, response);
             }
@@ -121,15 +111,14 @@ final class SessionSync {
             return;
         }
         if (!response.isLost() && backend.route().role() == ConnectionRole.WRITER) {
-            onError.accept(response.error().orElseThrow());
+            step.stepFailed(response.error().orElseThrow());
             return;
         }
         if (!response.isLost()) {
-            execution
-                    .requireLeader(); // The object may not be replicated here yet. The next command tries locally
-                                      // again.
+            // The object may not be replicated here yet. The next command tries locally again.
+            execution.requireLeader();
         }
-        onStepDone.run();
+        step.stepCompleted();
     }
 
     /**
@@ -142,7 +131,7 @@ final class SessionSync {
         boolean connectionLost =
                 response.error().filter(ProxyErrors::isConnectionLost).isPresent();
         if (connectionLost) {
-            onError.accept(ProxyErrors.connectionLost());
+            step.stepFailed(ProxyErrors.connectionLost());
         }
         return connectionLost;
     }
@@ -157,7 +146,7 @@ final class SessionSync {
             InternalQuery.prepare(backend, sql).thenAccept(response -> {
                 if (response.error().isEmpty()) {
                     backend.addStatement(prepared.id(), response.statementId());
-                    onStepDone.run();
+                    step.stepCompleted();
                 } else {
                     onStepFailed(backend, execution, response);
                 }
@@ -192,7 +181,7 @@ final class SessionSync {
                         error.message());
                 state.lost().markSettingLost();
             }
-            onStepDone.run();
+            step.stepCompleted();
         });
     }
 }

@@ -48,53 +48,53 @@ final class SessionVariableTracker {
      *
      * @param onComplete called when tracking is complete, possibly before {@link #track} returns
      */
-    SessionVariableTracker(Session session, ResponseListener command, Runnable onComplete) {
+    SessionVariableTracker(Session session, ResponseListener response, Runnable onComplete) {
         this.session = session;
         this.state = session.state();
-        this.backend = command.backend();
+        this.backend = response.backend();
         this.onComplete = onComplete;
     }
 
     /** Starts tracking the effects of the completed command. */
-    void track(ResponseListener command) {
-        ClientCommand request = command.request();
+    void track(ResponseListener response) {
+        ClientCommand request = response.request();
         Statement statement = request.statement();
         boolean upToDate = isUpToDate();
-        if (command.failed()) {
-            command.reported()
+        if (response.failed()) {
+            response.reported()
                     .variables()
                     .keySet()
                     .forEach(this::scheduleQuery); // These variables were set before the failure.
             if (statement.setsComputedValues()) { // An earlier statement in the same query may have set them.
                 scheduleQueries(statement, Set.of());
             }
-        } else if (!request.sql().isEmpty()) {
-            state.variables().add(statement.settingNames(), request.sql(), statement.target() == Target.LEADER);
+        } else if (!request.replaySql().isEmpty()) {
+            state.variables().add(statement.settingNames(), request.replaySql(), statement.target() == Target.LEADER);
         } else {
-            recordReported(command.reported(), statement);
+            recordReported(response.reported(), statement);
         }
         markUpToDateIf(upToDate);
-        if (!command.failed()) {
+        if (!response.failed()) {
             state.pins().removeReleasedBy(statement);
         }
         pendingLocks.addAll(state.pins().locksToVerify(statement));
-        if (command.interrupted()) {
+        if (response.interrupted()) {
             cleanup.addAll(request.cleanup());
         }
-        if (command.failed()
+        if (response.failed()
                 && backend.route().role() == ConnectionRole.WRITER
                 && (state.inTransaction()
                         || !state.lastStatus().has(StatusFlag.AUTOCOMMIT)
                         || (statement.mayCommit(true) && statement.mayPin()))) {
-            refreshTransactionStatus(command);
-        } else if (command.failed()
+            refreshTransactionStatus(response);
+        } else if (response.failed()
                 && !backend.route().local()
                 && statement.mayCommit(state.inTransaction())
                 && session.backends().contains(backend)) {
             // Non-transactional tables keep the writes of a failed statement.
-            fetchLeaderSeq().thenRun(() -> refreshProgramState(command));
+            fetchLeaderSeq().thenRun(() -> refreshProgramState(response));
         } else {
-            refreshProgramState(command);
+            refreshProgramState(response);
         }
     }
 
@@ -102,20 +102,20 @@ final class SessionVariableTracker {
      * Fetches the status flags, which an error packet lacks. The error number does not show whether a transaction is
      * open.
      */
-    private void refreshTransactionStatus(ResponseListener command) {
+    private void refreshTransactionStatus(ResponseListener response) {
         if (!session.backends().contains(backend)) {
             markSettingLost();
             runNextStep();
             return;
         }
         session.client().recordActivity(); // The backend must not be released in the meantime.
-        (backend.route().local() ? InternalQuery.ping(backend) : fetchLeaderSeq()).thenAccept(response -> {
-            if (response.error().isPresent()) {
+        (backend.route().local() ? InternalQuery.ping(backend) : fetchLeaderSeq()).thenAccept(result -> {
+            if (result.error().isPresent()) {
                 markSettingLost();
             } else {
-                state.onResponse(ConnectionRole.WRITER, response.status());
+                state.onResponse(ConnectionRole.WRITER, result.status());
             }
-            refreshProgramState(command);
+            refreshProgramState(response);
         });
     }
 
@@ -125,24 +125,24 @@ final class SessionVariableTracker {
      */
     private CompletionStage<InternalQuery.Result> fetchLeaderSeq() {
         session.client().recordActivity();
-        return InternalQuery.run(backend, "SELECT @@" + TrackedChanges.SEQ).thenApply(response -> {
-            response.value().map(Long::parseLong).ifPresent(session::recordSeen);
-            return response;
+        return InternalQuery.run(backend, "SELECT @@" + TrackedChanges.SEQ).thenApply(result -> {
+            result.value().map(Long::parseLong).ifPresent(session::recordSeen);
+            return result;
         });
     }
 
-    private void refreshProgramState(ResponseListener command) {
+    private void refreshProgramState(ResponseListener response) {
         ProgramState programs = state.programs();
-        Statement statement = command.request().statement();
+        Statement statement = response.request().statement();
         if (backend.route().local() && backend.route().role() == ConnectionRole.WRITER && programs.mayChange()) {
-            boolean maySet = command.failed() || command.reported().stateChanged();
+            boolean maySet = response.failed() || response.reported().stateChanged();
             programs.refreshLocally(
                     session.cluster().programs().orElseThrow(),
                     backend.threadId(),
                     backend.channel(),
                     maySet,
                     this::onProgramStateRefreshed);
-        } else if (!backend.route().local() && programs.mustQueryLeader(statement, command.failed())) {
+        } else if (!backend.route().local() && programs.mustQueryLeader(statement, response.failed())) {
             fetchLeaderProgramState();
         } else {
             runNextStep();
@@ -155,8 +155,8 @@ final class SessionVariableTracker {
             return;
         }
         session.client().recordActivity(); // The backend must not be released in the meantime.
-        InternalQuery.run(backend, ProgramState.STATE_QUERY).thenAccept(response -> {
-            response.value().ifPresent(state.programs()::onLeaderResponse);
+        InternalQuery.run(backend, ProgramState.STATE_QUERY).thenAccept(result -> {
+            result.value().ifPresent(state.programs()::onLeaderResponse);
             onProgramStateRefreshed();
         });
     }
@@ -271,20 +271,20 @@ final class SessionVariableTracker {
             runNextStep();
             return;
         }
-        InternalQuery.run(backend, "SELECT @@SESSION." + variable + " LIMIT 1").thenAccept(response -> {
-            if (response.isLost()) {
+        InternalQuery.run(backend, "SELECT @@SESSION." + variable + " LIMIT 1").thenAccept(result -> {
+            if (result.isLost()) {
                 markSettingLost();
-            } else if (response.error().filter(ProxyErrors::isNoSessionVariable).isPresent()) {
+            } else if (result.error().filter(ProxyErrors::isNoSessionVariable).isPresent()) {
                 runNextStep(); // Nothing was set: the engine skipped an executable comment meant for another engine.
                 return;
-            } else if (response.error().isPresent()) {
+            } else if (result.error().isPresent()) {
                 markNotReplayable();
             } else if (TrackedChanges.isTrackingVariable(variable)) {
                 trackersChanged = true;
-                state.tracked().set(variable, response.value().orElse(""), requiredVariables());
+                state.tracked().set(variable, result.value().orElse(""), requiredVariables());
             } else {
                 boolean upToDate = isUpToDate();
-                recordValue(variable, response.value(), response.numeric());
+                recordValue(variable, result.value(), result.numeric());
                 markUpToDateIf(upToDate);
             }
             runNextStep();
@@ -297,8 +297,8 @@ final class SessionVariableTracker {
             return;
         }
         InternalQuery.run(backend, "SELECT IS_USED_LOCK('" + name + "') <=> CONNECTION_ID()")
-                .thenAccept(response -> {
-                    if (response.value().filter("0"::equals).isPresent()) {
+                .thenAccept(result -> {
+                    if (result.value().filter("0"::equals).isPresent()) {
                         state.pins().removeLock(name);
                     }
                     runNextStep();
@@ -334,8 +334,8 @@ final class SessionVariableTracker {
             runNextStep();
             return;
         }
-        InternalQuery.run(backend, sql).thenAccept(response -> {
-            if (response.error().isEmpty()) {
+        InternalQuery.run(backend, sql).thenAccept(result -> {
+            if (result.error().isEmpty()) {
                 markUpToDateIf(upToDate);
             }
             runNextStep();

@@ -55,8 +55,8 @@ public final class StatementRecorder {
     }
 
     /** Records a command whose response is complete. */
-    public void recordCompletion(ResponseListener command) {
-        ClientCommand request = command.request();
+    public void recordCompletion(ResponseListener response) {
+        ClientCommand request = response.request();
         StatementCounter counter = request.counter();
         if (counter == null && !session.isPeer()) {
             return;
@@ -66,16 +66,16 @@ public final class StatementRecorder {
         if (counter != null || slow) {
             Execution execution = new Execution(
                     micros,
-                    command.backend().route().role() == ConnectionRole.WRITER,
-                    command.failed(),
-                    command.usedFullScan(),
-                    command.stream().rows(),
-                    command.rowsChanged());
+                    response.backend().route().role() == ConnectionRole.WRITER,
+                    response.failed(),
+                    response.usedFullScan(),
+                    response.stream().rows(),
+                    response.rowsChanged());
             if (counter != null) {
                 statistics.record(counter, database(), execution);
             }
             if (slow) {
-                recordSlow(request, execution, command.backend().threadId(), command.waits());
+                recordSlow(request, execution, response.backend().threadId(), response.waits());
             }
         }
     }

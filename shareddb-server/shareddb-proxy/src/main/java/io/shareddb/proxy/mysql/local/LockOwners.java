@@ -3,13 +3,10 @@ package io.shareddb.proxy.mysql.local;
 import io.shareddb.protocol.packet.TextRow;
 import io.shareddb.proxy.mysql.client.OneShotQueries;
 import io.shareddb.proxy.mysql.client.Session;
-import io.shareddb.proxy.mysql.client.SessionHandle;
 import io.shareddb.proxy.mysql.client.SessionRegistry;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
@@ -58,15 +55,7 @@ final class LockOwners {
      * session id.
      */
     static CompletionStage<List<TextRow>> localRows(SessionRegistry sessions) {
-        List<CompletableFuture<Optional<TextRow>>> rows = sessions.all().stream()
-                .map(session -> CompletableFuture.supplyAsync(() -> row(session), session.eventLoop()))
-                .toList();
-        return CompletableFuture.allOf(rows.toArray(CompletableFuture[]::new))
-                .thenApply(done ->
-                        rows.stream().flatMap(row -> row.join().stream()).toList());
-    }
-
-    private static Optional<TextRow> row(SessionHandle session) {
-        return session.writerId().map(connection -> TextRow.of(connection.toString(), Long.toString(session.id())));
+        return sessions.collect(session ->
+                session.writerId().map(connection -> TextRow.of(connection.toString(), Long.toString(session.id()))));
     }
 }

@@ -117,14 +117,10 @@ final class ProcessList {
 
     /** Returns the sessions of this node, including peer sessions. */
     CompletionStage<List<ProcessEntry>> localEntries() {
-        List<CompletableFuture<Optional<ProcessEntry>>> futures = new ArrayList<>();
-        for (SessionHandle other : sessions.all()) {
-            futures.add(CompletableFuture.supplyAsync(other::processEntry, other.eventLoop()));
-        }
+
         String user = session.account().map(account -> account.user()).orElse("");
-        return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
-                .thenCombine(engineStates(), (done, states) -> futures.stream()
-                        .flatMap(entry -> entry.join().stream())
+        return sessions.collect(SessionHandle::processEntry)
+                .thenCombine(engineStates(), (entries, states) -> entries.stream()
                         .filter(entry -> states.containsKey(0L) || entry.user().equals(user))
                         .map(entry -> entry.withState(states.getOrDefault(entry.executedBy(), entry.state())))
                         .toList());

@@ -7,7 +7,6 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.shareddb.engine.mysql.flavor.StatementPolicy;
 import io.shareddb.protocol.capability.Capability;
-import io.shareddb.protocol.capability.StatusFlag;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.relay.CommandStream;
 import io.shareddb.protocol.relay.ProtocolErrors;
@@ -137,8 +136,13 @@ final class CommandParser {
         };
     }
 
+    private static Plan reject(ByteBuf packet, ErrPacket error) {
+        packet.release();
+        return Plan.reject(error);
+    }
+
     private Plan forward(int command, Statement statement, ResponseType responseType, ByteBuf packet) {
-        return new Plan.Forward(new ClientCommand(command, statement, "", responseType, packet, false));
+        return new Plan.Forward(new ClientCommand(command, statement, responseType, packet));
     }
 
     /**
@@ -158,8 +162,7 @@ final class CommandParser {
     private Plan refresh(ByteBuf packet) {
         int offset = packet.readerIndex() + HEADER_BYTES + 1;
         if (packet.writerIndex() > offset && (packet.getUnsignedByte(offset) & REPLICATION_RESET_FLAGS) != 0) {
-            packet.release();
-            return Plan.reject(ProxyErrors.refusedCommand("COM_REFRESH of binlog or replica"));
+            return reject(packet, ProxyErrors.refusedCommand("COM_REFRESH of binlog or replica"));
         } else {
             return forward(CommandCode.REFRESH, FLUSH, ResponseType.RESULTS, packet);
         }
@@ -173,8 +176,7 @@ final class CommandParser {
         }
         String sql = session.state().charset().hideTrailingBytes(text.get());
         if (session.isReadOnly() && !ReadOnlyRules.isAllowed(sql, backslashEscapes())) {
-            packet.release();
-            return Plan.reject(ProxyErrors.readOnlySession());
+            return reject(packet, ProxyErrors.readOnlySession());
         }
         if (DumpedClusterTables.matches(sql, session.state().variables().database())) {
             return query(StatementText.replace(packet, text.get(), DumpedClusterTables.REPLACEMENT));
@@ -182,10 +184,9 @@ final class CommandParser {
         Optional<String> normalizedSql = backslashEscapes() ? ClassificationCache.normalize(sql) : Optional.empty();
         Optional<Statement> cached = normalizedSql.flatMap(classifications::find);
         if (cached.isPresent()) {
-            return new Plan.Forward(
-                    new ClientCommand(CommandCode.QUERY, cached.get(), "", ResponseType.RESULTS, packet, false)
-                            .withText(sql)
-                            .countedBy(recorder.counter(normalizedSql.get(), sql)));
+            return new Plan.Forward(new ClientCommand(CommandCode.QUERY, cached.get(), ResponseType.RESULTS, packet)
+                    .withText(sql)
+                    .countedBy(recorder.counter(normalizedSql.get(), sql)));
         }
         Optional<BinlogStatement> binlog = normalizedSql.isEmpty() ? BinlogStatement.parse(sql) : Optional.empty();
         if (sessionQueries.mayNeedRewrite(sql)) {
@@ -238,8 +239,7 @@ final class CommandParser {
             if (rest.isPresent()) {
                 return query(StatementText.replace(packet, text, rest.get()));
             } else {
-                packet.release();
-                return Plan.reject(refusal.get());
+                return reject(packet, refusal.get());
             }
         }
         boolean mayConcernProxy =
@@ -254,8 +254,8 @@ final class CommandParser {
         }
         log.trace("session {}: {}: {}", session.id(), statement, sql);
         String replaySql = statement.kind() == Kind.SET ? text : "";
-        ClientCommand request = new ClientCommand(
-                        CommandCode.QUERY, statement, replaySql, ResponseType.RESULTS, packet, false)
+        ClientCommand request = new ClientCommand(CommandCode.QUERY, statement, ResponseType.RESULTS, packet)
+                .withReplaySql(replaySql)
                 .withText(sql)
                 .countedBy(recorder.counter(normalizedSql.orElse(sql), sql));
         return new Plan.Forward(mayConcernProxy ? request.withHint(ReadHint.of(sql)) : request);
@@ -276,8 +276,8 @@ final class CommandParser {
     private Optional<Plan> planProxyStatement(String sql, String text, ByteBuf packet) {
         Optional<ProxyStatement> local = ProxyStatement.parse(sql);
         if (local.isPresent() && TransactionTokens.handles(local.get())) {
-            return Optional.of(new Plan.Forward(
-                    new ClientCommand(CommandCode.QUERY, READ_ON_LEADER, "", ResponseType.RESULTS, packet, false)
+            return Optional.of(
+                    new Plan.Forward(new ClientCommand(CommandCode.QUERY, READ_ON_LEADER, ResponseType.RESULTS, packet)
                             .leaderProxyStatement(local.get())));
         }
         Optional<Plan> result = local.flatMap(statement -> proxyStatements.execute(statement, text))
@@ -293,7 +293,7 @@ final class CommandParser {
     }
 
     private boolean backslashEscapes() {
-        return !session.state().lastStatus().has(StatusFlag.NO_BACKSLASH_ESCAPES);
+        return session.state().backslashEscapes();
     }
 
     private Optional<ErrPacket> checkPolicy(String sql) {
@@ -339,15 +339,14 @@ final class CommandParser {
                 ? Optional.of(ProxyErrors.readOnlySession())
                 : checkPolicy(sql);
         if (refusal.isPresent()) {
-            packet.release();
-            return Plan.reject(refusal.get());
+            return reject(packet, refusal.get());
         }
         Statement found = classify(sql);
-        return new Plan.Forward(new ClientCommand(
-                        CommandCode.STMT_PREPARE, preparation(found), "", ResponseType.PREPARED, packet, false)
-                .preparing(found)
-                .withText(preparation.template())
-                .withHint(ReadHint.of(sql)));
+        return new Plan.Forward(
+                new ClientCommand(CommandCode.STMT_PREPARE, preparation(found), ResponseType.PREPARED, packet)
+                        .preparing(found)
+                        .withText(preparation.template())
+                        .withHint(ReadHint.of(sql)));
     }
 
     /** Returns the classification of the prepare step, which executes nothing but needs the statement's tables. */
@@ -359,8 +358,7 @@ final class CommandParser {
         long id = statementId(packet, HEADER_BYTES + 1);
         PreparedStatement prepared = session.state().prepared().find(id);
         if (prepared == null) {
-            packet.release();
-            return Plan.reject(ProxyErrors.unknownPrepared(id, "mysqld_stmt_execute"));
+            return reject(packet, ProxyErrors.unknownPrepared(id, "mysqld_stmt_execute"));
         }
         if (prepared.isLongDataLost()) {
             packet.release();
@@ -370,7 +368,7 @@ final class CommandParser {
         trackCursor(command, packet, HEADER_BYTES);
         boolean includesTypes = prepared.recordTypes(command, packet, HEADER_BYTES);
         ClientCommand request = new ClientCommand(
-                        command, prepared.statementFor(packet), "", ResponseType.EXECUTION, packet, false)
+                        command, prepared.statementFor(packet), ResponseType.EXECUTION, packet)
                 .withPrepared(prepared)
                 .countedBy(recorder.counter(prepared))
                 .withHint(prepared.hint())
@@ -379,7 +377,7 @@ final class CommandParser {
         if (bound == null && !prepared.template().isEmpty()) {
             return executeTemplate(prepared, request, packet);
         }
-        return new Plan.Forward(bound == null ? request : request.withRequiredBackend(bound));
+        return new Plan.Forward(request.withRequiredBackend(bound));
     }
 
     private Plan executeTemplate(PreparedStatement prepared, ClientCommand request, ByteBuf packet) {
@@ -407,26 +405,22 @@ final class CommandParser {
         long id = statementId(packet, HEADER_BYTES + 1);
         PreparedStatement prepared = session.state().prepared().find(id);
         if (prepared == null) {
-            packet.release();
-            return Plan.reject(ProxyErrors.unknownPrepared(id, "mysqld_stmt_fetch"));
+            return reject(packet, ProxyErrors.unknownPrepared(id, "mysqld_stmt_fetch"));
         }
         Backend backend = prepared.lastBackend();
         if (backend == null) {
-            packet.release();
-            return Plan.reject(ProxyErrors.noCursor(prepared.id()));
+            return reject(packet, ProxyErrors.noCursor(prepared.id()));
         }
-        return new Plan.Forward(
-                new ClientCommand(CommandCode.STMT_FETCH, READ_ON_LEADER, "", ResponseType.ROWS, packet, false)
-                        .withPrepared(prepared)
-                        .withRequiredBackend(backend));
+        return new Plan.Forward(new ClientCommand(CommandCode.STMT_FETCH, READ_ON_LEADER, ResponseType.ROWS, packet)
+                .withPrepared(prepared)
+                .withRequiredBackend(backend));
     }
 
     private Plan resetStatement(ByteBuf packet) {
         long id = statementId(packet, HEADER_BYTES + 1);
         PreparedStatement prepared = session.state().prepared().find(id);
         if (prepared == null) {
-            packet.release();
-            return Plan.reject(ProxyErrors.unknownPrepared(id, "mysqld_stmt_reset"));
+            return reject(packet, ProxyErrors.unknownPrepared(id, "mysqld_stmt_reset"));
         }
         Backend backend = prepared.longDataBackend() == null ? prepared.lastBackend() : prepared.longDataBackend();
         prepared.clearLongData();
@@ -434,10 +428,9 @@ final class CommandParser {
             packet.release();
             return Plan.OK;
         }
-        return new Plan.Forward(
-                new ClientCommand(CommandCode.STMT_RESET, READ_ON_LEADER, "", ResponseType.RESULTS, packet, false)
-                        .withPrepared(prepared)
-                        .withRequiredBackend(backend));
+        return new Plan.Forward(new ClientCommand(CommandCode.STMT_RESET, READ_ON_LEADER, ResponseType.RESULTS, packet)
+                .withPrepared(prepared)
+                .withRequiredBackend(backend));
     }
 
     /**
@@ -461,11 +454,9 @@ final class CommandParser {
     }
 
     private static ClientCommand longData(PreparedStatement prepared, @Nullable ByteBuf packet) {
-        ClientCommand request = new ClientCommand(
-                        CommandCode.STMT_SEND_LONG_DATA, READ_ON_LEADER, "", null, packet, packet == null)
-                .withPrepared(prepared);
-        Backend bound = prepared.longDataBackend();
-        return bound == null ? request : request.withRequiredBackend(bound);
+        ClientCommand request =
+                new ClientCommand(CommandCode.STMT_SEND_LONG_DATA, READ_ON_LEADER, null, packet).withPrepared(prepared);
+        return request.withRequiredBackend(prepared.longDataBackend());
     }
 
     private Plan closeStatement(ByteBuf packet) {
@@ -495,12 +486,10 @@ final class CommandParser {
                     return Plan.fatal(ProxyErrors.unknownPrepared(statementId(head, 1), "mysqld_stmt_execute"));
                 }
                 trackCursor(command, head, 0);
-                ClientCommand request = new ClientCommand(
-                                command, prepared.statement(), "", ResponseType.EXECUTION, null, true)
+                ClientCommand request = new ClientCommand(command, prepared.statement(), ResponseType.EXECUTION, null)
                         .withPrepared(prepared)
                         .withTypesIncluded(prepared.recordTypes(command, head, 0));
-                Backend bound = prepared.longDataBackend();
-                return new Plan.Forward(bound == null ? request : request.withRequiredBackend(bound));
+                return new Plan.Forward(request.withRequiredBackend(prepared.longDataBackend()));
             }
             case CommandCode.STMT_SEND_LONG_DATA -> {
                 PreparedStatement prepared = session.state().prepared().find(statementId(head, 1));

@@ -8,16 +8,13 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.shareddb.engine.mysql.flavor.StatementPolicy;
 import io.shareddb.engine.mysql.sql.ClientCharset;
-import io.shareddb.protocol.handshake.LoginAttempt;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.OkPacket;
-import io.shareddb.protocol.packet.SqlException;
 import io.shareddb.protocol.relay.CommandStream;
 import io.shareddb.protocol.relay.ProtocolErrors;
 import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.protocol.wire.MalformedPacketException;
 import io.shareddb.proxy.mysql.auth.Authentication;
-import io.shareddb.proxy.mysql.auth.SessionLogin;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.backend.InternalQuery;
@@ -41,10 +38,7 @@ import io.shareddb.proxy.mysql.sql.KillStatement;
 import io.shareddb.proxy.mysql.sql.Statement;
 import io.shareddb.proxy.mysql.sql.StatementClassifier;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
-import java.net.InetAddress;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -118,19 +112,13 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
         this.handle = new RegisteredSession(session, killHandler, executor, idleTimeout);
     }
 
+    public SessionStarter starter() {
+        return starter;
+    }
+
     /** Returns the view of this session for the registry. */
     public SessionHandle handle() {
         return handle;
-    }
-
-    /** Counts a failed login, and completes with {@code error} after a delay. */
-    public CompletionStage<ErrPacket> denyLogin(InetAddress address, String user, Supplier<ErrPacket> error) {
-        return starter.denyLogin(address, user, error);
-    }
-
-    /** Opens the first backend for an authenticated client. The returned stage fails with {@link SqlException}. */
-    public CompletionStage<OkPacket> open(LoginAttempt attempt, SessionLogin.Principal principal, boolean isPeer) {
-        return starter.open(attempt, principal, isPeer);
     }
 
     @Override

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Initializes the state of a session at login, on a change of user and on a reset. Event loop only. */
 @SuppressWarnings("FutureReturnValueIgnored") // The event loop outlives the session.
-final class SessionStarter {
+public final class SessionStarter {
     private final Session session;
     private final Authentication auth;
     private final SessionRegistry sessions;
@@ -61,7 +61,7 @@ final class SessionStarter {
     }
 
     /** Counts a failed login, and completes with {@code error} after a delay. */
-    CompletionStage<ErrPacket> denyLogin(InetAddress address, String user, Supplier<ErrPacket> error) {
+    public CompletionStage<ErrPacket> denyLogin(InetAddress address, String user, Supplier<ErrPacket> error) {
         session.metrics().increment(ProxyCounter.DENIED_LOGINS);
         CompletableFuture<ErrPacket> result = new CompletableFuture<>();
         Duration delay = auth.failedLogins().recordFailure(address, user);
@@ -72,7 +72,7 @@ final class SessionStarter {
     }
 
     /** Opens the first backend for an authenticated client. The returned stage fails with {@link SqlException}. */
-    CompletionStage<OkPacket> open(LoginAttempt attempt, SessionLogin.Principal principal, boolean isPeer) {
+    public CompletionStage<OkPacket> open(LoginAttempt attempt, SessionLogin.Principal principal, boolean isPeer) {
         if (session.isClosed()) { // The client disconnected while its password was being verified.
             return CompletableFuture.failedFuture(new SqlException(ProxyErrors.shutdown()));
         }

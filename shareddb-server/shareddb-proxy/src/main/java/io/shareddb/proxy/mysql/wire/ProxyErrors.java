@@ -160,13 +160,6 @@ public final class ProxyErrors {
                 1290, "HY000", "A restore is being applied; nothing was executed. Try again when it is done");
     }
 
-    public static ErrPacket engineUnreachable(String target, String cause) {
-        return new ErrPacket(
-                OPTION_PREVENTS,
-                "HY000",
-                "no connection to " + target + ": " + cause + "; nothing was executed, try again");
-    }
-
     /**
      * Returns the error with which a node reports that it is not the leader and has executed nothing. It is sent only
      * to other nodes, never to clients.

@@ -21,10 +21,8 @@ class ExecutionTest {
     private final Execution execution = new Execution(new ClientCommand(
             CommandCode.QUERY,
             Statement.of(Statement.Kind.READ, Statement.Target.ANY),
-            "",
             ResponseStream.ResponseType.RESULTS,
-            packet,
-            false));
+            packet));
     private final LongAdder waiting = new LongAdder();
     private final List<String> events = new ArrayList<>();
 
