@@ -1,12 +1,10 @@
 package io.shareddb.protocol.auth;
 
-import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 
 /** Helpers for the message digests that every Java platform provides. Stateless. */
-public final class Digests {
+final class Digests {
     private Digests() {}
 
     /** Returns the SHA-1 digest of the concatenated parts. */
@@ -15,18 +13,8 @@ public final class Digests {
     }
 
     /** Returns the SHA-256 digest of the concatenated parts. */
-    public static byte[] sha256(byte[]... parts) {
+    static byte[] sha256(byte[]... parts) {
         return digest("SHA-256", parts);
-    }
-
-    /** Returns the SHA-256 digest of {@code text} in UTF-8, as 64 lower-case hexadecimal digits. */
-    public static String sha256Hex(String text) {
-        return HexFormat.of().formatHex(sha256(text.getBytes(StandardCharsets.UTF_8)));
-    }
-
-    /** Returns a new SHA-256 digest for incremental input. */
-    public static MessageDigest newSha256() {
-        return create("SHA-256");
     }
 
     private static MessageDigest create(String algorithm) {

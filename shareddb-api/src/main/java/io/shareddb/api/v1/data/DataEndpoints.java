@@ -56,7 +56,6 @@ public final class DataEndpoints implements EndpointGroup {
     private static final long MAX_DOCUMENT_BYTES = 64 << 20;
 
     private final SqlConnections connections;
-
     private final Function<String, SqlConnections> pointInTimeConnections;
 
     /**

@@ -29,7 +29,6 @@ public record TableStructure(
         @Nullable String charset,
         @Nullable String created,
         long rows,
-
         List<Field> columns,
         List<Index> indexes,
         List<ForeignKey> foreignKeys,

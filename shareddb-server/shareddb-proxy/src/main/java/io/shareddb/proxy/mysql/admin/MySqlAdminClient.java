@@ -31,7 +31,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
-import org.xnio.Options;
 
 /**
  * Opens JDBC sessions through this node's own MySQL client port. Callers without a database account use the cluster's
