@@ -71,8 +71,8 @@ final class Outbox implements Transport {
     }
 
     /**
-     * Sets an offset that is added to the last index of every success response, until it is reset to 0. See
-     * {@link RaftCore} for the reason.
+     * Sets an offset that is added to the last index of every success response, until it is reset to 0. {@code
+     * AppendRequestFilter} uses it for requests that it has trimmed.
      */
     void setSuccessOffset(long offset) {
         successOffset = offset;

@@ -56,44 +56,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drives the MicroRaft node. Log thread only.
+ * Drives the MicroRaft node: passes messages and calls to it, and publishes its state. Log thread only.
  *
- * <p>This package works around the following defects of MicroRaft 0.7, which were found by code review or by
- * simulation:
- *
- * <ul>
- *   <li>A re-elected leader accepts delayed responses from an earlier term, and would count entries that a follower
- *       does not have. {@link AppendResponseFilter} drops such responses.
- *   <li>A follower with entries after its latest snapshot cannot verify an append whose previous entry is at or before
- *       that snapshot, so leader and follower retry forever. {@link AppendRequestFilter} trims the append to start
- *       after the snapshot.
- *   <li>A follower keeps its entries after an installed snapshot even if they conflict, and votes based on them.
- *       Snapshots are therefore never installed; {@link CatchUp} fetches and appends the missing entries.
- *   <li>A follower whose pre-vote failed because the leader reappeared never starts another one in that term.
- *       {@link Elections} resets the pre-vote.
- *   <li>A follower that has voted but has no message from the new leader yet requests a pre-vote at its next heartbeat.
- *       A leader that has just transferred its leadership grants it, and the resulting election deposes the new leader.
- *       Such early requests are dropped ({@link Elections#isAwaitingElectionResult}).
- *   <li>A candidate that retries after a timeout is refused until the previous leader has timed out, even by nodes that
- *       voted for it. {@link #onRaftMessage} ignores leader stickiness while this node knows no leader.
- *   <li>The election timeout of an earlier candidacy can fire during a later one. {@link RaftThread} ignores it.
- *   <li>A query can join a round that started before the query arrived. {@link ReadBarriers} runs one round at a time.
- *   <li>An entry appended while a heartbeat with a query is in flight waits for the next heartbeat.
- *       {@link AppendResponseFilter} sends the entry when the response arrives.
- *   <li>A leader searches backward for the end of a follower's log, with one message per entry. Here the follower
- *       reports its last index ({@link AppendResponseFilter}).
- *   <li>A follower lowers its commit index when a reordered append has a commit index beyond the entries that it
- *       carries. {@link AppendRequestFilter} ignores that commit index.
- *   <li>A follower confuses two membership changes if it receives the second before it knows that the first is
- *       committed. The second change proves that commit, so {@link AppendRequestFilter} reports it.
- *   <li>A node that is not a voter in its own membership still counts its own vote, and a learner requests votes at
- *       startup. {@link #onRaftMessage} drops votes for such a node.
- *   <li>A leader counts responses from learners when it checks whether it still has a quorum. {@link Elections} counts
- *       voters only.
- *   <li>MicroRaft allows at most two learners, and allows membership changes during a leadership transfer.
- *       {@link MemberChanges} performs its own checks.
- *   <li>MicroRaft only logs exceptions from its tasks, even after a disk failure. {@link #fail} stops the log first.
- * </ul>
+ * <p>Messages pass through filters that work around faults of MicroRaft. The package documentation says more.
  */
 final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObserver, StateMachineAdapter.Progress {
     private static final Logger log = LoggerFactory.getLogger(RaftCore.class);
