@@ -65,7 +65,12 @@ public interface ReplicatedLog extends AutoCloseable {
     /** Allows the log to delete the segments that end at or before {@code index}. */
     void compact(long index);
 
-    /** Transfers leadership to a voter that is up to date. */
+    /**
+     * Transfers leadership to a voter that is up to date.
+     *
+     * @return a stage that completes when this node knows {@code to} as the leader; it fails if the transfer is
+     *     rejected or times out, or if the log stops first
+     */
     CompletionStage<Void> transferLeadership(NodeId to, Duration timeout);
 
     /**

@@ -623,6 +623,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         pending.clear();
         unwritten.clear();
         barriers.stop(closedException());
+        transfers.forEach(transfer -> transfer.future().completeExceptionally(closedException()));
         dependencies.onStopped().accept(closedException());
         publishedState.close();
     }
