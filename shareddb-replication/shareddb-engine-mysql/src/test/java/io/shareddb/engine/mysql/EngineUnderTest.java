@@ -39,6 +39,7 @@ public final class EngineUnderTest {
         return BINARIES.product() == EngineBinaries.Product.MYSQL;
     }
 
+    /** Returns the flavor of the engine under test. */
     public static MySqlFlavor family() {
         return isMySql() ? new OracleMySqlFlavor() : new MariaDbFlavor();
     }

@@ -61,6 +61,7 @@ public final class TestEngine implements AutoCloseable {
         return config.port();
     }
 
+    /** Returns the flavor's administration interface for this engine. */
     public MySqlAdministration administration() {
         return process.family().administer(process.access());
     }

@@ -7,7 +7,7 @@ import java.util.List;
 
 /**
  * The flavor-specific parts of reading the leader's binlog: the commands to send and the framing of transactions.
- * Stateless.
+ * Stateless, so all captures of a flavor share one instance.
  */
 public interface CaptureDialect {
     /** Returns the statements to send first. The engine responds to each with OK. */

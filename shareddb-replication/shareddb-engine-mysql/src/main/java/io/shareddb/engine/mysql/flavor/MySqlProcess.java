@@ -51,6 +51,7 @@ public interface MySqlProcess extends EngineProcess {
     /** Makes the DDL that the applier has finished durable. Blocks for as long as the disk takes. */
     default void syncDdl() {}
 
+    /** Returns the server's flavor, which supplies its dialects. */
     @Override
     MySqlFlavor family();
 
