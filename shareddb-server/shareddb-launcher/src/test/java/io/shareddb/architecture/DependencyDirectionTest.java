@@ -10,6 +10,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 
 import com.tngtech.archunit.lang.ArchRule;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ForkJoinPool;
 import java.util.function.Supplier;
@@ -24,6 +25,7 @@ class DependencyDirectionTest {
     private static final String CLUSTER = "io.shareddb.cluster..";
     private static final String API = "io.shareddb.api..";
     private static final String PROXY = "io.shareddb.proxy..";
+    private static final String MYSQL_PROXY = "io.shareddb.proxy.mysql..";
     private static final String NODE = "io.shareddb.node..";
     private static final String LAUNCHER = "io.shareddb.launcher..";
 
@@ -59,7 +61,7 @@ class DependencyDirectionTest {
                         .and(not(resideInAPackage(MYSQL))))
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage(PROTOCOL, MYSQL, "io.shareddb.proxy.mysql.."));
+                .resideInAnyPackage(PROTOCOL, MYSQL, MYSQL_PROXY));
         check(noClasses()
                 .that(resideInAnyPackage(LOG, ENGINE, CLUSTER, "io.shareddb.proxy.core..")
                         .and(not(resideInAnyPackage(MYSQL, "io.shareddb.engine.sql"))))
@@ -74,6 +76,22 @@ class DependencyDirectionTest {
         forbid("io.shareddb.node.config..", MYSQL);
         forbid("io.shareddb.node.layout..", MYSQL);
         forbid(LAUNCHER, MYSQL);
+    }
+
+    @Test
+    void apiNodeAndLauncherUseNoMySqlPackage() {
+        for (String module : List.of(API, NODE, LAUNCHER)) {
+            forbid(module, PROTOCOL, MYSQL, MYSQL_PROXY, "com.mysql..");
+        }
+    }
+
+    @Test
+    void onlyTheMySqlPartOfTheProxyUsesMySqlPackages() {
+        check(noClasses()
+                .that(resideInAPackage(PROXY).and(not(resideInAPackage(MYSQL_PROXY))))
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(PROTOCOL, MYSQL, MYSQL_PROXY, "com.mysql.."));
     }
 
     @Test
