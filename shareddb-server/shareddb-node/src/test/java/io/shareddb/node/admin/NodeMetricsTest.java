@@ -8,6 +8,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.proxy.mysql.sql.SessionPin;
+import io.shareddb.proxy.mysql.sql.StatementDigest;
 import io.shareddb.proxy.stats.Execution;
 import io.shareddb.proxy.stats.ProxyCounter;
 import io.shareddb.proxy.stats.ProxyMetrics;
@@ -48,7 +49,8 @@ class NodeMetricsTest {
     private static final Pattern METRIC = Pattern.compile("\\b(shareddb|jvm|process|system)_[a-z0-9_]+");
 
     private final ProxyMetrics proxy = new ProxyMetrics(SessionPin.Reason.labels());
-    private final StatementStatistics statements = new StatementStatistics(10, System::currentTimeMillis);
+    private final StatementStatistics statements =
+            new StatementStatistics(10, StatementDigest::of, System::currentTimeMillis);
     private final EngineMonitor engine = new EngineMonitor(Optional::empty);
     private final Histogram sync = new Histogram(2);
     private final NodeMetrics metrics = new NodeMetrics(

@@ -39,6 +39,7 @@ import io.shareddb.proxy.mysql.cluster.EngineCache;
 import io.shareddb.proxy.mysql.execution.CommandExecutor;
 import io.shareddb.proxy.mysql.session.ProxySession;
 import io.shareddb.proxy.mysql.sql.SessionPin;
+import io.shareddb.proxy.mysql.sql.StatementDigest;
 import io.shareddb.proxy.stats.ProxyMetrics;
 import io.shareddb.proxy.stats.StatementStatistics;
 import java.io.IOException;
@@ -84,7 +85,8 @@ public final class MySqlProxy implements ClientEndpoint {
     private final SessionRegistry sessions;
     private final BackendPool pool;
     private final AppliedWatermark watermark;
-    private final StatementStatistics statistics = new StatementStatistics(MAX_DIGESTS, System::currentTimeMillis);
+    private final StatementStatistics statistics =
+            new StatementStatistics(MAX_DIGESTS, StatementDigest::of, System::currentTimeMillis);
     private final NodeMemory memory = new NodeMemory(Runtime.getRuntime().maxMemory());
     private final ProxySession.Factory sessionFactory;
     private final EventLoopGroup loops;

@@ -1,6 +1,5 @@
 package io.shareddb.proxy.stats;
 
-import io.shareddb.proxy.mysql.sql.StatementDigest;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -13,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
- * Counts the statements of the last week by their {@linkplain StatementDigest digest}. Thread-safe; counting takes tens
+ * Counts the statements of the last week by their {@linkplain Digester digest}. Thread-safe; counting takes tens
  * of nanoseconds and does not block.
  *
  * <p>Memory is bounded, because the least used digests are counted as {@link #OTHERS}. Totals are kept per interval. An
@@ -33,6 +32,7 @@ public final class StatementStatistics {
     private static final int MAX_KEY_LENGTH = 1_000;
 
     private final int maxDigests;
+    private final Digester digester;
     private final LongSupplier clock;
     private final Map<String, StatementCounter> counters = new ConcurrentHashMap<>();
     // The key is the normalized or the original SQL.
@@ -62,14 +62,22 @@ public final class StatementStatistics {
         }
     }
 
+    /** Reduces a statement to its digest, which is its text without the literals. Thread-safe. */
+    @FunctionalInterface
+    public interface Digester {
+        /** Returns the digest of {@code sql}, in whose strings a backslash escapes if {@code backslashEscapes}. */
+        String digest(String sql, boolean backslashEscapes);
+    }
+
     /**
      * Creates empty statistics.
      *
      * @param maxDigests the maximum number of digests that have their own counter at one time
      * @param clock the wall clock, like {@link System#currentTimeMillis}
      */
-    public StatementStatistics(int maxDigests, LongSupplier clock) {
+    public StatementStatistics(int maxDigests, Digester digester, LongSupplier clock) {
         this.maxDigests = maxDigests;
+        this.digester = digester;
         this.clock = clock;
         this.slow = new SlowStatements(clock);
         this.intervalStartMillis = clock.getAsLong();
@@ -87,7 +95,7 @@ public final class StatementStatistics {
         if (found != null && !found.isRetired()) {
             return found;
         }
-        String digest = StatementDigest.of(sql, backslashEscapes);
+        String digest = digester.digest(sql, backslashEscapes);
         StatementCounter counter = counters.get(digest);
         if (counter == null) {
             counter = add(digest);

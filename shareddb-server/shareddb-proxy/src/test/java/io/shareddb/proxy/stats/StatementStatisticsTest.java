@@ -2,6 +2,7 @@ package io.shareddb.proxy.stats;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.shareddb.proxy.mysql.sql.StatementDigest;
 import io.shareddb.proxy.stats.StatementStatistics.Interval;
 import java.time.Duration;
 import java.util.HashMap;
@@ -14,7 +15,7 @@ class StatementStatisticsTest {
     private static final Execution FAST = new Execution(100, true, false, false, 1, 0);
 
     private final AtomicLong clock = new AtomicLong(Duration.ofDays(20_000).toMillis());
-    private final StatementStatistics statistics = new StatementStatistics(10, clock::get);
+    private final StatementStatistics statistics = new StatementStatistics(10, StatementDigest::of, clock::get);
 
     private void run(String sql, Execution execution) {
         statistics.record(statistics.counter(sql, sql, true), "shop", execution);
