@@ -364,4 +364,47 @@ public final class Bootstrap {
     private static String describe(List<Member> members) {
         return String.join(", ", members.stream().map(Member::describe).toList());
     }
+
+    /**
+     * The bootstrap settings, which must be the same on all nodes of a cluster.
+     *
+     * @param clusterName the name that keeps nodes of different clusters apart
+     * @param clusterSize the number of new nodes that form the cluster, 1 to 9
+     * @param pollInterval the interval between two polls of the peers
+     * @param adopt the name of the node whose database the cluster starts with; if empty, the only node that holds
+     *     data, if
+     *     any
+     */
+    public record BootstrapConfig(String clusterName, int clusterSize, Duration pollInterval, String adopt) {
+        public BootstrapConfig {
+            if (clusterName.isBlank()) {
+                throw new IllegalArgumentException("clusterName: '" + clusterName + "' (expected: a name)");
+            }
+            if (clusterSize < 1 || clusterSize > 9) {
+                throw new IllegalArgumentException("clusterSize: " + clusterSize + " (expected: 1 to 9)");
+            }
+        }
+    }
+
+    /** The engine of a node that is not a cluster member yet. Thread-safe. */
+    public interface BootstrapEngine {
+        /** Returns the result of the last examination of the engine, or empty if there is none yet. */
+        Optional<EngineProbeResult> probeResult();
+
+        /**
+         * Starts computing a digest of the engine's data, because another node's engine also holds data. Returns
+         * immediately. Idempotent.
+         */
+        void startComparison();
+    }
+
+    /**
+     * Thrown when this node cannot become a cluster member without manual intervention. The message states the problem
+     * and the remedy.
+     */
+    public static final class BootstrapException extends RuntimeException {
+        public BootstrapException(String message) {
+            super(message);
+        }
+    }
 }

@@ -3,7 +3,9 @@ package io.shareddb.cluster.discovery;
 import io.shareddb.cluster.member.PeerAddress;
 import io.shareddb.log.io.FailureText;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -68,6 +70,35 @@ public final class CachedDiscovery implements Discovery {
         if (!error.equals(lastError)) {
             log.warn("cannot resolve {}, using the last result ({}): {}", directory.describe(), cachedAddresses, error);
             lastError = error;
+        }
+    }
+
+    /**
+     * A DNS name with one address record per node, such as the name of a headless service. Thread-safe.
+     *
+     * @param name the name to pass to the resolver
+     * @param port the port of the cluster API on all nodes
+     * @param resolver performs the DNS lookup
+     */
+    public record DnsDirectory(String name, int port, Resolver resolver) implements Directory {
+        /** Resolves a DNS name. */
+        @FunctionalInterface
+        public interface Resolver {
+            InetAddress[] resolve(String name) throws IOException;
+        }
+
+        @Override
+        public Set<PeerAddress> lookup() throws IOException {
+            Set<PeerAddress> found = new LinkedHashSet<>();
+            for (InetAddress address : resolver.resolve(name)) {
+                found.add(new PeerAddress(address.getHostAddress(), port));
+            }
+            return found;
+        }
+
+        @Override
+        public String describe() {
+            return "dns:" + name;
         }
     }
 }

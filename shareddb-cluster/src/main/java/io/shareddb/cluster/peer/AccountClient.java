@@ -1,6 +1,9 @@
 package io.shareddb.cluster.peer;
 
 import io.shareddb.cluster.member.PeerAddress;
+import io.shareddb.cluster.peer.AccountClient.PasswordRequest;
+import io.shareddb.engine.spi.EngineAccount;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -12,4 +15,44 @@ public interface AccountClient {
 
     /** Asks the leader to change a password. */
     CompletionStage<PasswordResult> setPassword(PeerAddress leader, PasswordRequest request);
+
+    /**
+     * A request for the accounts on another node's engine that may match a client.
+     *
+     * @param user the user name that the client sent
+     */
+    record AccountQuery(String user) {}
+
+    /**
+     * The accounts of an engine, sent to a node whose own engine is not running.
+     *
+     * @param accounts the accounts, in no particular order
+     */
+    record AccountResponse(List<EngineAccount> accounts) {
+        public AccountResponse {
+            accounts = List.copyOf(accounts);
+        }
+    }
+
+    /**
+     * A request to set an account's password. If the account does not exist, it is created with all privileges.
+     *
+     * @param user the user name
+     * @param host the host part of {@code user@host}
+     * @param password the new password
+     */
+    record PasswordRequest(String user, String host, String password) {
+        /** Returns {@code user@host}, omitting the password. */
+        @Override
+        public String toString() {
+            return user + "@" + host;
+        }
+    }
+
+    /**
+     * The result of a {@link PasswordRequest}.
+     *
+     * @param created whether the account had to be created
+     */
+    record PasswordResult(boolean created) {}
 }

@@ -1,5 +1,6 @@
 package io.shareddb.cluster.peer;
 
+import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.NodeId;
 import org.jspecify.annotations.Nullable;
@@ -103,5 +104,47 @@ public record NodeStatus(
                 engine,
                 diskStatus,
                 copyPercent);
+    }
+
+    /**
+     * A description of a node's engine, for display.
+     *
+     * @param product {@code MariaDB} or {@code MySQL}
+     * @param version the version that the engine reports
+     * @param pid the process id, or 0 if the engine is external or not running
+     * @param port the engine's TCP port
+     */
+    public record EngineSummary(String product, String version, long pid, int port) {
+        /** Returns the product and version, which determine compatibility with other nodes. */
+        public EngineKind kind() {
+            return EngineKind.of(product, version);
+        }
+    }
+
+    /**
+     * The status of the disk that holds a node's data directory.
+     *
+     * @param level the health of the disk
+     * @param freeBytes the space available to the node
+     * @param totalBytes the size of the disk
+     * @param logBytes the space used by the Raft log
+     */
+    public record DiskStatus(DiskLevel level, long freeBytes, long totalBytes, long logBytes) {}
+
+    /** The health of a node's disk, ordered from best to worst. */
+    public enum DiskLevel {
+        /** The disk has enough free space. */
+        OK,
+        /** Free space is low and needs attention. The node retains only the minimum of transaction history. */
+        WARN,
+        /** Free space is too low. Writes are refused until space is freed. */
+        REFUSE,
+        /** The disk is not writable or does not respond. */
+        FAILED;
+
+        /** Returns whether writes are allowed at this level. */
+        public boolean acceptsWrites() {
+            return this == OK || this == WARN;
+        }
     }
 }

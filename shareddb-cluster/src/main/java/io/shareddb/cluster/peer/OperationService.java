@@ -1,6 +1,8 @@
 package io.shareddb.cluster.peer;
 
+import io.shareddb.log.NodeId;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The cluster operations that a node offers. Thread-safe and non-blocking. Every stage fails with
@@ -23,4 +25,44 @@ public interface OperationService {
      * @return a stage that completes with {@code request} when the removal is committed
      */
     CompletionStage<RemoveRequest> remove(RemoveRequest request);
+
+    /**
+     * A request to the leader for a switchover.
+     *
+     * @param to the name or id of the new leader, or null for the best candidate
+     * @param force whether to abort client work if client activity never pauses
+     */
+    record TransferRequest(@Nullable String to, boolean force) {}
+
+    /**
+     * The result of a switchover. The new leader may need a moment before it accepts writes.
+     *
+     * @param leader the new leader
+     */
+    record TransferResult(NodeId leader) {}
+
+    /**
+     * A request that a node leave leadership to other nodes, until the drain is canceled or the node's process exits.
+     *
+     * @param node the name or id of the node
+     * @param on true to drain the node, false to cancel the drain
+     */
+    record DrainRequest(String node, boolean on) {}
+
+    /**
+     * A request to the leader to remove a node permanently.
+     *
+     * @param node the name or id of the node
+     * @param force whether to remove the node even if too few of the remaining nodes are reachable
+     * @param replacing the reason if the node requests its own removal in order to rejoin under a new id, or null for
+     *     an
+     *     administrator's request
+     */
+    record RemoveRequest(
+            String node, boolean force, @Nullable String replacing) {
+        /** Creates an administrator's request. */
+        public RemoveRequest(String node, boolean force) {
+            this(node, force, null);
+        }
+    }
 }

@@ -1,7 +1,7 @@
 package io.shareddb.cluster.role;
 
-import io.shareddb.cluster.peer.EngineSummary;
 import io.shareddb.cluster.peer.NodeStatus;
+import io.shareddb.cluster.peer.NodeStatus.EngineSummary;
 import io.shareddb.cluster.peer.NodeStatusSource;
 import io.shareddb.cluster.repair.SnapshotInstaller;
 import io.shareddb.cluster.role.health.AppliedSeq;

@@ -1,12 +1,16 @@
 package io.shareddb.cluster.role;
 
 import io.shareddb.cluster.peer.PeerStatus;
+import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a node serves reads while it knows no leader, and describes that condition. Thread-safe and
@@ -77,5 +81,37 @@ public final class StaleReadPolicy {
         int voterCount = currentMembers.voters().size();
         return ", " + reachableVoters + " of " + voterCount + " voters reachable (a quorum is " + (voterCount / 2 + 1)
                 + ")";
+    }
+
+    /** Tracks how long this node has been without a known leader, based on its role updates. Thread-safe. */
+    public static final class LeaderlessTimer implements Consumer<RoleView> {
+        private final LongSupplier nanoTime;
+        private volatile @Nullable Long sinceNanos;
+
+        /**
+         * Creates a tracker that starts without a known leader.
+         *
+         * @param nanoTime a monotonic clock, in nanoseconds
+         */
+        public LeaderlessTimer(LongSupplier nanoTime) {
+            this.nanoTime = nanoTime;
+            this.sinceNanos = nanoTime.getAsLong();
+        }
+
+        /** Handles a role update. Must be called from a single thread. */
+        @Override
+        public void accept(RoleView view) {
+            if (view.leader().isPresent()) {
+                sinceNanos = null;
+            } else if (sinceNanos == null) {
+                sinceNanos = nanoTime.getAsLong();
+            }
+        }
+
+        /** Returns how long no leader has been known, or empty while one is known. */
+        public Optional<Duration> duration() {
+            Long since = sinceNanos;
+            return since == null ? Optional.empty() : Optional.of(Duration.ofNanos(nanoTime.getAsLong() - since));
+        }
     }
 }

@@ -1,6 +1,6 @@
 package io.shareddb.cluster.storage;
 
-import io.shareddb.cluster.peer.DiskLevel;
+import io.shareddb.cluster.peer.NodeStatus.DiskLevel;
 import io.shareddb.log.io.FailureText;
 import java.io.IOException;
 import org.slf4j.Logger;

@@ -1,9 +1,9 @@
 package io.shareddb.cluster.storage;
 
 import io.shareddb.cluster.member.NodeKind;
-import io.shareddb.cluster.peer.DiskLevel;
-import io.shareddb.cluster.peer.DiskStatus;
 import io.shareddb.cluster.peer.NodeStatus;
+import io.shareddb.cluster.peer.NodeStatus.DiskLevel;
+import io.shareddb.cluster.peer.NodeStatus.DiskStatus;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.LogSegment;

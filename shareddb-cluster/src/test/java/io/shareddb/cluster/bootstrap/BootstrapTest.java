@@ -9,7 +9,7 @@ import io.shareddb.cluster.member.LocalNode;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.member.StateException;
-import io.shareddb.cluster.peer.JoinResult;
+import io.shareddb.cluster.peer.OperationClient.JoinResult;
 import io.shareddb.engine.ContentDigest;
 import io.shareddb.engine.EngineContent;
 import io.shareddb.engine.EngineKind;

@@ -2,6 +2,7 @@ package io.shareddb.cluster.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.shareddb.cluster.discovery.CachedDiscovery.DnsDirectory;
 import io.shareddb.cluster.member.PeerAddress;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

@@ -1,8 +1,8 @@
 package io.shareddb.cluster.examples;
 
 import io.shareddb.cluster.bootstrap.Bootstrap;
-import io.shareddb.cluster.bootstrap.BootstrapConfig;
-import io.shareddb.cluster.bootstrap.BootstrapEngine;
+import io.shareddb.cluster.bootstrap.Bootstrap.BootstrapConfig;
+import io.shareddb.cluster.bootstrap.Bootstrap.BootstrapEngine;
 import io.shareddb.cluster.discovery.StaticPeers;
 import io.shareddb.cluster.member.FileStateStore;
 import io.shareddb.cluster.member.LocalNode;
@@ -13,15 +13,15 @@ import io.shareddb.cluster.peer.NodeStatusSource;
 import io.shareddb.cluster.peer.OperationClient;
 import io.shareddb.cluster.peer.PeerClient;
 import io.shareddb.cluster.peer.PeerStatus;
-import io.shareddb.cluster.repair.SnapshotFetcher;
 import io.shareddb.cluster.repair.SnapshotInstaller;
-import io.shareddb.cluster.role.LeaderlessTimer;
+import io.shareddb.cluster.repair.SnapshotInstaller.SnapshotFetcher;
 import io.shareddb.cluster.role.NodeRole;
 import io.shareddb.cluster.role.Role;
 import io.shareddb.cluster.role.RoleDependencies;
 import io.shareddb.cluster.role.RoleSettings;
 import io.shareddb.cluster.role.RoleStatus;
 import io.shareddb.cluster.role.StaleReadPolicy;
+import io.shareddb.cluster.role.StaleReadPolicy.LeaderlessTimer;
 import io.shareddb.cluster.role.loop.SingleThreadRoleExecutor;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.RelayAddress;

@@ -2,19 +2,19 @@ package io.shareddb.cluster.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.shareddb.cluster.bootstrap.BootstrapEngine;
+import io.shareddb.cluster.bootstrap.Bootstrap.BootstrapEngine;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.PeerAddress;
-import io.shareddb.cluster.peer.DrainRequest;
-import io.shareddb.cluster.peer.JoinRequest;
-import io.shareddb.cluster.peer.JoinResult;
 import io.shareddb.cluster.peer.OperationClient;
+import io.shareddb.cluster.peer.OperationClient.JoinRequest;
+import io.shareddb.cluster.peer.OperationClient.JoinResult;
+import io.shareddb.cluster.peer.OperationService.DrainRequest;
+import io.shareddb.cluster.peer.OperationService.RemoveRequest;
+import io.shareddb.cluster.peer.OperationService.TransferRequest;
+import io.shareddb.cluster.peer.OperationService.TransferResult;
 import io.shareddb.cluster.peer.PeerClient;
 import io.shareddb.cluster.peer.PeerReport;
-import io.shareddb.cluster.peer.RemoveRequest;
-import io.shareddb.cluster.peer.TransferRequest;
-import io.shareddb.cluster.peer.TransferResult;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineProbeResult;
 import java.io.IOException;

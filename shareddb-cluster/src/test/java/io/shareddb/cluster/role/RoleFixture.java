@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.MemoryStateStore;
-import io.shareddb.cluster.peer.EngineSummary;
 import io.shareddb.cluster.peer.NodeStatus;
+import io.shareddb.cluster.peer.NodeStatus.EngineSummary;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.cluster.repair.SnapshotInstaller;
 import io.shareddb.engine.Credentials;

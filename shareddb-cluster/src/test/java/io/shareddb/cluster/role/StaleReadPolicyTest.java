@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.peer.PeerStatus;
+import io.shareddb.cluster.role.StaleReadPolicy.LeaderlessTimer;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.Members;

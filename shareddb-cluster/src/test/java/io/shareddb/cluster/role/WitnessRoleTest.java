@@ -7,6 +7,7 @@ import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.PeerStatus;
+import io.shareddb.cluster.role.StaleReadPolicy.LeaderlessTimer;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.NodeId;
 import java.time.Duration;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.NodeKind;
-import io.shareddb.cluster.peer.DiskLevel;
-import io.shareddb.cluster.peer.DiskStatus;
 import io.shareddb.cluster.peer.NodeStatus;
+import io.shareddb.cluster.peer.NodeStatus.DiskLevel;
+import io.shareddb.cluster.peer.NodeStatus.DiskStatus;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.LogSegment;

@@ -5,7 +5,7 @@ import io.shareddb.launcher.terminal.CommandException;
 import io.shareddb.launcher.terminal.ExitCodes;
 import io.shareddb.node.SharedDbNode;
 import io.shareddb.node.SharedDbNodeBuilder;
-import io.shareddb.node.config.LoggingConfig;
+import io.shareddb.node.config.NodeConfig.LoggingConfig;
 import io.shareddb.node.config.Setting;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -10,7 +10,7 @@ import io.shareddb.node.InitialDataException;
 import io.shareddb.node.SharedDbNode;
 import io.shareddb.node.config.NodeConfig;
 import io.shareddb.node.config.Ports;
-import io.shareddb.node.layout.DirectoryInUseException;
+import io.shareddb.node.layout.PidFile.DirectoryInUseException;
 import java.io.IOException;
 import java.security.Security;
 import java.time.Duration;

@@ -5,7 +5,7 @@ import io.shareddb.api.peer.ClusterServer;
 import io.shareddb.api.peer.ClusterService;
 import io.shareddb.api.peer.HttpPeerClient;
 import io.shareddb.cluster.bootstrap.Bootstrap;
-import io.shareddb.cluster.bootstrap.BootstrapConfig;
+import io.shareddb.cluster.bootstrap.Bootstrap.BootstrapConfig;
 import io.shareddb.cluster.discovery.Discovery;
 import io.shareddb.cluster.member.FileStateStore;
 import io.shareddb.cluster.member.LocalNode;

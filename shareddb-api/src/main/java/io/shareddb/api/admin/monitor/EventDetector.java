@@ -2,8 +2,8 @@ package io.shareddb.api.admin.monitor;
 
 import io.shareddb.api.admin.monitor.ClusterEvent.Vote;
 import io.shareddb.api.admin.operation.Operation;
-import io.shareddb.cluster.peer.DiskLevel;
 import io.shareddb.cluster.peer.NodeStatus;
+import io.shareddb.cluster.peer.NodeStatus.DiskLevel;
 import io.shareddb.log.NodeId;
 import java.time.Clock;
 import java.time.Duration;

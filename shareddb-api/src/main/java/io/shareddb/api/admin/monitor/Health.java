@@ -1,8 +1,8 @@
 package io.shareddb.api.admin.monitor;
 
 import io.shareddb.api.admin.monitor.ClusterView.Quorum;
-import io.shareddb.cluster.peer.DiskLevel;
 import io.shareddb.cluster.peer.NodeStatus;
+import io.shareddb.cluster.peer.NodeStatus.DiskLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -2,10 +2,10 @@ package io.shareddb.api.admin.monitor;
 
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.NodeKind;
-import io.shareddb.cluster.peer.DiskLevel;
-import io.shareddb.cluster.peer.DiskStatus;
-import io.shareddb.cluster.peer.EngineSummary;
 import io.shareddb.cluster.peer.NodeStatus;
+import io.shareddb.cluster.peer.NodeStatus.DiskLevel;
+import io.shareddb.cluster.peer.NodeStatus.DiskStatus;
+import io.shareddb.cluster.peer.NodeStatus.EngineSummary;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.Members;
@@ -80,7 +80,7 @@ public record NodeView(
     /**
      * The disk of a node's data directory.
      *
-     * @param level the name of a {@link io.shareddb.cluster.peer.DiskLevel}
+     * @param level the name of a {@link io.shareddb.cluster.peer.NodeStatus.DiskLevel}
      * @param freeBytes the space available to the node
      * @param totalBytes the size of the disk
      * @param logBytes the size of the Raft log

@@ -2,7 +2,7 @@ package io.shareddb.server.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.shareddb.cluster.peer.DiskLevel;
+import io.shareddb.cluster.peer.NodeStatus.DiskLevel;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;

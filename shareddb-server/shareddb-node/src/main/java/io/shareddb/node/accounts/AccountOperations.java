@@ -2,11 +2,11 @@ package io.shareddb.node.accounts;
 
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.peer.AccountClient;
-import io.shareddb.cluster.peer.AccountQuery;
-import io.shareddb.cluster.peer.AccountResponse;
+import io.shareddb.cluster.peer.AccountClient.AccountQuery;
+import io.shareddb.cluster.peer.AccountClient.AccountResponse;
+import io.shareddb.cluster.peer.AccountClient.PasswordRequest;
+import io.shareddb.cluster.peer.AccountClient.PasswordResult;
 import io.shareddb.cluster.peer.OperationException;
-import io.shareddb.cluster.peer.PasswordRequest;
-import io.shareddb.cluster.peer.PasswordResult;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.spi.EngineAccount;

@@ -1,9 +1,9 @@
 package io.shareddb.node.accounts;
 
 import io.shareddb.api.admin.audit.AuditWriter;
+import io.shareddb.cluster.peer.AccountClient.PasswordRequest;
+import io.shareddb.cluster.peer.AccountClient.PasswordResult;
 import io.shareddb.cluster.peer.Failures;
-import io.shareddb.cluster.peer.PasswordRequest;
-import io.shareddb.cluster.peer.PasswordResult;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.node.layout.PasswordInbox;

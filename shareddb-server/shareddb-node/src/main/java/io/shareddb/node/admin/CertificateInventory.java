@@ -2,8 +2,8 @@ package io.shareddb.node.admin;
 
 import io.shareddb.api.admin.settings.ClientAccess.Certificate;
 import io.shareddb.log.tls.PemFiles;
+import io.shareddb.node.config.AccessConfig.TlsConfig;
 import io.shareddb.node.config.NodeConfig;
-import io.shareddb.node.config.TlsConfig;
 import io.shareddb.node.layout.NodeLayout;
 import java.io.IOException;
 import java.nio.file.Files;

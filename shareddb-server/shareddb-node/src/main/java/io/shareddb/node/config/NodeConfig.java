@@ -6,6 +6,7 @@ import io.shareddb.cluster.storage.StorageLimits;
 import io.shareddb.engine.spi.EngineConfig;
 import io.shareddb.engine.spi.EngineProvider;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
@@ -82,5 +83,42 @@ public record NodeConfig(
      */
     public NodeConfig with(Map<Setting, String> changed) {
         return NodeConfigReader.applyChanges(this, settings.with(changed), changed.keySet());
+    }
+
+    /**
+     * The resource limits and timeouts for clients.
+     *
+     * @param maxConnections the maximum number of concurrent clients
+     * @param maxConnectionsPerAddress the maximum number of concurrent clients from one address, or 0 for no limit
+     * @param maxUnauthenticated the maximum number of connections that have not logged in yet
+     * @param maxPacketMegabytes the maximum size of a command
+     * @param handshakeTimeout the time allowed from connecting to completing the login
+     * @param idleTimeout the time between commands after which a client is disconnected
+     * @param interactiveTimeout the idle timeout for clients that declare themselves interactive
+     * @param slowReaderTimeout the time after which a client that does not read its response is disconnected
+     * @param engineIdleTimeout the time between commands after which a session releases its backend connection
+     */
+    public record LimitsConfig(
+            int maxConnections,
+            int maxConnectionsPerAddress,
+            int maxUnauthenticated,
+            int maxPacketMegabytes,
+            Duration handshakeTimeout,
+            Duration idleTimeout,
+            Duration interactiveTimeout,
+            Duration slowReaderTimeout,
+            Duration engineIdleTimeout) {}
+
+    /**
+     * The logging settings. Only the launcher applies them; an embedded node logs to the application's SLF4J provider.
+     *
+     * @param file the log file; empty for standard output
+     * @param level {@code ERROR}, {@code WARN}, {@code INFO} or {@code DEBUG}
+     * @param json whether to write each message as one JSON object
+     */
+    public record LoggingConfig(Optional<Path> file, String level, boolean json) {
+        LoggingConfig withLevel(String newLevel) {
+            return new LoggingConfig(file, newLevel, json);
+        }
     }
 }

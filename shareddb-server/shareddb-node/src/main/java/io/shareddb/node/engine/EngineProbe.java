@@ -1,6 +1,6 @@
 package io.shareddb.node.engine;
 
-import io.shareddb.cluster.bootstrap.BootstrapEngine;
+import io.shareddb.cluster.bootstrap.Bootstrap.BootstrapEngine;
 import io.shareddb.cluster.role.RoleSettings;
 import io.shareddb.engine.ContentDigest;
 import io.shareddb.engine.EngineException;

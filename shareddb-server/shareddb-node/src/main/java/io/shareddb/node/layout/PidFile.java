@@ -84,4 +84,15 @@ public final class PidFile implements AutoCloseable {
         channel.truncate(0); // Keep the file, because another process may have opened it and be about to lock it.
         channel.close();
     }
+
+    /** Thrown when a running process already uses the directory. */
+    public static final class DirectoryInUseException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        DirectoryInUseException(Path file, OptionalLong pid) {
+            super(file.toAbsolutePath().getParent() + " is in use by process "
+                    + (pid.isPresent() ? String.valueOf(pid.getAsLong()) : "(unknown)")
+                    + " (expected: a directory that no running node uses; lock: " + file + ")");
+        }
+    }
 }

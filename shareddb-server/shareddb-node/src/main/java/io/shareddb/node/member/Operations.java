@@ -1,14 +1,14 @@
 package io.shareddb.node.member;
 
 import io.shareddb.cluster.member.Member;
-import io.shareddb.cluster.peer.DrainRequest;
-import io.shareddb.cluster.peer.JoinRequest;
-import io.shareddb.cluster.peer.JoinResult;
 import io.shareddb.cluster.peer.OperationClient;
+import io.shareddb.cluster.peer.OperationClient.JoinRequest;
+import io.shareddb.cluster.peer.OperationClient.JoinResult;
 import io.shareddb.cluster.peer.OperationException;
-import io.shareddb.cluster.peer.RemoveRequest;
-import io.shareddb.cluster.peer.TransferRequest;
-import io.shareddb.cluster.peer.TransferResult;
+import io.shareddb.cluster.peer.OperationService.DrainRequest;
+import io.shareddb.cluster.peer.OperationService.RemoveRequest;
+import io.shareddb.cluster.peer.OperationService.TransferRequest;
+import io.shareddb.cluster.peer.OperationService.TransferResult;
 import io.shareddb.log.NodeId;
 import java.util.List;
 import java.util.Optional;

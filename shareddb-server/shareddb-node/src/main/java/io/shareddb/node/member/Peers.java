@@ -1,8 +1,8 @@
 package io.shareddb.node.member;
 
 import io.shareddb.cluster.discovery.CachedDiscovery;
+import io.shareddb.cluster.discovery.CachedDiscovery.DnsDirectory;
 import io.shareddb.cluster.discovery.Discovery;
-import io.shareddb.cluster.discovery.DnsDirectory;
 import io.shareddb.cluster.discovery.FluxInstances;
 import io.shareddb.cluster.discovery.FluxPeers;
 import io.shareddb.cluster.discovery.StaticPeers;
