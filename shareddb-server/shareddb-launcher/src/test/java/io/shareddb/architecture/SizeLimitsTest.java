@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -18,7 +17,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Limits the size of class cycles, packages and lines in the product's code. */
@@ -26,7 +24,6 @@ class SizeLimitsTest {
     private static final int MAX_CYCLE_CLASSES = 3;
     private static final int MAX_PACKAGE_FILES = 30;
     private static final int MAX_LINE_CHARACTERS = 120;
-    private static final Path REPOSITORY = Path.of("..", "..");
 
     @Test
     void classCyclesAreSmall() {
@@ -43,7 +40,7 @@ class SizeLimitsTest {
 
     @Test
     void packagesAreSmall() throws IOException {
-        Map<Path, Long> files = sources(REPOSITORY).stream()
+        Map<Path, Long> files = Project.sources().stream()
                 .filter(file -> !file.endsWith("package-info.java"))
                 .collect(Collectors.groupingBy(Path::getParent, Collectors.counting()));
 
@@ -56,7 +53,7 @@ class SizeLimitsTest {
     @Test
     void linesAreShort() throws IOException {
         List<String> tooLong = new ArrayList<>();
-        for (Path file : sources(REPOSITORY)) {
+        for (Path file : Project.sources()) {
             Files.readAllLines(file).stream()
                     .filter(line -> line.length() > MAX_LINE_CHARACTERS)
                     .filter(line -> !line.contains("<a href=")) // A URL cannot be wrapped.
@@ -100,23 +97,5 @@ class SizeLimitsTest {
             }
         }
         return reached;
-    }
-
-    /** Returns the main Java sources of all modules below {@code parent}. */
-    private static List<Path> sources(Path parent) throws IOException {
-        List<Path> sources = new ArrayList<>();
-        try (DirectoryStream<Path> modules = Files.newDirectoryStream(parent, "shareddb-*")) {
-            for (Path module : modules) {
-                Path root = module.resolve("src/main/java");
-                if (Files.isDirectory(root)) {
-                    try (Stream<Path> files = Files.walk(root)) {
-                        files.filter(file -> file.toString().endsWith(".java")).forEach(sources::add);
-                    }
-                } else if (Files.exists(module.resolve("pom.xml"))) {
-                    sources.addAll(sources(module));
-                }
-            }
-        }
-        return sources;
     }
 }

@@ -1,6 +1,7 @@
 package io.shareddb.proxy.mysql;
 
 import io.shareddb.engine.Credentials;
+import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.dump.Spool;
 import io.shareddb.engine.mysql.dump.SqlScript;
@@ -37,9 +38,7 @@ final class MySqlInitialLoader implements InitialLoader {
     @Override
     public boolean hasMarker() throws IOException {
         try (BulkConnection session = connectAsCluster()) {
-            return !session.rows(
-                            "SELECT 1 FROM information_schema.schemata WHERE schema_name = '" + MARKER_DATABASE + "'")
-                    .isEmpty();
+            return Catalog.of(session).databaseCollation(MARKER_DATABASE).isPresent();
         }
     }
 

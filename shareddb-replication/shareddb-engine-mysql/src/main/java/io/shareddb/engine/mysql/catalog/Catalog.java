@@ -112,7 +112,7 @@ public final class Catalog<E extends Exception> {
         return new Catalog<>((sql, parameters) -> connection.rows(bind(sql, parameters)), SYSTEM_DATABASES);
     }
 
-    /** Returns a catalog for a session with any {@code sql_mode}, such as the session of a user. */
+    /** Returns a catalog for any JDBC connection, such as a user's. The driver quotes the names. */
     public static Catalog<SQLException> of(Connection connection) {
         return new Catalog<>((sql, parameters) -> prepareAndRead(connection, sql, parameters), SYSTEM_DATABASES);
     }

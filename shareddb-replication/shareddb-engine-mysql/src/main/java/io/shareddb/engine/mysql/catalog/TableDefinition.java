@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The keys in the output of {@code SHOW CREATE TABLE}. Unlike the results of {@link Catalog}, they always match the
@@ -15,22 +16,29 @@ import java.util.regex.Pattern;
 public record TableDefinition(String database, String table, String sql) {
 
     private static final String NAME = "(?:`[^`]*+`)++";
-    private static final String NAMES = "\\(((?:" + NAME + "(?: DESC)?[, ]*+)++)\\)";
     private static final Pattern QUOTED_NAME = Pattern.compile(NAME);
-    private static final Pattern PRIMARY_KEY = Pattern.compile(",\n  PRIMARY KEY " + NAMES);
+    private static final Pattern PRIMARY_KEY =
+            Pattern.compile(",\n  PRIMARY KEY \\(((?:" + NAME + "(?: DESC)?,?)++)\\)");
 
-    /**
-     * Captures the whole clause, the key's name, its columns, the parent's database, table and columns, and the rest.
-     */
-    private static final Pattern FOREIGN_KEY = Pattern.compile(",\n  (CONSTRAINT (" + NAME + ") FOREIGN KEY " + NAMES
-            + " REFERENCES (?:(" + NAME + ")\\.)?(" + NAME + ") " + NAMES + "([^,\n]*+))");
+    /** The columns of a foreign key. MariaDB does not escape backticks in the parent's columns, so any text matches. */
+    private static final String COLUMNS = "\\(`([^\n]*)`\\)";
+
+    /** Captures the whole clause, the name, the columns, the parent's database, table and columns, and the actions. */
+    private static final Pattern FOREIGN_KEY = Pattern.compile(",\n  (CONSTRAINT (" + NAME + ") FOREIGN KEY " + COLUMNS
+            + " REFERENCES (?:(" + NAME + ")\\.)?(" + NAME + ") " + COLUMNS + "([^,\n]*+))");
 
     private static final Pattern ACTION = Pattern.compile(" ON (DELETE|UPDATE) (SET \\w+|NO ACTION|\\w+)");
 
     /** Returns the columns of the primary key, or none if there is no such key or a part is not a whole column. */
     public List<String> primaryKey() {
         Matcher key = PRIMARY_KEY.matcher(sql);
-        return key.find() ? unquoteAll(key.group(1)) : List.of();
+        return key.find()
+                ? QUOTED_NAME
+                        .matcher(key.group(1))
+                        .results()
+                        .map(name -> Quoting.unquote(name.group()))
+                        .toList()
+                : List.of();
     }
 
     public List<ForeignKey> foreignKeys() {
@@ -52,10 +60,10 @@ public record TableDefinition(String database, String table, String sql) {
                 database,
                 table,
                 Quoting.unquote(key.group(2)),
-                unquoteAll(key.group(3)),
+                splitColumns(key.group(3)),
                 key.group(4) == null ? database : Quoting.unquote(key.group(4)),
                 Quoting.unquote(key.group(5)),
-                unquoteAll(key.group(6)),
+                splitColumns(key.group(6)),
                 action(key.group(7), "DELETE"),
                 action(key.group(7), "UPDATE"));
     }
@@ -70,11 +78,9 @@ public record TableDefinition(String database, String table, String sql) {
                 .orElse("RESTRICT");
     }
 
-    private static List<String> unquoteAll(String names) {
-        return QUOTED_NAME
-                .matcher(names)
-                .results()
-                .map(name -> Quoting.unquote(name.group()))
+    private static List<String> splitColumns(String columns) {
+        return Stream.of(columns.split("`, ?`"))
+                .map(name -> name.replace("``", "`"))
                 .toList();
     }
 }

@@ -52,7 +52,7 @@ public final class SnapshotContent {
             frames.add(readFrame(Kind.DATABASE, Quoting.identifier(database), ""));
         }
         for (TableName table : tables) {
-            if (table.type().equals("SEQUENCE")) {
+            if (table.isSequence()) {
                 String name = table.quoted();
                 frames.add(readFrame(Kind.SEQUENCE, name, table.database()));
                 frames.add(SqlSnapshotWriter.plainFrame(
@@ -63,7 +63,7 @@ public final class SnapshotContent {
             }
         }
         for (TableName table : tables) {
-            if (hasRows(table)) {
+            if (table.isBaseTable()) {
                 frames.add(readFrame(Kind.TABLE, table.quoted(), table.database()));
             }
         }
@@ -73,7 +73,7 @@ public final class SnapshotContent {
     /** Returns a {@code CREATE VIEW} frame for each view. */
     public List<SnapshotFrame> viewFrames() {
         return tables.stream()
-                .filter(table -> table.type().equals("VIEW"))
+                .filter(TableName::isView)
                 .map(view -> readFrame(Kind.VIEW, view.quoted(), view.database()))
                 .toList();
     }
@@ -120,7 +120,7 @@ public final class SnapshotContent {
 
     private List<TableCopy> tableCopies(boolean transactional) {
         return tables.stream()
-                .filter(table -> hasRows(table) && table.isTransactional() == transactional)
+                .filter(table -> table.isBaseTable() && table.isTransactional() == transactional)
                 .map(table -> TableCopy.of(session, table, sizes, ""))
                 .toList();
     }
@@ -132,10 +132,5 @@ public final class SnapshotContent {
      */
     public TableCopy systemTable(String name, String condition) {
         return TableCopy.of(session, new TableName("mysql", name, "BASE TABLE", ""), sizes, condition);
-    }
-
-    /** Returns whether {@code table} is a table rather than a view or a sequence. */
-    public static boolean hasRows(TableName table) {
-        return table.type().equals("BASE TABLE") || table.isVersioned();
     }
 }

@@ -1,5 +1,6 @@
 package io.shareddb.engine.mysql.history;
 
+import io.shareddb.engine.mysql.catalog.ForeignKey;
 import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.sql.Undo.Conflict;
 import io.shareddb.engine.sql.Undo.RefusedException;
@@ -108,7 +109,7 @@ final class TableUndo {
         boolean same = current.hasTriggers()
                 ? original.equals(current.columns())
                 : Set.copyOf(original).equals(Set.copyOf(current.columns()));
-        if (current.isVersioned()) {
+        if (current.table().isVersioned()) {
             throw cannotUndo.apply(table.name() + " is system-versioned; read its previous rows with FOR SYSTEM_TIME");
         }
         if (!same) {
@@ -357,7 +358,7 @@ final class TableUndo {
     }
 
     /** Returns the foreign keys by which the engine deletes or nulls other rows if {@code from} becomes {@code to}. */
-    List<CurrentTable.Cascade> cascades(List<@Nullable Object> from, @Nullable List<@Nullable Object> to) {
+    List<ForeignKey> cascades(List<@Nullable Object> from, @Nullable List<@Nullable Object> to) {
         if (to == null) {
             return current.cascades();
         }
@@ -366,7 +367,8 @@ final class TableUndo {
                 .mapToObj(column -> table.columns().get(column).name())
                 .collect(Collectors.toSet());
         return current.cascades().stream()
-                .filter(key -> key.nullsOnUpdate() && key.referenced().stream().anyMatch(changed::contains))
+                .filter(key -> key.onUpdate().equals("SET NULL")
+                        && key.parentColumns().stream().anyMatch(changed::contains))
                 .toList();
     }
 
@@ -375,13 +377,14 @@ final class TableUndo {
             List<@Nullable Object> row, @Nullable List<@Nullable Object> to, Set<String> skippedTables)
             throws SQLException {
         List<Conflict> conflicts = new ArrayList<>();
-        for (CurrentTable.Cascade cascade : cascades(row, to)) {
+        for (ForeignKey cascade : cascades(row, to)) {
             if (skippedTables.contains(cascade.database() + "." + cascade.table())) {
                 continue;
             }
             List<@Nullable Object> values = new ArrayList<>();
             String sql = "SELECT 1 FROM " + Quoting.qualified(cascade.database(), cascade.table()) + " WHERE ("
-                    + quoteAll(cascade.columns()) + ") = (SELECT " + quoteAll(cascade.referenced()) + " FROM " + sqlName
+                    + quoteAll(cascade.columns()) + ") = (SELECT " + quoteAll(cascade.parentColumns()) + " FROM "
+                    + sqlName
                     + whereClause(row, values) + " FOR UPDATE) LIMIT 1 FOR UPDATE";
             try (PreparedStatement statement = connection.prepareStatement(sql)) {
                 bind(statement, values);

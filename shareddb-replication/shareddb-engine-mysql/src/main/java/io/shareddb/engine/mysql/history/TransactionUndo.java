@@ -170,7 +170,7 @@ public final class TransactionUndo {
             throw cannotUndo("the transaction changed accounts, API tokens, secrets or the audit log");
         }
         loggedRows = prepare();
-        if (tables.values().stream().allMatch(table -> table.current().isSequence())) {
+        if (tables.values().stream().allMatch(table -> table.current().table().isSequence())) {
             throw cannotUndo("the transaction only advanced a sequence, which cannot be undone");
         }
         executeSql("SET time_zone='+00:00', sql_mode='NO_AUTO_VALUE_ON_ZERO,STRICT_ALL_TABLES,ALLOW_INVALID_DATES',"
@@ -182,7 +182,9 @@ public final class TransactionUndo {
         for (int i = changes.size() - 1; i >= 0; i--) {
             LosslessRowChange change = changes.get(i);
             TableUndo table = table(change.table());
-            if (!table.current().isSequence()) { // A sequence keeps its position, like an AUTO_INCREMENT counter.
+            if (!table.current()
+                    .table()
+                    .isSequence()) { // A sequence keeps its position, like an AUTO_INCREMENT counter.
                 recordOutcome(change, table.plan(change.change(), changedTables));
             }
         }
@@ -196,7 +198,7 @@ public final class TransactionUndo {
         for (int i = changes.size() - 1; i >= 0 && isAllowed(); i--) {
             LosslessRowChange change = changes.get(i);
             TableUndo table = table(change.table());
-            if (table.current().isSequence()) {
+            if (table.current().table().isSequence()) {
                 continue;
             }
             if (change.foreignKeyChecks() != foreignKeyChecks) {

@@ -50,7 +50,7 @@ final class MySqlFileStage implements DataDirectoryCopier {
             throw new EngineException("the engine's plugin 'clone' is not loaded");
         }
         for (TableName table : Catalog.of(session).tables()) {
-            if (table.type().equals("BASE TABLE") && !table.isTransactional()) {
+            if (table.isBaseTable() && !table.isTransactional()) {
                 throw new EngineException(table.quoted() + " is not an InnoDB table, so the copy would omit it");
             }
         }

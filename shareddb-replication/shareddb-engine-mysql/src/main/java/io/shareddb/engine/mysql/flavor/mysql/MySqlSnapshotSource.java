@@ -135,7 +135,7 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
          */
         private void stopApplier() {
             boolean drain = Catalog.of(admin).tables().stream()
-                    .anyMatch(table -> SnapshotContent.hasRows(table) && !table.isTransactional());
+                    .anyMatch(table -> table.isBaseTable() && !table.isTransactional());
             if (!drain) {
                 admin.execute("STOP REPLICA SQL_THREAD");
                 return;

@@ -1,0 +1,47 @@
+package io.shareddb.architecture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/** Ensures that only the package {@code catalog} queries an engine for its schema objects. */
+class CatalogAccessTest {
+    private static final Path CATALOG = Path.of("io", "shareddb", "engine", "mysql", "catalog");
+    private static final Pattern COMMENT_LINE = Pattern.compile("(?m)^\\s*(?:/?\\*|//).*");
+
+    /** Matches queries for schema objects. Sessions, locks, accounts, plugins and collations are not such objects. */
+    private static final Pattern SCHEMA_QUERY = Pattern.compile(
+            "(?i)information_schema\\.(?!processlist|innodb_|user_privileges|plugins|collations)(?:\\w|\" \\+)"
+                    + "|\"SHOW CREATE (?!USER)");
+
+    private static final Set<String> EXCEPTIONS = Set.of(
+            // These build conditions that the engine evaluates within a client's DDL statement.
+            "TableExpressions.java",
+            "MySqlDdlDialect.java",
+            // Joins a grant table, so that the engine's own rules decide whether two names are equal.
+            "GrantPlaceholders.java",
+            // Streams the bodies of all programs, which may not fit into memory.
+            "ProgramCatalog.java",
+            // Compares engines after a test, and must not share a mistake with the code under test.
+            "Engines.java");
+
+    @Test
+    void onlyTheCatalogReadsSchemaObjects() throws IOException {
+        Set<String> readers = new HashSet<>();
+        for (Path file : Project.sources()) {
+            String code = COMMENT_LINE.matcher(Files.readString(file)).replaceAll("");
+            if (!file.resolveSibling("").endsWith(CATALOG)
+                    && SCHEMA_QUERY.matcher(code).find()) {
+                readers.add(String.valueOf(file.getFileName()));
+            }
+        }
+
+        assertThat(readers).containsExactlyInAnyOrderElementsOf(EXCEPTIONS);
+    }
+}
