@@ -369,7 +369,7 @@ final class ModelNode {
             ScheduleConfig config = environment.config();
             LogSettings settings = LogSettings.of(formation.clusterId(), localMember.id(), formation.ids())
                     .withSegmentBytes(config.segmentBytes())
-                    .withMarkerEvery(config.snapshotInterval());
+                    .withSnapshotEvery(config.snapshotInterval());
             log = new RaftReplicatedLog(settings, disk, transport, Runnable::run, environment.random());
             archive = new LogArchive(
                     environment.directory().resolve(localMember.id().value()), List.of(new ToyFamily()), log, this);

@@ -24,8 +24,8 @@ public interface LogListener {
 
     /**
      * Restores the application's state from a snapshot, so that delivery resumes after {@code position}. This happens
-     * after a restart, or when a log that was too far behind has skipped ahead. {@link ReplicatedLog#read} can still
-     * read the entries from {@code firstIndex} up to {@code position}.
+     * only when the log starts, after a restart or a reseed. {@link ReplicatedLog#read} can still read the entries from
+     * {@code firstIndex} up to {@code position}.
      */
     void onSnapshot(Position position, ByteBuffer snapshot, long firstIndex);
 

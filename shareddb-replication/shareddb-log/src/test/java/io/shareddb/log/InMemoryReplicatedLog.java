@@ -147,18 +147,6 @@ public final class InMemoryReplicatedLog implements ReplicatedLog {
         disk.firstIndex = disk.snapshotPosition.index() + 1;
     }
 
-    /**
-     * Returns a log for another node that starts after {@code position} and contains the remaining entries of this log.
-     */
-    public synchronized InMemoryReplicatedLog copyFrom(Position position, ByteBuffer snapshot) {
-        Disk other = new Disk();
-        other.entries.addAll(disk.entries);
-        other.snapshot = copy(snapshot);
-        other.snapshotPosition = position;
-        other.firstIndex = position.index() + 1;
-        return new InMemoryReplicatedLog(other, logThread);
-    }
-
     private synchronized LogListener requireListener() {
         if (listener == null) {
             throw new IllegalStateException("not started");

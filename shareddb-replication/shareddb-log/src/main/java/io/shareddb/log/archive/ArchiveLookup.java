@@ -2,7 +2,6 @@ package io.shareddb.log.archive;
 
 import io.shareddb.log.LogCursor;
 import io.shareddb.log.LogEntry;
-import io.shareddb.log.Position;
 import io.shareddb.log.ReplicatedLog;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.position.PositionCodec;
@@ -146,32 +145,6 @@ final class ArchiveLookup {
             return true;
         });
         return position[0];
-    }
-
-    /**
-     * Returns the snapshot metadata of the last checkpoint at or before {@code seq}, with the log position of the entry
-     * that precedes it.
-     */
-    ArchiveSnapshot snapshotAt(long seq) {
-        long firstIndex = log.state().firstIndex();
-        TransactionSequencer sequencer = sequencerBefore(checkpoint -> checkpoint.seq() <= seq);
-        long index = sequencer.nextIndex() - 1;
-        if (index == 0) {
-            return new ArchiveSnapshot(Position.START, SnapshotMetadata.write(sequencer));
-        }
-        if (index < firstIndex) {
-            throw new IllegalStateException("transaction " + seq + " was dropped by retention");
-        }
-        try (LogCursor cursor = log.read(index)) {
-            LogEntry entry = cursor.next(READ_TIMEOUT);
-            if (entry == null) {
-                throw new IllegalStateException("log entry " + index + " cannot be read");
-            }
-            return new ArchiveSnapshot(entry.position(), SnapshotMetadata.write(sequencer));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while reading the log", e);
-        }
     }
 
     /** Visits the transactions up to {@code endSeq}, which must be committed. */

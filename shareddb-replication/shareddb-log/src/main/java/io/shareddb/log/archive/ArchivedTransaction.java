@@ -66,7 +66,7 @@ final class ArchivedTransaction implements TransactionRecord {
 
         @Override
         public boolean hasNext() {
-            while (buffered.isEmpty() && nextEntry < transaction.entryCount()) {
+            while (buffered.isEmpty() && nextEntry < transaction.entryIndexes().size()) {
                 loadEntry(nextEntry++);
             }
             return !buffered.isEmpty();
@@ -81,7 +81,7 @@ final class ArchivedTransaction implements TransactionRecord {
         }
 
         private void loadEntry(int entryNumber) {
-            long index = transaction.entryIndex(entryNumber);
+            long index = transaction.entryIndexes().get(entryNumber);
             if (!(LogPayload.read(readPayload(index)) instanceof Batch batch)) {
                 throw new LogCorruptException("log entry " + index + " is not a batch");
             }
@@ -106,8 +106,9 @@ final class ArchivedTransaction implements TransactionRecord {
                     return i;
                 }
             }
-            throw new LogCorruptException("log entry " + transaction.entryIndex(0) + " does not begin transaction "
-                    + transaction.gtid().text());
+            throw new LogCorruptException(
+                    "log entry " + transaction.entryIndexes().get(0) + " does not begin transaction "
+                            + transaction.gtid().text());
         }
 
         private ByteBuffer readPayload(long index) {

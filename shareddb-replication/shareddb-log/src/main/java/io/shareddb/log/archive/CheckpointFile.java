@@ -3,13 +3,13 @@ package io.shareddb.log.archive;
 import io.shareddb.log.LogCorruptException;
 import io.shareddb.log.archive.encoding.FieldReader;
 import io.shareddb.log.archive.encoding.FieldWriter;
+import io.shareddb.log.io.Checksums;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.zip.CRC32C;
 
 /**
  * An append-only file of index records. Not thread-safe.
@@ -54,7 +54,7 @@ final class CheckpointFile implements AutoCloseable {
                 break;
             }
             ByteBuffer body = content.slice(content.position(), length);
-            if (checksum(body) != checksum || !visit(body, visitor)) {
+            if (Checksums.crc32c(body) != checksum || !visit(body, visitor)) {
                 break;
             }
             content.position(content.position() + length);
@@ -100,16 +100,10 @@ final class CheckpointFile implements AutoCloseable {
 
     private void write(ByteBuffer body) throws IOException {
         ByteBuffer record = ByteBuffer.allocate(PREFIX_BYTES + body.remaining());
-        record.putInt(body.remaining()).putInt(checksum(body)).put(body).flip();
+        record.putInt(body.remaining()).putInt(Checksums.crc32c(body)).put(body).flip();
         while (record.hasRemaining()) {
             channel.write(record);
         }
-    }
-
-    private static int checksum(ByteBuffer body) {
-        CRC32C checksum = new CRC32C();
-        checksum.update(body.duplicate());
-        return (int) checksum.getValue();
     }
 
     /**

@@ -33,7 +33,7 @@ final class CheckpointIndex implements AutoCloseable {
     private final Path directory;
     private final List<Checkpoint> checkpoints = new ArrayList<>();
     private final Map<GenerationKey, EpochHeader> headers = new HashMap<>();
-    private final FileSyncer sync;
+    private final FileSyncer syncer;
     private @Nullable CheckpointFile currentFile;
     private @Nullable Path currentPath;
     private @Nullable GenerationKey currentGeneration;
@@ -55,9 +55,9 @@ final class CheckpointIndex implements AutoCloseable {
         void sync(Path file) throws IOException;
     }
 
-    private CheckpointIndex(Path directory, FileSyncer sync) {
+    private CheckpointIndex(Path directory, FileSyncer syncer) {
         this.directory = directory;
-        this.sync = sync;
+        this.syncer = syncer;
     }
 
     /** Loads the index files in {@code directory}, and truncates any incomplete or corrupt tail. */
@@ -65,8 +65,8 @@ final class CheckpointIndex implements AutoCloseable {
         return open(directory, CheckpointFile::sync);
     }
 
-    static CheckpointIndex open(Path directory, FileSyncer sync) {
-        CheckpointIndex index = new CheckpointIndex(directory, sync);
+    static CheckpointIndex open(Path directory, FileSyncer syncer) {
+        CheckpointIndex index = new CheckpointIndex(directory, syncer);
         try {
             Files.createDirectories(directory);
             for (Path file : index.listFiles()) {
@@ -244,7 +244,7 @@ final class CheckpointIndex implements AutoCloseable {
         }
         try {
             if (file != null) {
-                sync.sync(file);
+                syncer.sync(file);
             }
         } catch (IOException e) {
             log.warn("cannot sync the index in {}", directory, e);

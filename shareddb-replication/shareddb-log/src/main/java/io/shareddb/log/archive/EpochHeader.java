@@ -13,8 +13,7 @@ import java.nio.ByteBuffer;
  * </pre>
  *
  * @param epoch the leader's Raft term
- * @param generation the generation: 1 when the epoch opens, and incremented each time it reopens after an engine
- *     restart
+ * @param generation 1 when the epoch opens, and incremented each time it reopens after an engine restart
  * @param timestampMillis the time of opening on the leader's clock, in milliseconds since 1970
  * @param family the name of the writing engine's family
  * @param leader the leader's node ID

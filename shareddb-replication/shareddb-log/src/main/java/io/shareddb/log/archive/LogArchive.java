@@ -51,8 +51,9 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
     /** Accessed only by the log thread. */
     private TransactionSequencer sequencer;
 
-    private final List<TransactionId> entryGtids =
-            new ArrayList<>(); // The transactions of the entry that is being applied.
+    /** The transactions of the entry that is being applied. */
+    private final List<TransactionId> entryGtids = new ArrayList<>();
+
     private long transactionsSinceCheckpoint;
     private long bytesSinceCheckpoint;
 
@@ -122,10 +123,10 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
         });
         boolean epochOpened = sequencer.epoch() != epochBefore || sequencer.generation() != generationBefore;
         publish(epochOpened);
+        // Notify waiters only after publishing, so that they can see their commit.
         long seq = sequencer.seq() - entryGtids.size();
         for (TransactionId gtid : entryGtids) {
-            commitWaiters.onCommitted(
-                    gtid, ++seq); // Notify waiters only after publishing, so that they can see their commit.
+            commitWaiters.onCommitted(gtid, ++seq);
         }
         entryGtids.clear();
         if (epochOpened
@@ -280,7 +281,6 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
         return openEpoch.generation();
     }
 
-    /** Returns the current state of the open epoch. */
     OpenEpoch openEpoch() {
         return openEpoch;
     }
@@ -367,26 +367,9 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
                 .orElseThrow(() -> new NoSuchElementException("epoch " + epoch + " is not in the archive"));
     }
 
-    /** Returns the version of the engine that wrote in {@code epoch}, as reported in its greeting. */
-    public String engineVersionOf(long epoch) {
-        return index.header(epoch)
-                .map(EpochHeader::engineVersion)
-                .orElseThrow(() -> new NoSuchElementException("epoch " + epoch + " is not in the archive"));
-    }
-
     @Override
     public TransactionCursor read(long fromSeq) {
         return new ArchiveCursor(this, log, lookup.sequencerBefore(checkpoint -> checkpoint.seq() < fromSeq), fromSeq);
-    }
-
-    /**
-     * Returns the snapshot metadata for a node that is reseeded with the data as of {@code seq}. A log that starts at
-     * this snapshot contains all transactions that the data lacks. Reads files.
-     *
-     * @throws IllegalStateException if retention has dropped the transaction
-     */
-    public ArchiveSnapshot snapshotAt(long seq) {
-        return lookup.snapshotAt(seq);
     }
 
     /** Returns the sequence number of the oldest transaction that can still be read. */
@@ -397,8 +380,8 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
     }
 
     /**
-     * Returns a sequence number after which all retained transactions follow that were captured at or after
-     * {@code millis} since 1970. The result is at least one less than {@link #firstSeq}.
+     * Returns the sequence number after which a search for {@code millis} since 1970 can start. No retained transaction
+     * up to that number was captured at or after that time. The result is not less than {@link #firstSeq} - 1.
      */
     public long seqBefore(long millis) {
         long checkpointSeq = index.findLast(

@@ -2,15 +2,15 @@ package io.shareddb.log.archive;
 
 import io.shareddb.log.archive.encoding.FieldWriter;
 import io.shareddb.log.position.TransactionId;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.List;
 
 /** A transaction whose last fragment has not arrived yet. Not thread-safe. */
 final class PartialTransaction {
     private final TransactionId gtid;
     private final long timestampMillis;
     private long eventBytes;
-    private long[] entryIndexes = new long[1];
-    private int entryCount;
+    private final List<Long> entryIndexes = new ArrayList<>(1);
 
     PartialTransaction(TransactionId gtid, long timestampMillis) {
         this.gtid = gtid;
@@ -26,11 +26,8 @@ final class PartialTransaction {
     }
 
     void addFragment(long index, int bytes) {
-        if (entryCount == 0 || entryIndexes[entryCount - 1] != index) {
-            if (entryCount == entryIndexes.length) {
-                entryIndexes = Arrays.copyOf(entryIndexes, 2 * entryCount);
-            }
-            entryIndexes[entryCount++] = index;
+        if (entryIndexes.isEmpty() || entryIndexes.get(entryIndexes.size() - 1) != index) {
+            entryIndexes.add(index);
         }
         eventBytes += bytes;
     }
@@ -48,8 +45,8 @@ final class PartialTransaction {
     }
 
     /** Returns the indexes of the log entries that contain the fragments so far, in ascending order. */
-    long[] entryIndexes() {
-        return Arrays.copyOf(entryIndexes, entryCount);
+    List<Long> entryIndexes() {
+        return List.copyOf(entryIndexes);
     }
 
     void write(FieldWriter writer) {

@@ -42,10 +42,7 @@ final class TransactionSequencer {
 
     /** Creates a sequencer that is positioned at the start of the log. */
     TransactionSequencer(PositionCodecs codecs) {
-        this.codecs = codecs;
-        this.nextIndex = Checkpoint.START.nextIndex();
-        this.nextBatch = Checkpoint.START.nextBatch();
-        this.position = InitialPosition.POSITION;
+        this(codecs, Checkpoint.START, null);
     }
 
     /**

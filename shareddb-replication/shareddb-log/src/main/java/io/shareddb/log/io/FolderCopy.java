@@ -73,7 +73,7 @@ public final class FolderCopy {
         long totalBytes = totalBytes(source);
         ByteBuffer chunk = ByteBuffer.allocateDirect(CHUNK_BYTES);
         Files.walkFileTree(source, new SimpleFileVisitor<>() {
-            private long done;
+            private long copiedBytes;
 
             @Override
             public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes)
@@ -97,11 +97,11 @@ public final class FolderCopy {
                                 target.resolve(relative), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
                     while (in.read(chunk.clear()) >= 0) {
                         chunk.flip();
-                        done += chunk.remaining();
+                        copiedBytes += chunk.remaining();
                         while (chunk.hasRemaining()) {
                             out.write(chunk);
                         }
-                        progress.onProgress(done, totalBytes);
+                        progress.onProgress(copiedBytes, totalBytes);
                     }
                 }
                 return FileVisitResult.CONTINUE;

@@ -29,7 +29,7 @@ public final class RepeatedTask {
     }
 
     /**
-     * Runs {@code work} repeatedly, with a delay of {@code delay} before each run, until {@code executor} is shut down.
+     * Runs {@code work} repeatedly, waiting {@code delay} before each run, until {@code executor} is shut down.
      *
      * @param purpose the words that follow "cannot" in the warning about a failure
      */

@@ -1,4 +1,4 @@
-/** Durable file operations, background I/O that is retried, and plain descriptions of I/O failures. */
+/** Durable file operations, checksums, background threads, and readable descriptions of failures. */
 @NullMarked
 package io.shareddb.log.io;
 

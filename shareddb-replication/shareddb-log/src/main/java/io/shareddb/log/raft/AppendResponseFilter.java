@@ -7,6 +7,7 @@ import io.microraft.model.message.AppendEntriesFailureResponse;
 import io.microraft.model.message.AppendEntriesSuccessResponse;
 import io.microraft.model.message.RaftMessage;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Filters and corrects the followers' append responses on the leader before MicroRaft handles them. Log thread only.
@@ -35,13 +36,19 @@ final class AppendResponseFilter {
         return response.getTerm() < node.state().term();
     }
 
+    /** Returns the leader's state for the sender, or null if this node is not its leader. */
+    private @Nullable FollowerState senderState(RaftMessage response) {
+        LeaderState leaderState = node.state().leaderState();
+        return leaderState == null ? null : leaderState.getFollowerStateOrNull(response.getSender());
+    }
+
+    /** Handles an acknowledgement, and sends any entries that would otherwise wait for the next heartbeat. */
     void onSuccess(AppendEntriesSuccessResponse response) {
         if (isStale(response)) {
             return;
         }
         raftHandler.accept(response);
-        LeaderState leaderState = node.state().leaderState();
-        FollowerState follower = leaderState == null ? null : leaderState.getFollowerStateOrNull(response.getSender());
+        FollowerState follower = senderState(response);
         if (follower != null
                 && !follower.isRequestBackoffSet()
                 && follower.matchIndex() > 0
@@ -56,11 +63,10 @@ final class AppendResponseFilter {
      * the flow control number, so that MicroRaft sends nothing before it.
      */
     void onMismatch(AppendEntriesFailureResponse response, long lastIndex) {
-        LeaderState leaderState = node.state().leaderState();
         if (isStale(response)) {
             return;
         }
-        FollowerState follower = leaderState == null ? null : leaderState.getFollowerStateOrNull(response.getSender());
+        FollowerState follower = senderState(response);
         if (follower == null
                 || response.getTerm() > node.state().term()
                 || response.getExpectedNextIndex() != follower.nextIndex()) {

@@ -31,7 +31,7 @@ final class CatchUp {
     private final LogTransport transport;
     private final MessageCodec codec;
     private final int maxEntries;
-    private final Consumer<AppendEntriesRequest> appender;
+    private final Consumer<AppendEntriesRequest> appendHandler;
     private final LongConsumer onReseedRequired;
     private @Nullable Attempt attempt;
     private long lastRequestId;
@@ -62,7 +62,7 @@ final class CatchUp {
     }
 
     /**
-     * Creates an idle instance.
+     * Creates an instance that waits for {@link #onBehind}.
      *
      * @param maxEntries the number of entries that MicroRaft can accept into memory at once
      */
@@ -71,13 +71,13 @@ final class CatchUp {
             LogTransport transport,
             MessageCodec codec,
             int maxEntries,
-            Consumer<AppendEntriesRequest> appender,
+            Consumer<AppendEntriesRequest> appendHandler,
             LongConsumer onReseedRequired) {
         this.node = node;
         this.transport = transport;
         this.codec = codec;
         this.maxEntries = maxEntries;
-        this.appender = appender;
+        this.appendHandler = appendHandler;
         this.onReseedRequired = onReseedRequired;
     }
 
@@ -198,7 +198,7 @@ final class CatchUp {
 
     private boolean append(Attempt current, List<RaftEntry> entries) {
         RaftEntry last = entries.get(entries.size() - 1);
-        appender.accept(codec.append(
+        appendHandler.accept(codec.append(
                 new Endpoint(current.leader),
                 current.term,
                 current.previousTerm,

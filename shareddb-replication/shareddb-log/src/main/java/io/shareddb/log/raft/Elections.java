@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /** Supplements MicroRaft's handling of elections. Log thread only. */
 final class Elections {
     private static final Logger log = LoggerFactory.getLogger(Elections.class);
-    private static final int MAX_HINT_DELAY_MILLIS = 30;
+    private static final int MAX_ELECTION_DELAY_MILLIS = 30;
 
     /**
      * The number of heartbeats that a candidate with this node's vote has to announce its leadership. After that,
@@ -65,7 +65,7 @@ final class Elections {
         log.info("{} considers the leader {} dead: its host refuses connections", node.getLocalEndpoint(), peer);
         clock.advance(settings.leaderTimeout());
         int term = state.term();
-        Duration delay = Duration.ofMillis(random.nextInt(MAX_HINT_DELAY_MILLIS));
+        Duration delay = Duration.ofMillis(random.nextInt(MAX_ELECTION_DELAY_MILLIS));
         thread.schedule(() -> startElection(peer, term), delay);
     }
 
@@ -142,6 +142,27 @@ final class Elections {
             log.info(
                     "{} lost contact with a quorum of the voters and is no longer the leader", node.getLocalEndpoint());
             node.toFollower(state.term());
+        }
+    }
+
+    /**
+     * Widens the random part of MicroRaft's election timeout by a factor of ten. MicroRaft adds 0 to 99 ms of scaled
+     * time, which is at most 10 ms of real time. That is too little to avoid split votes when a vote takes two syncs.
+     */
+    static final class Jitter extends Random {
+        private static final long serialVersionUID = 1;
+        private static final int SPREAD = 10;
+
+        private final Random random;
+
+        Jitter(Random random) {
+            super(0); // The seed is never used.
+            this.random = random;
+        }
+
+        @Override
+        public int nextInt(int bound) {
+            return random.nextInt(bound * SPREAD);
         }
     }
 }

@@ -11,7 +11,7 @@ import java.util.List;
  * @param self this node
  * @param voters the initial voters, identical on all nodes; later memberships are read from disk
  * @param segmentBytes the size of a segment file; larger segments mean fewer files, smaller ones finer retention
- * @param markerEvery the number of entries between two snapshots, which limits how many entries a restart delivers
+ * @param snapshotEvery the number of entries between two snapshots, which limits how many entries a restart delivers
  *     again and how many entry handles stay in memory
  * @param maxPendingEntries the maximum number of appends that wait for a quorum
  * @param maxPendingBytes the maximum total size of those appends
@@ -28,7 +28,7 @@ public record LogSettings(
         NodeId self,
         List<NodeId> voters,
         int segmentBytes,
-        int markerEvery,
+        int snapshotEvery,
         int maxPendingEntries,
         long maxPendingBytes,
         long cacheBytes,
@@ -44,8 +44,8 @@ public record LogSettings(
             throw new IllegalArgumentException("leaderTimeout: " + leaderTimeout.toMillis() + "ms, heartbeat: "
                     + heartbeat.toMillis() + "ms (expected: heartbeat at least 20ms, timeout at least 3 times that)");
         }
-        if (markerEvery < 10 || maxPendingEntries < 1) {
-            throw new IllegalArgumentException("markerEvery: " + markerEvery + ", maxPendingEntries: "
+        if (snapshotEvery < 10 || maxPendingEntries < 1) {
+            throw new IllegalArgumentException("snapshotEvery: " + snapshotEvery + ", maxPendingEntries: "
                     + maxPendingEntries + " (expected: at least 10, at least 1)");
         }
     }
@@ -74,7 +74,7 @@ public record LogSettings(
                 self,
                 voters,
                 bytes,
-                markerEvery,
+                snapshotEvery,
                 maxPendingEntries,
                 maxPendingBytes,
                 cacheBytes,
@@ -83,7 +83,7 @@ public record LogSettings(
     }
 
     /** Returns a copy with the given number of entries between snapshots. */
-    public LogSettings withMarkerEvery(int entries) {
+    public LogSettings withSnapshotEvery(int entries) {
         return new LogSettings(
                 cluster,
                 self,
@@ -104,7 +104,7 @@ public record LogSettings(
                 self,
                 voters,
                 segmentBytes,
-                markerEvery,
+                snapshotEvery,
                 maxPendingEntries,
                 maxPendingBytes,
                 cacheBytes,

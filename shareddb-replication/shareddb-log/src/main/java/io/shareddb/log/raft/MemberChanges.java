@@ -14,10 +14,7 @@ import io.shareddb.log.AppendException;
 import io.shareddb.log.AppendException.Reason;
 import io.shareddb.log.MemberChange;
 import io.shareddb.log.Members;
-import io.shareddb.log.NodeId;
-import java.util.Collection;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
@@ -107,10 +104,7 @@ final class MemberChanges {
     }
 
     static Members members(RaftGroupMembersState state) {
-        return new Members(state.getLogIndex(), ids(state.getMembers()), ids(state.getVotingMembers()));
-    }
-
-    private static List<NodeId> ids(Collection<RaftEndpoint> endpoints) {
-        return endpoints.stream().map(Endpoint::id).toList();
+        return new Members(
+                state.getLogIndex(), Endpoint.ids(state.getMembers()), Endpoint.ids(state.getVotingMembers()));
     }
 }

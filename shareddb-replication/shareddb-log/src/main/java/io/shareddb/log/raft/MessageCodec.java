@@ -49,16 +49,26 @@ final class MessageCodec {
     /** The size after which no more entries are added to a message. The first entry is always included. */
     static final int BATCH_BYTES = 1 << 20;
 
+    /** The id of the only Raft group. MicroRaft requires it in each message, but it is not transmitted. */
+    static final String GROUP = "log";
+
     static final int MAX_PAYLOAD_BYTES = 4 << 20;
 
     private static final int MAX_ENTRIES = 100_000;
-    private static final String GROUP = "log";
+
+    private static final int APPEND = 1;
+    private static final int APPEND_SUCCESS = 2;
+    private static final int APPEND_MISMATCH = 3;
+    private static final int VOTE_REQUEST = 4;
+    private static final int VOTE_RESPONSE = 5;
+    private static final int PRE_VOTE_REQUEST = 6;
+    private static final int PRE_VOTE_RESPONSE = 7;
+    private static final int TAKE_OVER = 8;
+    private static final int BEHIND = 9;
+    private static final int FETCH_REQUEST = 10;
+    private static final int FETCH_RESPONSE = 11;
 
     private final RaftModels models = new RaftModels();
-
-    static String groupId() {
-        return GROUP;
-    }
 
     /**
      * Writes a MicroRaft message. The caller keeps ownership of {@code out}.
@@ -67,37 +77,37 @@ final class MessageCodec {
      */
     void write(ByteBuf out, RaftMessage message, long lastIndex) {
         if (message instanceof AppendEntriesRequest append) {
-            out.writeByte(1).writeInt(append.getTerm()).writeInt(append.getPreviousLogTerm());
+            out.writeByte(APPEND).writeInt(append.getTerm()).writeInt(append.getPreviousLogTerm());
             out.writeLong(append.getPreviousLogIndex()).writeLong(append.getCommitIndex());
             out.writeLong(append.getQuerySequenceNumber()).writeLong(append.getFlowControlSequenceNumber());
             writeEntries(out, append.getLogEntries());
         } else if (message instanceof AppendEntriesSuccessResponse success) {
-            out.writeByte(2).writeInt(success.getTerm()).writeLong(success.getLastLogIndex());
+            out.writeByte(APPEND_SUCCESS).writeInt(success.getTerm()).writeLong(success.getLastLogIndex());
             out.writeLong(success.getQuerySequenceNumber()).writeLong(success.getFlowControlSequenceNumber());
         } else if (message instanceof AppendEntriesFailureResponse failure) {
-            out.writeByte(3).writeInt(failure.getTerm()).writeLong(failure.getExpectedNextIndex());
+            out.writeByte(APPEND_MISMATCH).writeInt(failure.getTerm()).writeLong(failure.getExpectedNextIndex());
             out.writeLong(failure.getQuerySequenceNumber()).writeLong(failure.getFlowControlSequenceNumber());
             out.writeLong(lastIndex);
         } else if (message instanceof VoteRequest vote) {
-            out.writeByte(4)
+            out.writeByte(VOTE_REQUEST)
                     .writeInt(vote.getTerm())
                     .writeInt(vote.getLastLogTerm())
                     .writeLong(vote.getLastLogIndex());
             out.writeBoolean(vote.isSticky());
         } else if (message instanceof VoteResponse vote) {
-            out.writeByte(5).writeInt(vote.getTerm()).writeBoolean(vote.isGranted());
+            out.writeByte(VOTE_RESPONSE).writeInt(vote.getTerm()).writeBoolean(vote.isGranted());
         } else if (message instanceof PreVoteRequest vote) {
-            out.writeByte(6)
+            out.writeByte(PRE_VOTE_REQUEST)
                     .writeInt(vote.getTerm())
                     .writeInt(vote.getLastLogTerm())
                     .writeLong(vote.getLastLogIndex());
         } else if (message instanceof PreVoteResponse vote) {
-            out.writeByte(7).writeInt(vote.getTerm()).writeBoolean(vote.isGranted());
+            out.writeByte(PRE_VOTE_RESPONSE).writeInt(vote.getTerm()).writeBoolean(vote.isGranted());
         } else if (message instanceof TriggerLeaderElectionRequest transfer) {
-            out.writeByte(8).writeInt(transfer.getTerm()).writeInt(transfer.getLastLogTerm());
+            out.writeByte(TAKE_OVER).writeInt(transfer.getTerm()).writeInt(transfer.getLastLogTerm());
             out.writeLong(transfer.getLastLogIndex());
         } else if (message instanceof InstallSnapshotRequest snapshot) {
-            out.writeByte(9).writeInt(snapshot.getTerm()).writeLong(snapshot.getSnapshotIndex());
+            out.writeByte(BEHIND).writeInt(snapshot.getTerm()).writeLong(snapshot.getSnapshotIndex());
             out.writeLong(snapshot.getQuerySequenceNumber());
         } else {
             throw new IllegalArgumentException("unsupported message type: " + message.getClass());
@@ -105,15 +115,15 @@ final class MessageCodec {
     }
 
     void writeFetchRequest(ByteBuf out, InboundMessage.FetchRequest fetch) {
-        out.writeByte(10)
+        out.writeByte(FETCH_REQUEST)
                 .writeLong(fetch.requestId())
                 .writeLong(fetch.fromIndex())
                 .writeLong(fetch.toIndex());
     }
 
-    void writeFetchResponse(ByteBuf out, long request, long firstIndex, long fromIndex, List<LogRecord> entries) {
-        out.writeByte(11)
-                .writeLong(request)
+    void writeFetchResponse(ByteBuf out, long requestId, long firstIndex, long fromIndex, List<LogRecord> entries) {
+        out.writeByte(FETCH_RESPONSE)
+                .writeLong(requestId)
                 .writeLong(firstIndex)
                 .writeLong(fromIndex)
                 .writeInt(entries.size());
@@ -160,8 +170,8 @@ final class MessageCodec {
 
     private InboundMessage read(int type, Endpoint sender, ByteBuf in) {
         return switch (type) {
-            case 1 -> append(sender, in);
-            case 2 ->
+            case APPEND -> readAppend(sender, in);
+            case APPEND_SUCCESS ->
                 new InboundMessage.Plain(models.createAppendEntriesSuccessResponseBuilder()
                         .setGroupId(GROUP)
                         .setSender(sender)
@@ -170,7 +180,7 @@ final class MessageCodec {
                         .setQuerySequenceNumber(readNonNegativeLong(in))
                         .setFlowControlSequenceNumber(readNonNegativeLong(in))
                         .build());
-            case 3 ->
+            case APPEND_MISMATCH ->
                 new InboundMessage.Mismatch(
                         models.createAppendEntriesFailureResponseBuilder()
                                 .setGroupId(GROUP)
@@ -181,7 +191,7 @@ final class MessageCodec {
                                 .setFlowControlSequenceNumber(readNonNegativeLong(in))
                                 .build(),
                         readNonNegativeLong(in));
-            case 4 ->
+            case VOTE_REQUEST ->
                 new InboundMessage.Plain(models.createVoteRequestBuilder()
                         .setGroupId(GROUP)
                         .setSender(sender)
@@ -190,14 +200,14 @@ final class MessageCodec {
                         .setLastLogIndex(readNonNegativeLong(in))
                         .setSticky(in.readBoolean())
                         .build());
-            case 5 ->
+            case VOTE_RESPONSE ->
                 new InboundMessage.Plain(models.createVoteResponseBuilder()
                         .setGroupId(GROUP)
                         .setSender(sender)
                         .setTerm(readTerm(in))
                         .setGranted(in.readBoolean())
                         .build());
-            case 6 ->
+            case PRE_VOTE_REQUEST ->
                 new InboundMessage.Plain(models.createPreVoteRequestBuilder()
                         .setGroupId(GROUP)
                         .setSender(sender)
@@ -205,14 +215,14 @@ final class MessageCodec {
                         .setLastLogTerm(readTerm(in))
                         .setLastLogIndex(readNonNegativeLong(in))
                         .build());
-            case 7 ->
+            case PRE_VOTE_RESPONSE ->
                 new InboundMessage.Plain(models.createPreVoteResponseBuilder()
                         .setGroupId(GROUP)
                         .setSender(sender)
                         .setTerm(readTerm(in))
                         .setGranted(in.readBoolean())
                         .build());
-            case 8 ->
+            case TAKE_OVER ->
                 new InboundMessage.Plain(models.createTriggerLeaderElectionRequestBuilder()
                         .setGroupId(GROUP)
                         .setSender(sender)
@@ -220,16 +230,16 @@ final class MessageCodec {
                         .setLastLogTerm(readTerm(in))
                         .setLastLogIndex(readNonNegativeLong(in))
                         .build());
-            case 9 -> new InboundMessage.Behind(readTerm(in), readNonNegativeLong(in), readNonNegativeLong(in));
-            case 10 ->
+            case BEHIND -> new InboundMessage.Behind(readTerm(in), readNonNegativeLong(in), readNonNegativeLong(in));
+            case FETCH_REQUEST ->
                 new InboundMessage.FetchRequest(
                         readNonNegativeLong(in), readNonNegativeLong(in), readNonNegativeLong(in));
-            case 11 -> readFetchResponse(in);
+            case FETCH_RESPONSE -> readFetchResponse(in);
             default -> throw new IllegalArgumentException("message type " + type + " (expected: 1 to 11)");
         };
     }
 
-    private InboundMessage append(Endpoint sender, ByteBuf in) {
+    private InboundMessage readAppend(Endpoint sender, ByteBuf in) {
         int term = readTerm(in);
         int previousTerm = readTerm(in);
         long previousIndex = readNonNegativeLong(in);
@@ -311,9 +321,9 @@ final class MessageCodec {
     }
 
     private static InboundMessage readFetchResponse(ByteBuf in) {
-        long request = readNonNegativeLong(in);
+        long requestId = readNonNegativeLong(in);
         long firstIndex = readNonNegativeLong(in);
-        return new InboundMessage.FetchResponse(request, firstIndex, readEntries(in, readNonNegativeLong(in)));
+        return new InboundMessage.FetchResponse(requestId, firstIndex, readEntries(in, readNonNegativeLong(in)));
     }
 
     private static List<RaftEntry> readEntries(ByteBuf in, long fromIndex) {

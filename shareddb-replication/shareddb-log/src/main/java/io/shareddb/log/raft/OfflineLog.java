@@ -1,7 +1,6 @@
 package io.shareddb.log.raft;
 
 import io.microraft.MembershipChangeMode;
-import io.microraft.RaftEndpoint;
 import io.microraft.model.groupop.UpdateRaftGroupMembersOp;
 import io.microraft.model.impl.groupop.DefaultUpdateRaftGroupMembersOpOrBuilder;
 import io.shareddb.log.LogCorruptException;
@@ -13,16 +12,13 @@ import io.shareddb.log.Position;
 import io.shareddb.log.raft.internal.EntryKind;
 import io.shareddb.log.segment.DirectoryDisk;
 import io.shareddb.log.segment.Disk;
-import io.shareddb.log.segment.Location;
 import io.shareddb.log.segment.LogRecord;
-import io.shareddb.log.segment.RecordVisitor;
 import io.shareddb.log.segment.SegmentLog;
 import io.shareddb.log.segment.SnapshotMetadataStore;
+import io.shareddb.log.segment.SnapshotMetadataStore.StoredSnapshot;
 import io.shareddb.log.segment.TermStore;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -93,12 +89,7 @@ public final class OfflineLog implements AutoCloseable {
      * committed.
      */
     public Optional<LogStart> latestSnapshot() {
-        return snapshotStore
-                .metadata()
-                .map(marker -> new LogStart(
-                        marker.position(),
-                        new Members(marker.membersIndex(), marker.members(), marker.voters()),
-                        marker.payload().asReadOnlyBuffer()));
+        return snapshotStore.metadata().map(StoredSnapshot::toLogStart);
     }
 
     /**
@@ -108,27 +99,24 @@ public final class OfflineLog implements AutoCloseable {
      * @param entries receives the entries in index order
      */
     public void read(Consumer<LogEntry> entries) throws IOException {
-        Position base = latestSnapshot().map(LogStart::position).orElse(Position.START);
-        boolean replaced = snapshotStore
-                .metadata()
-                .map(SnapshotMetadataStore.StoredSnapshot::reseeded)
-                .orElse(false);
-        RecordVisitor visitor = (record, location) -> visit(record, location, entries);
-        segments = SegmentLog.open(disk, SEGMENT_BYTES, Runnable::run, base, replaced, visitor);
+        segments = SegmentLog.open(
+                disk,
+                SEGMENT_BYTES,
+                Runnable::run,
+                snapshotStore.position(),
+                snapshotStore.isReseeded(),
+                (record, location) -> visit(record, entries));
     }
 
-    private void visit(LogRecord record, Location unused, Consumer<LogEntry> entries) {
+    private void visit(LogRecord record, Consumer<LogEntry> entries) {
         if (record.kind() == EntryKind.MEMBERS) {
             UpdateRaftGroupMembersOp change = MembersCodec.read(record.payload());
-            members = new Members(record.index(), ids(change.getMembers()), ids(change.getVotingMembers()));
+            members = new Members(
+                    record.index(), Endpoint.ids(change.getMembers()), Endpoint.ids(change.getVotingMembers()));
         }
         EntryData entry = new EntryData(record.kind(), record.payload());
         entry.setPosition(record.index(), record.term());
         entries.accept(entry);
-    }
-
-    private static List<NodeId> ids(Collection<RaftEndpoint> endpoints) {
-        return endpoints.stream().map(Endpoint::id).toList();
     }
 
     /** Returns the latest membership that has been read, committed or not. */
@@ -165,8 +153,7 @@ public final class OfflineLog implements AutoCloseable {
         if (log.lastTerm() >= term) {
             return; // The entry was already appended.
         }
-        List<RaftEndpoint> endpoints =
-                voters.stream().<RaftEndpoint>map(Endpoint::new).toList();
+
         NodeId removed = members.all().stream()
                 .filter(member -> !voters.contains(member))
                 .findFirst()
@@ -175,8 +162,8 @@ public final class OfflineLog implements AutoCloseable {
         UpdateRaftGroupMembersOp change = new DefaultUpdateRaftGroupMembersOpOrBuilder()
                 .setMode(MembershipChangeMode.REMOVE_MEMBER)
                 .setEndpoint(new Endpoint(removed))
-                .setMembers(new ArrayList<>(endpoints))
-                .setVotingMembers(new ArrayList<>(endpoints))
+                .setMembers(Endpoint.listOf(voters))
+                .setVotingMembers(Endpoint.listOf(voters))
                 .build();
         long index = log.lastIndex() + 1;
         log.append(index, term, EntryKind.MEMBERS, MembersCodec.write(change));

@@ -12,6 +12,7 @@ import io.microraft.exception.CannotReplicateException;
 import io.microraft.exception.NotLeaderException;
 import io.microraft.impl.RaftNodeImpl;
 import io.microraft.impl.state.LeaderState;
+import io.microraft.impl.state.RaftGroupMembersState;
 import io.microraft.impl.state.RaftState;
 import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.AppendEntriesSuccessResponse;
@@ -20,7 +21,6 @@ import io.microraft.model.message.PreVoteResponse;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.model.message.VoteRequest;
 import io.microraft.model.message.VoteResponse;
-import io.microraft.persistence.RestoredRaftState;
 import io.netty.buffer.ByteBuf;
 import io.shareddb.log.AppendException;
 import io.shareddb.log.AppendException.Reason;
@@ -44,6 +44,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -58,18 +59,16 @@ import org.slf4j.LoggerFactory;
 /**
  * Drives the MicroRaft node: passes messages and calls to it, and publishes its state. Log thread only.
  *
- * <p>Messages pass through filters that work around faults of MicroRaft. The package documentation says more.
+ * <p>The filters on messages work around faults of MicroRaft; see the package documentation.
  */
 final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObserver, StateMachineAdapter.Progress {
     private static final Logger log = LoggerFactory.getLogger(RaftCore.class);
     private static final int BATCH_ENTRIES = 2_000;
     private static final int NEVER_SECONDS = 1_000_000;
 
-    /** The dependencies of the core. */
     record Dependencies(
             LogSettings settings,
             LogTransport transport,
-            SegmentLog segments,
             PublishedLogState publishedState,
             RecordedTimings timings,
             LogListener listener,
@@ -80,9 +79,12 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
     private record Transfer(NodeId to, CompletableFuture<Void> future) {}
 
     private final Dependencies dependencies;
+    private final LogSettings settings;
     private final LogTransport transport;
     private final LogListener listener;
     private final PublishedLogState publishedState;
+    private final SegmentLog segments;
+    private final SegmentRaftStore store;
     private final MessageCodec codec = new MessageCodec();
     private final RaftThread raftThread;
     private final ScaledClock clock;
@@ -99,56 +101,52 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
     private final ArrayDeque<PendingAppend> pending = new ArrayDeque<>();
     private final List<Transfer> transfers = new ArrayList<>();
     private boolean stopped;
-    private boolean ready;
-    private long announcedTerm;
+    private boolean ready; // This node is the leader and has delivered the first entry of its term.
+    private long announcedTerm; // The term of the last onLeader call, or 0 after onNotLeader.
     private long publishedTerm = -1;
     private @Nullable NodeId publishedLeader;
     private boolean wasLeader;
-    private @Nullable Object publishedMembers;
-    private @Nullable Object publishedCommittedMembers;
+    private @Nullable RaftGroupMembersState publishedMembers;
+    private @Nullable RaftGroupMembersState publishedCommittedMembers;
     private boolean closing;
-    private long writtenNanos;
-    private long writeStartNanos; // The time at which the latest write started.
+    private long writeStartNanos;
+    private long writeEndNanos;
 
-    RaftCore(Dependencies dependencies, SegmentRaftStore store, RestoredRaftState restored) {
+    RaftCore(Dependencies dependencies, RecoveredLog recovered) {
         this.dependencies = dependencies;
+        this.settings = dependencies.settings();
         this.transport = dependencies.transport();
         this.listener = dependencies.listener();
         this.publishedState = dependencies.publishedState();
-        LogSettings settings = dependencies.settings();
+        this.segments = recovered.segments();
+        this.store = new SegmentRaftStore(recovered, settings.cacheBytes(), this, this::fail);
         this.raftThread = new RaftThread(transport.thread(), settings.heartbeat(), this::term, this::afterTask);
         this.clock = new ScaledClock(transport.thread(), settings.heartbeat());
-        this.outbox = new Outbox(transport, codec, dependencies.segments(), this::isPrematurePreVote, this::fail);
+        this.outbox = new Outbox(transport, codec, segments, this::isPrematurePreVote, this::fail);
         this.fetchServer = new FetchServer(
-                dependencies.segments(),
-                publishedState,
-                transport,
-                codec,
-                dependencies.background(),
-                this::onDamaged,
-                this::fail);
-        int recoveredEntries = restored.getLogEntries().size();
+                segments, publishedState, transport, codec, dependencies.background(), this::onDamaged, this::fail);
+        int recoveredEntries = recovered.entries().size();
         RaftConfig config = RaftConfig.newBuilder()
                 .setLeaderHeartbeatPeriodSecs(1)
                 .setLeaderHeartbeatTimeoutSecs(settings.leaderTimeout().toMillis()
                         / settings.heartbeat().toMillis())
                 .setLeaderElectionTimeoutMillis(1_000)
                 .setAppendEntriesRequestBatchSize(BATCH_ENTRIES)
-                .setCommitCountToTakeSnapshot(settings.markerEvery())
+                .setCommitCountToTakeSnapshot(settings.snapshotEvery())
                 .setMaxPendingLogEntryCount(Math.max(settings.maxPendingEntries(), recoveredEntries))
                 .setTransferSnapshotsFromFollowersEnabled(false)
                 .setRaftNodeReportPublishPeriodSecs(NEVER_SECONDS)
                 .build();
         this.node = (RaftNodeImpl) RaftNode.newBuilder()
-                .setGroupId(MessageCodec.groupId())
-                .setRestoredState(restored)
+                .setGroupId(MessageCodec.GROUP)
+                .setRestoredState(recovered.toRestoredState())
                 .setConfig(config)
                 .setExecutor(raftThread)
                 .setTransport(outbox)
                 .setStateMachine(new StateMachineAdapter(listener, this))
                 .setModelFactory(new RaftModels())
                 .setStore(store)
-                .setRandom(new ElectionJitter(dependencies.random()))
+                .setRandom(new Elections.Jitter(dependencies.random()))
                 .setClock(clock)
                 .build();
         outbox.setNode(node);
@@ -168,30 +166,24 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
     }
 
     private CompletableFuture<Ordered<Object>> query() {
-        CompletableFuture<Ordered<Object>> result = inlineCall(() ->
+        CompletableFuture<Ordered<Object>> result = raftThread.runInline(() ->
                 node.query(StateMachineAdapter.BARRIER, QueryPolicy.LINEARIZABLE, Optional.empty(), Optional.empty()));
         outbox.flush();
         return result;
     }
 
-    private <T> CompletableFuture<Ordered<T>> inlineCall(
-            java.util.function.Supplier<CompletableFuture<Ordered<T>>> call) {
-        return raftThread.runInline(call);
-    }
-
     /** Starts the MicroRaft node. The core accepts messages and calls from then on. */
     void start() {
-        CompletableFuture<Ordered<Object>> started = inlineCall(node::start);
+        CompletableFuture<Ordered<Object>> started = raftThread.runInline(node::start);
         if (started.isCompletedExceptionally()) {
-            throw new IllegalStateException(
-                    "the Raft log of " + dependencies.settings().self() + " could not start", cause(started));
+            throw new IllegalStateException("the Raft log of " + settings.self() + " could not start", cause(started));
         }
         if (node.state().role() == LEARNER) {
             node.toFollower(node.state().term()); // Cancels the pre-vote that the learner has started.
         }
         publishMembers();
         afterTask();
-        transport.thread().schedule(this::tick, dependencies.settings().heartbeat());
+        transport.thread().schedule(this::tick, settings.heartbeat());
     }
 
     private static Throwable cause(CompletableFuture<?> failed) {
@@ -242,10 +234,11 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         } else if (message instanceof AppendEntriesSuccessResponse response) {
             responseFilter.onSuccess(response);
         } else if (message instanceof VoteRequest request) {
+            // A node that knows no leader need not wait for a leader timeout before it votes.
             handle(elections.hasLeader() ? request : codec.withoutStickiness(request));
             elections.recordVote();
         } else if (isVoter() || !(message instanceof VoteResponse || message instanceof PreVoteResponse)) {
-            handle(message);
+            handle(message); // Votes for a node that is not a voter are dropped, because it would count its own too.
         }
     }
 
@@ -291,7 +284,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         elections.tick();
         catchUp.tick();
         afterTask();
-        transport.thread().schedule(this::tick, dependencies.settings().heartbeat());
+        transport.thread().schedule(this::tick, settings.heartbeat());
     }
 
     // --- Calls from the application
@@ -299,7 +292,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
     /** Passes an append to MicroRaft. Entries are appended in the order of the calls. */
     void append(PendingAppend append) {
         if (stopped) {
-            append.fail(Reason.CLOSED, "the Raft log is closed or its disk failed");
+            append.future.completeExceptionally(closedException());
             return;
         }
         RaftState state = node.state();
@@ -312,7 +305,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         }
         append.dequeuedNanos = transport.thread().nanoTime();
         dependencies.timings().queue.record(append.dequeuedNanos - append.submittedNanos);
-        CompletableFuture<Ordered<EntryData>> replicated = inlineCall(() -> node.replicate(append.entry));
+        CompletableFuture<Ordered<EntryData>> replicated = raftThread.runInline(() -> node.replicate(append.entry));
         if (replicated.isCompletedExceptionally()) {
             onAppendRejected(append, cause(replicated));
             return;
@@ -366,11 +359,12 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
             future.completeExceptionally(new AppendException(Reason.NOT_LEADER, "this node is not the leader"));
             return;
         }
-        if (to.equals(dependencies.settings().self())) {
+        if (to.equals(settings.self())) {
             future.complete(null);
             return;
         }
-        CompletableFuture<Ordered<Object>> result = inlineCall(() -> node.transferLeadership(new Endpoint(to)));
+        CompletableFuture<Ordered<Object>> result =
+                raftThread.runInline(() -> node.transferLeadership(new Endpoint(to)));
         Transfer transfer = new Transfer(to, future);
         transfers.add(transfer);
         var unused = result.whenComplete((value, failure) -> {
@@ -387,7 +381,6 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         afterTask();
     }
 
-    /** Appends a membership change. */
     void changeMembers(MemberChange change, CompletableFuture<Members> future) {
         if (stopped) {
             future.completeExceptionally(closedException());
@@ -406,7 +399,11 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         }
     }
 
-    void compact(SegmentRaftStore store, long index) {
+    Optional<LogStart> latestSnapshot() {
+        return store.latestSnapshot();
+    }
+
+    void compact(long index) {
         if (!stopped) {
             try {
                 store.compact(index);
@@ -449,9 +446,9 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
 
     @Override
     public void afterWrite() {
-        writtenNanos = transport.thread().nanoTime();
+        writeEndNanos = transport.thread().nanoTime();
         for (PendingAppend append : unwritten) {
-            dependencies.timings().write.record(writtenNanos - append.dequeuedNanos);
+            dependencies.timings().write.record(writeEndNanos - append.dequeuedNanos);
         }
         unwritten.clear();
     }
@@ -460,12 +457,12 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
     public void afterSync() {
         long stallNanos = transport.thread().nanoTime()
                 - writeStartNanos
-                - dependencies.settings().heartbeat().toNanos();
+                - settings.heartbeat().toNanos();
         if (stallNanos > 0) { // Messages received during the stall are still unread, so it must not count as silence.
             clock.rewind(Duration.ofNanos(stallNanos));
         }
         if (node.state().leaderState() != null) {
-            dependencies.timings().sync.record(transport.thread().nanoTime() - writtenNanos);
+            dependencies.timings().sync.record(transport.thread().nanoTime() - writeEndNanos);
         }
     }
 
@@ -488,7 +485,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         RaftEndpoint leaderEndpoint = state.leader();
         NodeId leader = leaderEndpoint == null ? null : Endpoint.id(leaderEndpoint);
         boolean isLeader = state.leaderState() != null;
-        boolean sameLeader = leader == null ? publishedLeader == null : leader.equals(publishedLeader);
+        boolean sameLeader = Objects.equals(leader, publishedLeader);
         if (state.effectiveGroupMembers() != publishedMembers
                 || state.committedGroupMembers() != publishedCommittedMembers) {
             publishMembers();
@@ -542,8 +539,8 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
 
     /** Stops the log because this node's removal has been committed. */
     private void onRemoved() {
-        RemovedException cause = new RemovedException(dependencies.settings().self());
-        log.info("the Raft log of {} is stopping: {}", dependencies.settings().self(), cause.getMessage());
+        RemovedException cause = new RemovedException(settings.self());
+        log.info("the Raft log of {} is stopping: {}", settings.self(), cause.getMessage());
         stop();
         transport.disconnect();
         listener.onFatal(cause);
@@ -588,16 +585,16 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         }
         log.error(
                 "the Raft log of {} is stopping: term={} lastIndex={}",
-                dependencies.settings().self(),
+                settings.self(),
                 publishedTerm,
-                dependencies.segments().lastIndex(),
+                segments.lastIndex(),
                 cause);
         stop();
         transport.disconnect();
         try {
             listener.onFatal(cause);
         } catch (RuntimeException | Error e) {
-            log.error("the listener of {} failed too", dependencies.settings().self(), e);
+            log.error("the listener of {} failed too", settings.self(), e);
         }
     }
 
@@ -605,7 +602,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
     void close() {
         if (!stopped) {
             closing = true;
-            var unused = inlineCall(node::terminate);
+            var unused = raftThread.runInline(node::terminate);
             publishChanges();
             stop();
         }

@@ -39,9 +39,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,7 +71,7 @@ public final class RaftReplicatedLog implements ReplicatedLog {
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile @Nullable SegmentLog segments;
     private volatile @Nullable RaftCore core;
-    private volatile @Nullable SegmentRaftStore store;
+
     private boolean expectExisting;
 
     /**
@@ -172,7 +174,7 @@ public final class RaftReplicatedLog implements ReplicatedLog {
         try {
             RecoveredLog recovered = RecoveredLog.of(disk, settings, background, expectExisting);
             segments = recovered.segments();
-            runOnLogThread(() -> prepare(recovered, listener));
+            runOnLogThread(() -> createCore(recovered, listener));
             transport.start(requireCore());
             runOnLogThread(requireCore()::start);
         } catch (IOException e) {
@@ -211,7 +213,7 @@ public final class RaftReplicatedLog implements ReplicatedLog {
         }
     }
 
-    private void prepare(RecoveredLog recovered, LogListener listener) {
+    private void createCore(RecoveredLog recovered, LogListener listener) {
         Optional<StoredSnapshot> snapshot = recovered.snapshots().metadata();
         snapshot.ifPresent(metadata -> {
             publishedState.advanceIndexes(
@@ -221,59 +223,10 @@ public final class RaftReplicatedLog implements ReplicatedLog {
                     metadata.payload().duplicate(),
                     recovered.segments().firstIndex());
         });
-        PayloadCache cache = new PayloadCache(settings.cacheBytes(), recovered.segments());
-        DeferredObserver observer = new DeferredObserver();
-        SegmentRaftStore raftStore = new SegmentRaftStore(
-                recovered.terms(), recovered.snapshots(), recovered.segments(), cache, observer, observer::fail);
-        RaftCore started = new RaftCore(
+        core = new RaftCore(
                 new RaftCore.Dependencies(
-                        settings,
-                        transport,
-                        recovered.segments(),
-                        publishedState,
-                        timings,
-                        listener,
-                        background,
-                        random,
-                        this::onStopped),
-                raftStore,
-                recovered.toRestoredState());
-        observer.core = started;
-        store = raftStore;
-        core = started;
-    }
-
-    /** Breaks the dependency cycle between the store, which notifies the core, and the core, which needs the store. */
-    private static final class DeferredObserver implements SegmentRaftStore.SyncObserver {
-        @Nullable
-        RaftCore core;
-
-        private RaftCore core() {
-            RaftCore current = core;
-            if (current == null) {
-                throw new IllegalStateException("not started");
-            }
-            return current;
-        }
-
-        void fail(Throwable cause) {
-            core().fail(cause);
-        }
-
-        @Override
-        public void beforeWrite() {
-            core().beforeWrite();
-        }
-
-        @Override
-        public void afterWrite() {
-            core().afterWrite();
-        }
-
-        @Override
-        public void afterSync() {
-            core().afterSync();
-        }
+                        settings, transport, publishedState, timings, listener, background, random, this::onStopped),
+                recovered);
     }
 
     @Override
@@ -289,11 +242,11 @@ public final class RaftReplicatedLog implements ReplicatedLog {
     @Override
     public CompletionStage<Long> readBarrier() {
         CompletableFuture<Long> barrier = new CompletableFuture<>();
-        return runOnLogThread(barrier, running -> running.readBarrier(barrier));
+        return submit(barrier, running -> running.readBarrier(barrier));
     }
 
-    private <T> CompletionStage<T> runOnLogThread(
-            CompletableFuture<T> future, java.util.function.Consumer<RaftCore> call) {
+    /** Runs {@code call} on the log thread, or fails {@code future} if the log is not open. */
+    private <T> CompletionStage<T> submit(CompletableFuture<T> future, Consumer<RaftCore> call) {
         RaftCore running = core;
         if (running == null || closed.get()) {
             future.completeExceptionally(new AppendException(Reason.CLOSED, "the Raft log is not open"));
@@ -340,36 +293,33 @@ public final class RaftReplicatedLog implements ReplicatedLog {
     @Override
     public CompletionStage<Optional<LogStart>> latestSnapshot() {
         CompletableFuture<Optional<LogStart>> future = new CompletableFuture<>();
-        return runOnLogThread(future, running -> {
-            SegmentRaftStore opened = store;
-            future.complete(opened == null ? Optional.empty() : opened.latestSnapshot());
-        });
+        return submit(future, running -> future.complete(running.latestSnapshot()));
     }
 
     @Override
     public CompletionStage<LogStart> currentSnapshot() {
         CompletableFuture<LogStart> future = new CompletableFuture<>();
-        return runOnLogThread(future, running -> running.currentSnapshot(future));
+        return submit(future, running -> running.currentSnapshot(future));
     }
 
     @Override
     public void compact(long index) {
-        SegmentRaftStore opened = store;
-        if (opened != null && !closed.get()) {
-            transport.thread().execute(() -> requireCore().compact(opened, index));
+        RaftCore running = core;
+        if (running != null && !closed.get()) {
+            transport.thread().execute(() -> running.compact(index));
         }
     }
 
     @Override
     public CompletionStage<Void> transferLeadership(NodeId to, Duration timeout) {
         CompletableFuture<Void> future = new CompletableFuture<>();
-        return runOnLogThread(future, running -> running.transferLeadership(to, timeout, future));
+        return submit(future, running -> running.transferLeadership(to, timeout, future));
     }
 
     @Override
     public CompletionStage<Members> changeMembers(MemberChange change) {
         CompletableFuture<Members> future = new CompletableFuture<>();
-        return runOnLogThread(future, running -> running.changeMembers(change, future));
+        return submit(future, running -> running.changeMembers(change, future));
     }
 
     @Override
@@ -399,7 +349,7 @@ public final class RaftReplicatedLog implements ReplicatedLog {
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-            } catch (ExecutionException | TimeoutException | java.util.concurrent.RejectedExecutionException e) {
+            } catch (ExecutionException | TimeoutException | RejectedExecutionException e) {
                 log.warn("the Raft log of {} did not stop cleanly", settings.self(), e);
             }
         }

@@ -1,6 +1,5 @@
 package io.shareddb.log.raft;
 
-import io.microraft.RaftEndpoint;
 import io.microraft.model.impl.log.DefaultRaftGroupMembersViewOrBuilder;
 import io.microraft.model.impl.log.DefaultSnapshotChunkOrBuilder;
 import io.microraft.model.impl.log.DefaultSnapshotEntryOrBuilder;
@@ -54,13 +53,12 @@ record RecoveredLog(
         TermStore terms = TermStore.open(disk);
         SnapshotMetadataStore snapshots = SnapshotMetadataStore.open(disk);
         TermStore.State state = loadOrCreateState(disk, settings, terms, snapshots, expectExisting);
-        Position base = snapshots.metadata().map(StoredSnapshot::position).orElse(Position.START);
-        boolean replaced = snapshots.metadata().map(StoredSnapshot::reseeded).orElse(false);
+        Position base = snapshots.position();
         List<LogEntry> entries = new ArrayList<>();
         List<EntryData> data = new ArrayList<>();
         List<Location> locations = new ArrayList<>();
-        SegmentLog opened =
-                SegmentLog.open(disk, settings.segmentBytes(), background, base, replaced, (entry, location) -> {
+        SegmentLog opened = SegmentLog.open(
+                disk, settings.segmentBytes(), background, base, snapshots.isReseeded(), (entry, location) -> {
                     RaftEntry restored = new RaftEntry().setIndex(entry.index()).setTerm((int) entry.term());
                     if (entry.kind() == EntryKind.MEMBERS) {
                         restored.setOperation(MembersCodec.read(entry.payload()));
@@ -95,11 +93,7 @@ record RecoveredLog(
             throws IOException {
         Optional<TermStore.State> stored = terms.state();
         if (stored.isEmpty()) {
-            boolean hasLog = expectExisting
-                    || snapshots
-                            .metadata()
-                            .filter(snapshot -> !snapshot.reseeded())
-                            .isPresent();
+            boolean hasLog = expectExisting || (snapshots.metadata().isPresent() && !snapshots.isReseeded());
             if (hasLog || disk.list().stream().anyMatch(name -> name.endsWith(".segment"))) {
                 throw new LogCorruptException("the Raft log in " + disk.describe()
                         + " has lost its term and vote: its file 'term' is missing");
@@ -148,13 +142,9 @@ record RecoveredLog(
     private static RaftGroupMembersView members(long index, List<NodeId> members, List<NodeId> voters) {
         return new DefaultRaftGroupMembersViewOrBuilder()
                 .setLogIndex(index)
-                .setMembers(endpoints(members))
-                .setVotingMembers(endpoints(voters))
+                .setMembers(Endpoint.listOf(members))
+                .setVotingMembers(Endpoint.listOf(voters))
                 .build();
-    }
-
-    private static List<RaftEndpoint> endpoints(List<NodeId> ids) {
-        return ids.stream().<RaftEndpoint>map(Endpoint::new).toList();
     }
 
     private static SnapshotEntry snapshot(StoredSnapshot snapshot) {

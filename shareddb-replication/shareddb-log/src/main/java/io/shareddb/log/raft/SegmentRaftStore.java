@@ -8,8 +8,6 @@ import io.microraft.model.persistence.RaftEndpointPersistentState;
 import io.microraft.model.persistence.RaftTermPersistentState;
 import io.microraft.persistence.RaftStore;
 import io.shareddb.log.LogStart;
-import io.shareddb.log.Members;
-import io.shareddb.log.NodeId;
 import io.shareddb.log.Position;
 import io.shareddb.log.segment.SegmentLog;
 import io.shareddb.log.segment.SnapshotMetadataStore;
@@ -17,10 +15,10 @@ import io.shareddb.log.segment.SnapshotMetadataStore.StoredSnapshot;
 import io.shareddb.log.segment.TermStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * Stores MicroRaft's persistent state on disk. Log thread only.
@@ -58,17 +56,11 @@ final class SegmentRaftStore implements RaftStore {
         void afterSync();
     }
 
-    SegmentRaftStore(
-            TermStore termStore,
-            SnapshotMetadataStore snapshotStore,
-            SegmentLog segments,
-            PayloadCache cache,
-            SyncObserver observer,
-            Consumer<Throwable> onFailure) {
-        this.termStore = termStore;
-        this.snapshotStore = snapshotStore;
-        this.segments = segments;
-        this.cache = cache;
+    SegmentRaftStore(RecoveredLog recovered, long cacheBytes, SyncObserver observer, Consumer<Throwable> onFailure) {
+        this.termStore = recovered.terms();
+        this.snapshotStore = recovered.snapshots();
+        this.segments = recovered.segments();
+        this.cache = new PayloadCache(cacheBytes, segments);
         this.observer = observer;
         this.onFailure = onFailure;
     }
@@ -91,8 +83,8 @@ final class SegmentRaftStore implements RaftStore {
                 state.cluster(),
                 state.self(),
                 state.voting(),
-                ids(members.getMembers()),
-                ids(members.getVotingMembers()),
+                Endpoint.ids(members.getMembers()),
+                Endpoint.ids(members.getVotingMembers()),
                 state.term(),
                 state.vote()));
     }
@@ -112,15 +104,10 @@ final class SegmentRaftStore implements RaftStore {
 
     /** Returns the latest stored snapshot, if there is one. */
     Optional<LogStart> latestSnapshot() {
-        return snapshotStore
-                .metadata()
-                .map(marker -> new LogStart(
-                        marker.position(),
-                        new Members(marker.membersIndex(), marker.members(), marker.voters()),
-                        marker.payload().asReadOnlyBuffer()));
+        return snapshotStore.metadata().map(StoredSnapshot::toLogStart);
     }
 
-    private void updateTermState(java.util.function.UnaryOperator<TermStore.State> change) throws IOException {
+    private void updateTermState(UnaryOperator<TermStore.State> change) throws IOException {
         runOrFail(() -> termStore.save(change.apply(termStore.state().orElseThrow())));
     }
 
@@ -148,8 +135,8 @@ final class SegmentRaftStore implements RaftStore {
                     new Position(chunk.getTerm(), chunk.getIndex()),
                     false,
                     members.getLogIndex(),
-                    ids(members.getMembers()),
-                    ids(members.getVotingMembers()),
+                    Endpoint.ids(members.getMembers()),
+                    Endpoint.ids(members.getVotingMembers()),
                     (ByteBuffer) chunk.getOperation()));
         });
     }
@@ -199,8 +186,8 @@ final class SegmentRaftStore implements RaftStore {
      * replay.
      */
     private void deleteObsoleteSegments() throws IOException {
-        long marker = snapshotStore.metadata().map(m -> m.position().index()).orElse(0L);
-        segments.deleteUpTo(Math.min(compactionIndex, Math.min(marker, firstIndexInMemory - 1)));
+        long snapshotIndex = snapshotStore.position().index();
+        segments.deleteUpTo(Math.min(compactionIndex, Math.min(snapshotIndex, firstIndexInMemory - 1)));
     }
 
     private void runOrFail(IoAction action) throws IOException {
@@ -214,9 +201,5 @@ final class SegmentRaftStore implements RaftStore {
             onFailure.accept(e);
             throw e;
         }
-    }
-
-    private static List<NodeId> ids(Collection<RaftEndpoint> endpoints) {
-        return endpoints.stream().map(Endpoint::id).toList();
     }
 }

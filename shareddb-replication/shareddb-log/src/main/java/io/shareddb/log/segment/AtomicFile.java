@@ -1,10 +1,10 @@
 package io.shareddb.log.segment;
 
 import io.shareddb.log.LogCorruptException;
+import io.shareddb.log.io.Checksums;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 
 /**
  * A small file that is replaced atomically. After a crash, it holds either the old or the new content. Not thread-safe.
@@ -53,7 +53,7 @@ public final class AtomicFile {
                 throw corrupt("its header is invalid");
             }
             int checksum = bytes.getInt();
-            if (checksum(bytes.duplicate()) != checksum) {
+            if (Checksums.crc32c(bytes) != checksum) {
                 throw corrupt("its checksum is wrong");
             }
             if (bytes.getInt() != bytes.remaining()) {
@@ -68,7 +68,7 @@ public final class AtomicFile {
         ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + content.remaining());
         bytes.putInt(MAGIC).putInt(0).putInt(content.remaining()).put(content.duplicate());
         bytes.flip();
-        bytes.putInt(4, checksum(bytes.duplicate().position(8)));
+        bytes.putInt(4, Checksums.crc32c(bytes.duplicate().position(8)));
         String temporary = name + TEMPORARY_SUFFIX;
         try (LogFile file = disk.create(temporary, 0)) {
             file.write(bytes, 0);
@@ -76,18 +76,6 @@ public final class AtomicFile {
         }
         disk.rename(temporary, name);
         disk.syncDirectory();
-    }
-
-    /** Durably deletes the file. */
-    public void delete() throws IOException {
-        disk.delete(name);
-        disk.syncDirectory();
-    }
-
-    private static int checksum(ByteBuffer bytes) {
-        CRC32C checksum = new CRC32C();
-        checksum.update(bytes);
-        return (int) checksum.getValue();
     }
 
     private LogCorruptException corrupt(String reason) {

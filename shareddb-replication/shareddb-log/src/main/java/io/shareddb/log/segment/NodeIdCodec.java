@@ -8,15 +8,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Encodes and decodes node ids. An id is {@code int<1> length | ASCII}, and a list is {@code int<2> count | ids}. */
-final class NodeIdCodec {
+public final class NodeIdCodec {
+    /** The maximum size of one encoded id. */
+    public static final int MAX_BYTES = 41;
+
     private NodeIdCodec() {}
 
-    static void write(ByteBuffer out, NodeId id) {
+    public static void write(ByteBuffer out, NodeId id) {
         byte[] ascii = id.value().getBytes(StandardCharsets.US_ASCII);
         out.put((byte) ascii.length).put(ascii);
     }
 
-    static NodeId read(ByteBuffer in) {
+    public static NodeId read(ByteBuffer in) {
         byte[] ascii = new byte[in.get() & 0xff];
         in.get(ascii);
         try {
@@ -26,12 +29,12 @@ final class NodeIdCodec {
         }
     }
 
-    static void writeList(ByteBuffer out, List<NodeId> ids) {
+    public static void writeList(ByteBuffer out, List<NodeId> ids) {
         out.putShort((short) ids.size());
         ids.forEach(id -> write(out, id));
     }
 
-    static List<NodeId> readList(ByteBuffer in) {
+    public static List<NodeId> readList(ByteBuffer in) {
         int count = in.getShort() & 0xffff;
         List<NodeId> ids = new ArrayList<>();
         for (int i = 0; i < count; i++) {

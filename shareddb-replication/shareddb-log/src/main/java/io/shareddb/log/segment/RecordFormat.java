@@ -1,7 +1,7 @@
 package io.shareddb.log.segment;
 
+import io.shareddb.log.io.Checksums;
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,7 +65,7 @@ final class RecordFormat {
         out.putLong(durableIndex).putInt(previousChecksum).putInt(0);
         out.put(payload.duplicate());
         int end = out.position();
-        int checksum = checksum(out.duplicate().limit(end).position(start + LENGTH_OFFSET));
+        int checksum = Checksums.crc32c(out.duplicate().limit(end).position(start + LENGTH_OFFSET));
         out.putInt(start + CHECKSUM_OFFSET, checksum);
         while (out.position() < start + totalBytes(length)) {
             out.put((byte) 0);
@@ -104,12 +104,6 @@ final class RecordFormat {
      */
     static boolean isIntact(ByteBuffer bytes, int offset, Header header) {
         int end = offset + HEADER_BYTES + header.length();
-        return checksum(bytes.duplicate().limit(end).position(offset + LENGTH_OFFSET)) == header.checksum();
-    }
-
-    private static int checksum(ByteBuffer bytes) {
-        CRC32C checksum = new CRC32C();
-        checksum.update(bytes);
-        return (int) checksum.getValue();
+        return Checksums.crc32c(bytes.duplicate().limit(end).position(offset + LENGTH_OFFSET)) == header.checksum();
     }
 }

@@ -1,8 +1,8 @@
 package io.shareddb.log.segment;
 
+import io.shareddb.log.io.Checksums;
 import java.nio.ByteBuffer;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 
 /**
  * The header of a segment file. All numbers are big endian.
@@ -49,8 +49,6 @@ record SegmentHeader(long firstIndex, long previousTerm, int previousChecksum) {
     }
 
     private static int checksum(ByteBuffer bytes) {
-        CRC32C checksum = new CRC32C();
-        checksum.update(bytes.duplicate().limit(BYTES).position(CHECKSUMMED_FROM_OFFSET));
-        return (int) checksum.getValue();
+        return Checksums.crc32c(bytes.duplicate().limit(BYTES).position(CHECKSUMMED_FROM_OFFSET));
     }
 }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,14 +85,22 @@ public final class SegmentLog implements AutoCloseable {
      * @throws LogCorruptException if the log has any damage other than a torn tail
      */
     public static SegmentLog open(
-            Disk disk, int segmentBytes, Executor background, Position base, boolean reseeded, RecordVisitor visitor)
+            Disk disk,
+            int segmentBytes,
+            Executor background,
+            Position base,
+            boolean reseeded,
+            BiConsumer<LogRecord, Location> visitor)
             throws IOException {
         if (segmentBytes < 1 << 10 || segmentBytes > 1 << 30) {
             throw new IllegalArgumentException("segmentBytes: " + segmentBytes + " (expected: 1 KB to 1 GB)");
         }
-        SegmentPreallocator preparer = new SegmentPreallocator(disk, segmentBytes, background);
+        SegmentPreallocator preallocator = new SegmentPreallocator(disk, segmentBytes, background);
         return new SegmentLog(
-                disk, segmentBytes, preparer, new SegmentRecovery(disk, preparer, base, reseeded, visitor).recover());
+                disk,
+                segmentBytes,
+                preallocator,
+                new SegmentRecovery(disk, preallocator, base, reseeded, visitor).recover());
     }
 
     /**
@@ -319,23 +328,9 @@ public final class SegmentLog implements AutoCloseable {
                 .toList();
     }
 
-    /** Returns the first index of each segment, oldest first. Thread-safe. */
-    public List<Long> firstIndexes() {
-        return List.copyOf(segments.keySet());
-    }
-
     /** Returns a reader that starts at {@code fromIndex}. This method is thread-safe, but the reader is not. */
     public SegmentReader reader(long fromIndex) {
-        return new SegmentReader(this, fromIndex, false);
-    }
-
-    /** Reads one record, which must have been written and not yet deleted. Thread-safe. */
-    public LogRecord read(long index) throws IOException {
-        LogRecord entry = new SegmentReader(this, index, true).next();
-        if (entry == null) {
-            throw new IllegalStateException("entry " + index + " does not exist; the last entry is " + writtenIndex);
-        }
-        return entry;
+        return new SegmentReader(this, fromIndex);
     }
 
     /**

@@ -142,14 +142,14 @@ final class SegmentPreallocator implements AutoCloseable {
 
     @Override
     public void close() {
-        Prepared unused;
+        Prepared spare;
         synchronized (this) {
             closed = true;
-            unused = ready;
+            spare = ready;
             ready = null;
         }
-        if (unused != null) {
-            closeQuietly(unused.file());
+        if (spare != null) {
+            closeQuietly(spare.file());
         }
     }
 

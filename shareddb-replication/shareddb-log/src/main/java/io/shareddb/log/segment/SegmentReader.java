@@ -18,10 +18,10 @@ public final class SegmentReader {
     private @Nullable Segment segment;
     private @Nullable RecordScanner scanner;
 
-    SegmentReader(SegmentLog log, long fromIndex, boolean singleRecord) {
+    SegmentReader(SegmentLog log, long fromIndex) {
         this.log = log;
         this.nextIndex = fromIndex;
-        this.chunkBytes = singleRecord ? 4 << 10 : Math.min(CHUNK_BYTES, log.segmentBytes());
+        this.chunkBytes = Math.min(CHUNK_BYTES, log.segmentBytes());
     }
 
     /** Returns the index of the record that {@link #next} will return. */

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,7 +48,7 @@ final class SegmentRecovery {
     private final SegmentPreallocator preallocator;
     private final Position base;
     private final boolean reseeded;
-    private final RecordVisitor visitor;
+    private final BiConsumer<LogRecord, Location> visitor;
     private final NewestSegment newest;
     private final ReadHandles handles;
     private final ConcurrentSkipListMap<Long, Segment> segments = new ConcurrentSkipListMap<>();
@@ -55,7 +56,12 @@ final class SegmentRecovery {
     private long lastTerm;
     private int lastChecksum;
 
-    SegmentRecovery(Disk disk, SegmentPreallocator preallocator, Position base, boolean reseeded, RecordVisitor visitor)
+    SegmentRecovery(
+            Disk disk,
+            SegmentPreallocator preallocator,
+            Position base,
+            boolean reseeded,
+            BiConsumer<LogRecord, Location> visitor)
             throws IOException {
         this.disk = disk;
         this.preallocator = preallocator;
@@ -81,17 +87,17 @@ final class SegmentRecovery {
             }
         }
         checkNewest(firstIndexes);
-        boolean tailClean = firstIndexes.isEmpty() || read(firstIndexes);
+        boolean appendable = firstIndexes.isEmpty() || scanSegments(firstIndexes);
         if (!firstIndexes.isEmpty() && lastIndex < base.index()) {
             if (!reseeded) {
                 throw new LogCorruptException("the Raft log in " + disk.describe() + " ends at entry " + lastIndex
                         + ", but was on disk up to entry " + base.index());
             }
             deleteAllSegments();
-            tailClean = true;
+            appendable = true;
         }
         Segment last = segments.isEmpty() ? null : segments.lastEntry().getValue();
-        if (last != null && tailClean) {
+        if (last != null && appendable) {
             LogFile file = disk.open(last.name);
             file.sync();
             newest.save(new NewestSegment.State(last.firstIndex(), file.size()));
@@ -148,7 +154,7 @@ final class SegmentRecovery {
      * Scans the segments, starting with the one that holds the first required record. Returns whether the newest
      * segment can be appended to.
      */
-    private boolean read(List<Long> firstIndexes) throws IOException {
+    private boolean scanSegments(List<Long> firstIndexes) throws IOException {
         int from = 0;
         for (int i = 0; i < firstIndexes.size(); i++) {
             if (firstIndexes.get(i) <= base.index() + 1) {
@@ -164,7 +170,7 @@ final class SegmentRecovery {
             throw new LogCorruptException("the Raft log in " + disk.describe() + " starts at entry "
                     + firstIndexes.get(0) + ", but entries after " + base.index() + " are needed");
         }
-        boolean clean = true;
+        boolean appendable = true;
         for (int i = from; i < firstIndexes.size(); i++) {
             SegmentHeader header = readHeader(firstIndexes.get(i));
             if (i > from
@@ -174,16 +180,16 @@ final class SegmentRecovery {
                 throw corrupt(header, 0, "it does not continue entry " + lastIndex + " of term " + lastTerm);
             }
             Long next = i + 1 < firstIndexes.size() ? firstIndexes.get(i + 1) : null;
-            clean = readSegment(header, next);
+            appendable = scanSegment(header, next);
         }
-        return clean;
+        return appendable;
     }
 
     /**
      * Scans one segment up to, but excluding, index {@code next}. The newest segment is scanned to its last intact
      * record.
      */
-    private boolean readSegment(SegmentHeader header, @Nullable Long next) throws IOException {
+    private boolean scanSegment(SegmentHeader header, @Nullable Long next) throws IOException {
         lastIndex = header.firstIndex() - 1;
         lastTerm = header.previousTerm();
         lastChecksum = header.previousChecksum();
@@ -205,7 +211,7 @@ final class SegmentRecovery {
             }
             sparseIndex.add(found.index(), (int) scanner.offset());
             if (found.index() > base.index()) {
-                visitor.visit(
+                visitor.accept(
                         new LogRecord(found.index(), found.term(), found.kind(), scanner.payload(found)),
                         new Location(header.firstIndex(), (int) scanner.offset(), found.length()));
             }

@@ -1,6 +1,8 @@
 package io.shareddb.log.segment;
 
 import io.shareddb.log.LogCorruptException;
+import io.shareddb.log.LogStart;
+import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.Position;
 import java.io.IOException;
@@ -42,7 +44,12 @@ public final class SnapshotMetadataStore {
             long membersIndex,
             List<NodeId> members,
             List<NodeId> voters,
-            ByteBuffer payload) {}
+            ByteBuffer payload) {
+
+        public LogStart toLogStart() {
+            return new LogStart(position, new Members(membersIndex, members, voters), payload.asReadOnlyBuffer());
+        }
+    }
 
     private final AtomicFile file;
     private Optional<StoredSnapshot> metadata;
@@ -71,6 +78,16 @@ public final class SnapshotMetadataStore {
         return metadata;
     }
 
+    /** Returns the last entry that the snapshot covers, or {@link Position#START} if there is no snapshot. */
+    public Position position() {
+        return metadata.map(StoredSnapshot::position).orElse(Position.START);
+    }
+
+    /** Returns whether the snapshot comes from a reseed. */
+    public boolean isReseeded() {
+        return metadata.map(StoredSnapshot::reseeded).orElse(false);
+    }
+
     /** Durably replaces the metadata. The entries that it covers must already be durable. */
     public void save(StoredSnapshot updated) throws IOException {
         file.write(encode(updated));
@@ -79,8 +96,8 @@ public final class SnapshotMetadataStore {
 
     private static ByteBuffer encode(StoredSnapshot metadata) {
         int idCount = metadata.members().size() + metadata.voters().size();
-        ByteBuffer out =
-                ByteBuffer.allocate(64 + idCount * 41 + metadata.payload().remaining());
+        ByteBuffer out = ByteBuffer.allocate(
+                64 + idCount * NodeIdCodec.MAX_BYTES + metadata.payload().remaining());
         out.putShort(VERSION)
                 .putLong(metadata.position().term())
                 .putLong(metadata.position().index());

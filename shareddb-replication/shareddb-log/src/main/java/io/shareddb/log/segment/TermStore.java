@@ -84,7 +84,7 @@ public final class TermStore {
     private static ByteBuffer encode(State state) {
         byte[] cluster = state.cluster().getBytes(StandardCharsets.UTF_8);
         int idCount = 2 + state.members().size() + state.voters().size();
-        ByteBuffer out = ByteBuffer.allocate(32 + cluster.length + idCount * 41);
+        ByteBuffer out = ByteBuffer.allocate(32 + cluster.length + idCount * NodeIdCodec.MAX_BYTES);
         out.putShort(VERSION).putShort((short) cluster.length).put(cluster);
         NodeIdCodec.write(out, state.self());
         out.put((byte) (state.voting() ? 1 : 0));

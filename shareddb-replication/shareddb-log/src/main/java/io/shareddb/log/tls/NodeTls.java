@@ -78,24 +78,24 @@ public final class NodeTls {
      * @throws IOException if a file cannot be read or the files do not match; the message names the file
      */
     public static NodeTls ofFiles(Path certificate, Path key, Path authorities) throws IOException {
-        List<X509Certificate> nodeCertificate = PemFiles.readCertificates(certificate);
+        List<X509Certificate> chain = PemFiles.readCertificates(certificate);
         PrivateKey privateKey = PemFiles.readPrivateKey(key);
-        if (!keyMatchesCertificate(privateKey, nodeCertificate.get(0))) {
+        if (!keyMatchesCertificate(privateKey, chain.get(0))) {
             throw new IOException(key + " is not the key of the first certificate in " + certificate);
         }
         Set<TrustAnchor> anchors = PemFiles.readCertificates(authorities).stream()
                 .map(trusted -> new TrustAnchor(trusted, null))
                 .collect(Collectors.toSet());
         try {
-            new PeerTrust(anchors).checkClientTrusted(nodeCertificate.toArray(new X509Certificate[0]), "");
+            new PeerTrust(anchors).checkClientTrusted(chain.toArray(new X509Certificate[0]), "");
         } catch (GeneralSecurityException e) {
             throw new IOException(certificate + " would be refused by the other nodes: " + e.getMessage(), e);
         }
         return new NodeTls(
-                keyManager(privateKey, nodeCertificate),
+                keyManager(privateKey, chain),
                 anchors,
                 "is CLUSTER_TLS_CA the same on all nodes, and has it issued their certificates?",
-                nodeCertificate.get(0).getNotAfter().toInstant());
+                chain.get(0).getNotAfter().toInstant());
     }
 
     private static boolean keyMatchesCertificate(PrivateKey key, X509Certificate certificate) {

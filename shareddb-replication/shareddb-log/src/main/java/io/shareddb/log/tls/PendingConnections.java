@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Limits the accepted connections on which a server still waits for a handshake or a request. Thread-safe.
  *
- * <p>At the limit, the address with the most pending connections loses its oldest one. Refusing new connections instead
- * would let one client lock out all others.
+ * <p>At the limit, this class closes the oldest connection of the address that has the most. Refusing new connections
+ * instead would let one client lock out all others.
  */
 public final class PendingConnections {
     private final int limit;

@@ -18,10 +18,12 @@ final class InboundHandler extends SimpleChannelInboundHandler<ByteBuf> {
 
     /** Observes the life cycle of inbound connections. Called on the event loop. */
     interface Events {
-        /** Reports that {@code peer} has sent a valid greeting. */
+        /** Reports that {@code peer} has sent a valid {@link Hello}. */
         void onOpened(NodeId peer, Channel channel);
 
-        /** Reports an error just before the channel is closed. {@code peer} describes the other end for the log. */
+        /**
+         * Reports an error just before the channel is closed. {@code peer} describes the other end for log messages.
+         */
         void onFailure(Channel channel, String peer, Throwable cause);
     }
 

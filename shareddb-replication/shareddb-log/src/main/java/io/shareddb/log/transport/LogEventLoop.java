@@ -21,7 +21,7 @@ import java.util.concurrent.Executor;
 /**
  * An event loop of the log's transport. It uses epoll if Netty's native library is available, and NIO otherwise.
  *
- * <p>Both are Netty's standard I/O handlers, so callers can register their own channels on {@link
+ * <p>The loop uses Netty's standard I/O handlers, so callers can register their own channels on {@link
  * NettyLogTransport#loop()}. They select the channel class with {@link IoEventLoopGroup#isIoType}.
  */
 final class LogEventLoop extends SingleThreadIoEventLoop {

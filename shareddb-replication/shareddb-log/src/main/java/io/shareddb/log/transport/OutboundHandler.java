@@ -15,11 +15,11 @@ import java.util.function.Consumer;
 final class OutboundHandler extends SimpleChannelInboundHandler<ByteBuf> {
     /**
      * Limits the wait for the response. TCP would never notice a peer's machine that dies after it has acknowledged the
-     * greeting.
+     * {@link Hello}.
      */
     private static final int HANDSHAKE_TIMEOUT_SECONDS = 5;
 
-    private final Hello greeting;
+    private final Hello hello;
     private final Consumer<Channel> onAccepted;
     private final Consumer<Throwable> onFailure;
     private boolean accepted;
@@ -27,11 +27,11 @@ final class OutboundHandler extends SimpleChannelInboundHandler<ByteBuf> {
     /**
      * Creates the handler of one connection.
      *
-     * @param onAccepted receives the channel when the peer has answered the greeting
+     * @param onAccepted receives the channel when the peer has answered the {@link Hello}
      * @param onFailure receives an error just before the channel is closed
      */
-    OutboundHandler(Hello greeting, Consumer<Channel> onAccepted, Consumer<Throwable> onFailure) {
-        this.greeting = greeting;
+    OutboundHandler(Hello hello, Consumer<Channel> onAccepted, Consumer<Throwable> onFailure) {
+        this.hello = hello;
         this.onAccepted = onAccepted;
         this.onFailure = onFailure;
     }
@@ -39,7 +39,7 @@ final class OutboundHandler extends SimpleChannelInboundHandler<ByteBuf> {
     @Override
     public void channelActive(ChannelHandlerContext context) {
         // With TLS, the write is buffered until the peer's certificate has been verified.
-        context.writeAndFlush(greeting.toFrame());
+        context.writeAndFlush(hello.toFrame());
         context.executor()
                 .schedule(
                         () -> {

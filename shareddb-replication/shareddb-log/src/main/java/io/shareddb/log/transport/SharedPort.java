@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * One TCP port for the log and for a second server, so that nodes need only one port between them. Thread-safe.
  *
  * <p>The first byte of a connection selects its destination. {@link #LOG_MARKER} starts neither a TLS record nor an
- * HTTP request. Such a connection moves to the log's event loop, so the log pays nothing for sharing the port. All
+ * HTTP request. Such a connection moves to the log's event loop, so sharing the port adds no latency to the log. All
  * other connections are copied to the second server, after a header that names the peer. TLS is not terminated here.
  *
  * @see <a href="https://www.haproxy.org/download/2.8/doc/proxy-protocol.txt">The PROXY protocol, version 1</a>
@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 public final class SharedPort implements AutoCloseable {
     static final byte LOG_MARKER = 0;
 
-    /** The limit for connections that have not proved to come from a node. Each one can hold a read buffer. */
+    /** The limit for connections that are not authenticated yet. Each one can hold a read buffer. */
     public static final int MAX_PENDING = 128;
 
     private static final int FIRST_BYTE_TIMEOUT_SECONDS = 5;

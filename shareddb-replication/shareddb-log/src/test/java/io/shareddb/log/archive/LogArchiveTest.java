@@ -9,7 +9,6 @@ import static io.shareddb.log.archive.ArchiveFixture.singleFragment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.shareddb.log.InMemoryReplicatedLog;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -358,23 +357,6 @@ class LogArchiveTest {
         node.appendBatch(1, 3, singleFragment("0-1-2"));
         assertThat(node.archive.resolve(position("0-1-1"))).isEqualTo(new PositionResolution(2, false, false));
         assertThat(node.readHistory(2)).containsExactly("2:0-1-2=events of 0-1-2");
-    }
-
-    @Test
-    void snapshotForAReseedIsAtOrBeforeTheRequestedTransaction() throws Exception {
-        ArchiveFixture node = longHistory(1300);
-        for (long seq : new long[] {0, 1, 511, 512, 800, 1100, 1300}) {
-            ArchiveSnapshot snapshot = node.archive.snapshotAt(seq);
-            InMemoryReplicatedLog log = node.log.copyFrom(snapshot.position(), snapshot.payload());
-            ArchiveFixture copy = new ArchiveFixture(directory.resolve("copy-" + seq), log);
-            assertThat(copy.archive.committed().seq()).isEqualTo(1300);
-            String position = seq == 0 ? "" : "0-1-" + seq;
-            assertThat(copy.archive.resolve(position(position)))
-                    .isEqualTo(new PositionResolution(seq + 1, false, false));
-            assertThat(copy.readHistory(seq + 1)).hasSize((int) (1300 - seq));
-        }
-        node.archive.compact(1200, Long.MAX_VALUE);
-        assertThatThrownBy(() -> node.archive.snapshotAt(100)).isInstanceOf(IllegalStateException.class);
     }
 
     @Test

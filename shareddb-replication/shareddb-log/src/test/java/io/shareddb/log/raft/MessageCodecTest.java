@@ -60,7 +60,7 @@ class MessageCodecTest {
     @Test
     void successResponseMatchesDocumentedLayout() {
         RaftMessage success = models.createAppendEntriesSuccessResponseBuilder()
-                .setGroupId(MessageCodec.groupId())
+                .setGroupId(MessageCodec.GROUP)
                 .setSender(new Endpoint(SENDER))
                 .setTerm(3)
                 .setLastLogIndex(9)
@@ -88,7 +88,7 @@ class MessageCodecTest {
             codec.write(
                     frame,
                     models.createVoteRequestBuilder()
-                            .setGroupId(MessageCodec.groupId())
+                            .setGroupId(MessageCodec.GROUP)
                             .setSender(new Endpoint(SENDER))
                             .setTerm(3)
                             .setLastLogTerm(2)

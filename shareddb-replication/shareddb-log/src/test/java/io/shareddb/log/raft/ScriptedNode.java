@@ -1,7 +1,6 @@
 package io.shareddb.log.raft;
 
 import io.microraft.MembershipChangeMode;
-import io.microraft.RaftEndpoint;
 import io.microraft.model.impl.groupop.DefaultUpdateRaftGroupMembersOpOrBuilder;
 import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.PreVoteRequest;
@@ -61,7 +60,7 @@ final class ScriptedNode {
     ScriptedNode(NodeId... voters) {
         settings = LogSettings.of("scripted", N1, List.of(voters))
                 .withSegmentBytes(1 << 16)
-                .withMarkerEvery(SNAPSHOT_EVERY);
+                .withSnapshotEvery(SNAPSHOT_EVERY);
         transport = new Transport();
         log = start(transport);
     }
@@ -253,12 +252,8 @@ final class ScriptedNode {
                 .setOperation(new DefaultUpdateRaftGroupMembersOpOrBuilder()
                         .setMode(mode)
                         .setEndpoint(new Endpoint(node))
-                        .setMembers(members.all().stream()
-                                .<RaftEndpoint>map(Endpoint::new)
-                                .toList())
-                        .setVotingMembers(members.voters().stream()
-                                .<RaftEndpoint>map(Endpoint::new)
-                                .toList())
+                        .setMembers(Endpoint.listOf(members.all()))
+                        .setVotingMembers(Endpoint.listOf(members.voters()))
                         .build())
                 .build();
     }

@@ -84,7 +84,7 @@ class TcpClusterTest {
 
     @Test
     void restartBeginsAtLatestSnapshot() throws Exception {
-        try (TcpCluster cluster = new TcpCluster(directory, 3, settings -> settings.withMarkerEvery(20))) {
+        try (TcpCluster cluster = new TcpCluster(directory, 3, settings -> settings.withSnapshotEvery(20))) {
             List<String> expected = new ArrayList<>();
             for (int i = 0; i < 50; i++) {
                 expected.add("e" + i);
@@ -105,7 +105,7 @@ class TcpClusterTest {
     @Test
     void laggingFollowerCatchesUpFromSegmentFiles() throws Exception {
         try (TcpCluster cluster = new TcpCluster(
-                directory, 3, settings -> settings.withMarkerEvery(20).withSegmentBytes(4096))) {
+                directory, 3, settings -> settings.withSnapshotEvery(20).withSegmentBytes(4096))) {
             NodeId follower = cluster.followers().get(0).id();
             cluster.stop(follower);
             List<String> expected = new ArrayList<>();
@@ -123,7 +123,7 @@ class TcpClusterTest {
     @Test
     void followerNeedsReseedIfMissingEntriesWereCompacted() throws Exception {
         try (TcpCluster cluster = new TcpCluster(
-                directory, 3, settings -> settings.withMarkerEvery(20).withSegmentBytes(2048))) {
+                directory, 3, settings -> settings.withSnapshotEvery(20).withSegmentBytes(2048))) {
             NodeId follower = cluster.followers().get(0).id();
             cluster.stop(follower);
             for (int i = 0; i < 200; i++) {

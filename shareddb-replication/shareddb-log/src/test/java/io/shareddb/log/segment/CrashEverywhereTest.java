@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
@@ -101,7 +102,12 @@ class CrashEverywhereTest {
             throws IOException {
         expected.nextSnapshotIndex = index;
         markers.save(new SnapshotMetadataStore.StoredSnapshot(
-                new Position(log.read(index).term(), index), false, 0, MEMBERS, MEMBERS, ByteBuffer.allocate(3)));
+                new Position(readRecord(log, index).term(), index),
+                false,
+                0,
+                MEMBERS,
+                MEMBERS,
+                ByteBuffer.allocate(3)));
         expected.snapshotIndex = index;
     }
 
@@ -167,6 +173,10 @@ class CrashEverywhereTest {
         long next = log.lastIndex() + 1;
         log.append(next, 9, 1, ByteBuffer.allocate(10));
         log.sync();
-        assertThat(log.read(next).term()).as(description).isEqualTo(9);
+        assertThat(readRecord(log, next).term()).as(description).isEqualTo(9);
+    }
+
+    private static LogRecord readRecord(SegmentLog log, long index) throws IOException {
+        return Objects.requireNonNull(log.reader(index).next());
     }
 }

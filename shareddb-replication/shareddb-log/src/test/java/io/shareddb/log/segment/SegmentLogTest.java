@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.log.LogCorruptException;
+import io.shareddb.log.LogSegment;
 import io.shareddb.log.Position;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -12,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,11 +63,11 @@ class SegmentLogTest {
             assertThat(read(log, 1)).hasSize(100);
         }
         try (SegmentLog log = open(disk)) {
-            assertThat(log.firstIndexes()).hasSizeGreaterThan(5);
+            assertThat(firstIndexes(log)).hasSizeGreaterThan(5);
             assertThat(log.lastIndex()).isEqualTo(100);
             assertThat(read(log, 95)).first().isEqualTo("entry 95 of term 1");
             for (long index = 1; index <= 100; index++) {
-                assertThat(text(log.read(index).payload())).isEqualTo("entry " + index + " of term 1");
+                assertThat(text(readRecord(log, index).payload())).isEqualTo("entry " + index + " of term 1");
             }
         }
     }
@@ -110,8 +112,8 @@ class SegmentLogTest {
             log.sync();
         }
         try (SegmentLog log = open(disk)) {
-            assertThat(log.read(2).payload().remaining()).isEqualTo(10_000);
-            assertThat(text(log.read(3).payload())).isEqualTo("entry 3 of term 1");
+            assertThat(readRecord(log, 2).payload().remaining()).isEqualTo(10_000);
+            assertThat(text(readRecord(log, 3).payload())).isEqualTo("entry 3 of term 1");
         }
     }
 
@@ -130,13 +132,13 @@ class SegmentLogTest {
         try (SegmentLog log = open(disk)) {
             append(log, 1, 100);
             log.sync();
-            List<Long> firstIndexes = log.firstIndexes();
+            List<Long> firstIndexes = firstIndexes(log);
             log.deleteUpTo(firstIndexes.get(3));
             assertThat(log.firstIndex()).isEqualTo(firstIndexes.get(3));
             assertThat(read(log, firstIndexes.get(3))).hasSize((int) (101 - firstIndexes.get(3)));
             assertThatThrownBy(() -> log.reader(1).next()).isInstanceOf(IllegalStateException.class);
             log.deleteUpTo(1_000);
-            assertThat(log.firstIndexes()).hasSize(1);
+            assertThat(firstIndexes(log)).hasSize(1);
         }
     }
 
@@ -184,7 +186,7 @@ class SegmentLogTest {
         try (SegmentLog log = open(disk)) {
             append(log, 1, 100);
             log.sync();
-            second = log.firstIndexes().get(1);
+            second = firstIndexes(log).get(1);
         }
         disk.delete(Segment.name(second));
         assertThatThrownBy(() -> open(disk)).isInstanceOf(LogCorruptException.class);
@@ -195,7 +197,7 @@ class SegmentLogTest {
         try (SegmentLog log = open(disk)) {
             append(log, 1, 100);
             log.sync();
-            disk.delete(Segment.name(log.firstIndexes().get(log.firstIndexes().size() - 1)));
+            disk.delete(Segment.name(firstIndexes(log).get(firstIndexes(log).size() - 1)));
         }
         assertThatThrownBy(() -> open(disk))
                 .isInstanceOf(LogCorruptException.class)
@@ -233,9 +235,9 @@ class SegmentLogTest {
             assertThatThrownBy(() -> read(log, 1))
                     .isInstanceOf(LogCorruptException.class)
                     .hasMessageContaining("entry 1 at offset 64");
-            disk.delete(Segment.name(log.firstIndexes().get(1)));
-            log.handles().evict(Segment.name(log.firstIndexes().get(1)));
-            assertThatThrownBy(() -> read(log, log.firstIndexes().get(1)))
+            disk.delete(Segment.name(firstIndexes(log).get(1)));
+            log.handles().evict(Segment.name(firstIndexes(log).get(1)));
+            assertThatThrownBy(() -> read(log, firstIndexes(log).get(1)))
                     .isInstanceOf(LogCorruptException.class)
                     .hasMessageContaining("cannot read entry");
         }
@@ -260,7 +262,7 @@ class SegmentLogTest {
         try (SegmentLog log = open(disk)) {
             append(log, 1, 100);
             log.sync();
-            assertThat(log.firstIndexes()).hasSizeGreaterThan(5);
+            assertThat(firstIndexes(log)).hasSizeGreaterThan(5);
             assertThat(disk.list()).noneMatch(name -> name.endsWith(AtomicFile.TEMPORARY_SUFFIX));
         }
         try (SegmentLog log = open(disk)) {
@@ -277,12 +279,12 @@ class SegmentLogTest {
                 log.sync();
                 assertThat(disk.list()).noneMatch(name -> name.endsWith(AtomicFile.TEMPORARY_SUFFIX));
             }
-            List<Long> files = log.firstIndexes();
+            List<Long> files = firstIndexes(log);
             for (int i = 0; i < 50; i++) {
                 append(log, 1, 1);
                 log.sync();
             }
-            assertThat(log.firstIndexes())
+            assertThat(firstIndexes(log))
                     .as("a file that grows is left for one that does not")
                     .hasSize(files.size() + 1);
         }
@@ -319,5 +321,13 @@ class SegmentLogTest {
                     .isInstanceOf(IOException.class)
                     .isNotInstanceOf(LogCorruptException.class);
         }
+    }
+
+    private static List<Long> firstIndexes(SegmentLog log) {
+        return log.files().stream().map(LogSegment::firstIndex).toList();
+    }
+
+    private static LogRecord readRecord(SegmentLog log, long index) throws IOException {
+        return Objects.requireNonNull(log.reader(index).next());
     }
 }

@@ -359,7 +359,7 @@ public final class ClusterMember implements AutoCloseable {
                 ? defaults
                 : defaults.withSegmentBytes((int) Math.min(
                                 defaults.segmentBytes() / 4, config.storage().logBytes() / MIN_SEGMENTS))
-                        .withMarkerEvery(defaults.markerEvery() / 10);
+                        .withSnapshotEvery(defaults.snapshotEvery() / 10);
         return RaftReplicatedLog.open(settings, layout.log(), transport);
     }
 

@@ -44,12 +44,8 @@ public final class FieldReader {
         return slice;
     }
 
-    public boolean isAtEnd() {
-        return !source.hasRemaining();
-    }
-
     public void requireEnd() {
-        if (!isAtEnd()) {
+        if (source.hasRemaining()) {
             throw new LogCorruptException("record has " + source.remaining() + " bytes after its end");
         }
     }

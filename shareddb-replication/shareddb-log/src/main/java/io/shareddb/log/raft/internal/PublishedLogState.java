@@ -7,8 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,8 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The lock makes each {@link LogState} a consistent snapshot and lets readers wait for commits.
  */
 public final class PublishedLogState {
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Condition changed = lock.newCondition();
+
     private long term;
     private @Nullable NodeId leader;
     private boolean ready;
@@ -26,98 +23,56 @@ public final class PublishedLogState {
     private Members members = Members.ofVoters(List.of());
     private Members committedMembers = members;
     private Map<NodeId, Long> matchIndex = Map.of();
-    private int waiterCount;
+
     private boolean closed;
 
-    public void updateRole(long newTerm, @Nullable NodeId newLeader, boolean newReady) {
-        lock.lock();
-        try {
-            term = newTerm;
-            leader = newLeader;
-            ready = newReady;
-        } finally {
-            lock.unlock();
-        }
+    public synchronized void updateRole(long newTerm, @Nullable NodeId newLeader, boolean newReady) {
+        term = newTerm;
+        leader = newLeader;
+        ready = newReady;
     }
 
-    public void updateMembers(Members latest, Members committed) {
-        lock.lock();
-        try {
-            members = latest;
-            committedMembers = committed;
-        } finally {
-            lock.unlock();
-        }
+    public synchronized void updateMembers(Members latest, Members committed) {
+        members = latest;
+        committedMembers = committed;
     }
 
-    public void updateMatchIndexes(Map<NodeId, Long> newMatchIndex) {
-        lock.lock();
-        try {
-            matchIndex = newMatchIndex;
-        } finally {
-            lock.unlock();
-        }
+    public synchronized void updateMatchIndexes(Map<NodeId, Long> newMatchIndex) {
+        matchIndex = newMatchIndex;
     }
 
     /** Advances the commit index and the applied index. Neither index ever decreases. */
-    public void advanceIndexes(long committed, long applied) {
-        lock.lock();
-        try {
-            commitIndex = Math.max(commitIndex, committed);
-            appliedIndex = Math.max(appliedIndex, applied);
-            if (waiterCount > 0) {
-                changed.signalAll();
-            }
-        } finally {
-            lock.unlock();
-        }
+    public synchronized void advanceIndexes(long committed, long applied) {
+        commitIndex = Math.max(commitIndex, committed);
+        appliedIndex = Math.max(appliedIndex, applied);
+        notifyAll();
     }
 
-    public void close() {
-        lock.lock();
-        try {
-            closed = true;
-            changed.signalAll();
-        } finally {
-            lock.unlock();
-        }
+    public synchronized void close() {
+        closed = true;
+        notifyAll();
     }
 
-    boolean isClosed() {
-        lock.lock();
-        try {
-            return closed;
-        } finally {
-            lock.unlock();
-        }
+    synchronized boolean isClosed() {
+        return closed;
     }
 
-    public long commitIndex() {
-        lock.lock();
-        try {
-            return commitIndex;
-        } finally {
-            lock.unlock();
-        }
+    public synchronized long commitIndex() {
+        return commitIndex;
     }
 
     /**
      * Waits until {@code index} is committed, the log is closed, or {@code nanos} have elapsed. Returns the remaining
      * nanoseconds.
      */
-    long awaitCommitted(long index, long nanos) throws InterruptedException {
-        lock.lockInterruptibly();
+    synchronized long awaitCommitted(long index, long nanos) throws InterruptedException {
+        long startNanos = System.nanoTime();
         long remainingNanos = nanos;
-        try {
-            waiterCount++;
-            while (commitIndex < index && !closed && remainingNanos > 0) {
-                remainingNanos = changed.awaitNanos(remainingNanos);
-            }
-            return remainingNanos;
-        } finally {
-            waiterCount--;
-            lock.unlock();
+        while (commitIndex < index && !closed && remainingNanos > 0) {
+            TimeUnit.NANOSECONDS.timedWait(this, remainingNanos);
+            remainingNanos = nanos - (System.nanoTime() - startNanos);
         }
+        return remainingNanos;
     }
 
     /**
@@ -129,22 +84,17 @@ public final class PublishedLogState {
         return nanos - waitNanos + awaitCommitted(Long.MAX_VALUE, waitNanos);
     }
 
-    public LogState state(long firstIndex, long lastIndex) {
-        lock.lock();
-        try {
-            return new LogState(
-                    term,
-                    Optional.ofNullable(leader),
-                    ready,
-                    commitIndex,
-                    appliedIndex,
-                    firstIndex,
-                    lastIndex,
-                    members,
-                    committedMembers,
-                    matchIndex);
-        } finally {
-            lock.unlock();
-        }
+    public synchronized LogState state(long firstIndex, long lastIndex) {
+        return new LogState(
+                term,
+                Optional.ofNullable(leader),
+                ready,
+                commitIndex,
+                appliedIndex,
+                firstIndex,
+                lastIndex,
+                members,
+                committedMembers,
+                matchIndex);
     }
 }
