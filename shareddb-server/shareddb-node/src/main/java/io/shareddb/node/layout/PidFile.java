@@ -9,6 +9,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +20,12 @@ import org.jspecify.annotations.Nullable;
  * process terminates, so a stale file never blocks a start. Immutable and thread-safe.
  */
 public final class PidFile implements AutoCloseable {
+    /**
+     * The locks that this process holds, by file key. Guarded by the class lock. These files must not be opened again,
+     * because closing any descriptor of a file releases the process's POSIX lock on it.
+     */
+    private static final Map<Object, PidFile> held = new HashMap<>();
+
     private final FileChannel channel;
 
     private PidFile(FileChannel channel) {
@@ -29,7 +38,10 @@ public final class PidFile implements AutoCloseable {
      * @throws DirectoryInUseException if a running process holds the lock
      * @throws IOException if the file cannot be written
      */
-    public static PidFile acquire(Path file) throws IOException {
+    public static synchronized PidFile acquire(Path file) throws IOException {
+        if (isHeldByThisProcess(file)) {
+            throw new DirectoryInUseException(file, read(file));
+        }
         FileChannel channel =
                 FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
         try {
@@ -39,18 +51,34 @@ public final class PidFile implements AutoCloseable {
             channel.truncate(0);
             String text = ProcessHandle.current().pid() + "\n";
             channel.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.US_ASCII)), 0);
-            return new PidFile(channel);
+            PidFile pidFile = new PidFile(channel);
+            held.put(fileKey(file), pidFile);
+            return pidFile;
         } catch (IOException | RuntimeException e) {
             channel.close();
             throw e;
         }
     }
 
+    private static boolean isHeldByThisProcess(Path file) {
+        try {
+            return held.containsKey(fileKey(file));
+        } catch (IOException e) {
+            return false; // The file does not exist, or the caller's attempt to open it will fail too.
+        }
+    }
+
+    /** Identifies {@code file} without opening it. All paths to one file have the same key. */
+    private static Object fileKey(Path file) throws IOException {
+        Object key = Files.readAttributes(file, BasicFileAttributes.class).fileKey();
+        return key == null ? file.toRealPath() : key;
+    }
+
     private static @Nullable FileLock tryLock(FileChannel channel) throws IOException {
         try {
             return channel.tryLock();
         } catch (OverlappingFileLockException e) {
-            return null; // Another node in this JVM holds the lock.
+            return null; // A node in another class loader of this JVM holds the lock.
         }
     }
 
@@ -58,7 +86,10 @@ public final class PidFile implements AutoCloseable {
      * Returns the process ID in {@code file}, whether or not that process is running. Returns empty if no ID can be
      * read.
      */
-    public static OptionalLong read(Path file) {
+    public static synchronized OptionalLong read(Path file) {
+        if (isHeldByThisProcess(file)) {
+            return OptionalLong.of(ProcessHandle.current().pid());
+        }
         try {
             return OptionalLong.of(Long.parseLong(Files.readString(file).strip()));
         } catch (IOException | NumberFormatException e) {
@@ -67,7 +98,10 @@ public final class PidFile implements AutoCloseable {
     }
 
     /** Returns whether a running process holds the lock on {@code file}. */
-    public static boolean isLocked(Path file) {
+    public static synchronized boolean isLocked(Path file) {
+        if (isHeldByThisProcess(file)) {
+            return true;
+        }
         if (!Files.exists(file)) {
             return false;
         }
@@ -81,8 +115,12 @@ public final class PidFile implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        channel.truncate(0); // Keep the file, because another process may have opened it and be about to lock it.
-        channel.close();
+        synchronized (PidFile.class) {
+            held.values().remove(this);
+            try (channel) {
+                channel.truncate(0); // Keep the file, because another process may have opened it in order to lock it.
+            }
+        }
     }
 
     /** Thrown when a running process already uses the directory. */

@@ -47,4 +47,36 @@ class PidFileTest {
             assertThat(PidFile.read(file)).hasValue(ProcessHandle.current().pid());
         }
     }
+
+    @Test
+    void lockSurvivesOtherAccessFromTheSameProcess() throws Exception {
+        Path file = directory.resolve("operator.pid");
+        Path alias =
+                Files.createSymbolicLink(directory.resolve("alias"), directory).resolve("operator.pid");
+        PidFile pidFile = PidFile.acquire(file);
+        try (pidFile) {
+            assertThatThrownBy(() -> PidFile.acquire(alias)).isInstanceOf(DirectoryInUseException.class);
+            assertThat(PidFile.read(file)).isPresent();
+            assertThat(PidFile.isLocked(file)).isTrue();
+
+            Process probe = new ProcessBuilder(
+                            Path.of(System.getProperty("java.home"), "bin", "java")
+                                    .toString(),
+                            "-cp",
+                            System.getProperty("java.class.path"),
+                            LockProbe.class.getName(),
+                            file.toString())
+                    .start();
+            assertThat(probe.getInputStream()).hasContent("locked: true");
+        }
+    }
+
+    /** Checks the lock from another process, because a JVM cannot see that it has lost its own lock. */
+    static final class LockProbe {
+        private LockProbe() {}
+
+        public static void main(String[] arguments) {
+            System.out.print("locked: " + PidFile.isLocked(Path.of(arguments[0])));
+        }
+    }
 }
