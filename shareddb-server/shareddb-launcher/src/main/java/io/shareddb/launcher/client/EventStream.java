@@ -1,10 +1,12 @@
 package io.shareddb.launcher.client;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Timer;
@@ -76,8 +78,12 @@ public final class EventStream {
                 if (!read(body, listener)) {
                     return;
                 }
-            } catch (IOException e) {
+            } catch (HttpTimeoutException e) {
                 reason = "the stream timed out";
+            } catch (JsonProcessingException e) {
+                reason = "the node sent an event that is not valid JSON";
+            } catch (IOException e) {
+                reason = "the connection to the node was lost";
             } catch (UnreachableException | ApiException e) {
                 if (!connected || (e instanceof ApiException error && isPermanent(error))) {
                     throw e;
@@ -109,7 +115,8 @@ public final class EventStream {
      * @return true if the stream ended, false if the listener asked to stop
      */
     private boolean read(InputStream body, Listener listener) throws IOException {
-        try (ReadTimeoutGuard guard = new ReadTimeoutGuard(body);
+        ReadTimeoutGuard guard = new ReadTimeoutGuard(body);
+        try (guard;
                 BufferedReader lines = new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8))) {
             String name = "message";
             String id = lastEventId;
@@ -133,6 +140,8 @@ public final class EventStream {
                 }
             }
             return true;
+        } catch (IOException e) {
+            throw guard.hasExpired() ? new HttpTimeoutException("the node sent no data") : e;
         }
     }
 
@@ -143,14 +152,14 @@ public final class EventStream {
 
     /** Closes a stream after the read timeout, because a failed machine does not close its connections. Thread-safe. */
     private static final class ReadTimeoutGuard implements AutoCloseable {
-        private final Timer timer = new Timer("silence", true);
+        private final Timer timer = new Timer("event-stream-timeout", true);
         private volatile long lastReadNanos = System.nanoTime();
 
         ReadTimeoutGuard(InputStream stream) {
             TimerTask timeoutCheck = new TimerTask() {
                 @Override
                 public void run() {
-                    if (System.nanoTime() - lastReadNanos > READ_TIMEOUT.toNanos()) {
+                    if (hasExpired()) {
                         try {
                             stream.close();
                         } catch (IOException e) {
@@ -160,6 +169,10 @@ public final class EventStream {
                 }
             };
             timer.schedule(timeoutCheck, RETRY_INTERVAL.toMillis(), RETRY_INTERVAL.toMillis());
+        }
+
+        boolean hasExpired() {
+            return System.nanoTime() - lastReadNanos > READ_TIMEOUT.toNanos();
         }
 
         void reset() {

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -15,6 +16,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -123,6 +127,53 @@ class ManagementClientTest {
                     .extracting(StubApiServer.RecordedRequest::lastEventId)
                     .containsExactly("6", "7");
         }
+    }
+
+    @Test
+    void eventStreamReportsAnInvalidEvent() throws Exception {
+        try (StubApiServer api = new StubApiServer().on("GET /v1/events", 200, "data: {\n\n")) {
+            assertFirstInterruption(api.url(), () -> {}, "the node sent an event that is not valid JSON");
+        }
+    }
+
+    @Test
+    void eventStreamReportsALostConnection() throws Exception {
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            CountDownLatch eventReceived = new CountDownLatch(1);
+            FutureTask<Void> node = new FutureTask<>(() -> {
+                try (Socket socket = server.accept()) {
+                    String truncated = "HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\ndata: {}\n\n";
+                    socket.getOutputStream().write(truncated.getBytes(StandardCharsets.US_ASCII));
+                    eventReceived.await();
+                }
+                return null;
+            });
+            new Thread(node).start();
+
+            assertFirstInterruption(
+                    "http://127.0.0.1:" + server.getLocalPort(),
+                    eventReceived::countDown,
+                    "the connection to the node was lost");
+            node.get();
+        }
+    }
+
+    private static void assertFirstInterruption(String url, Runnable onEvent, String expectedReason) {
+        EventStream.Listener listener = new EventStream.Listener() {
+            @Override
+            public boolean onEvent(String name, JsonNode data) {
+                onEvent.run();
+                return true;
+            }
+
+            @Override
+            public void onInterrupted(String reason) {
+                throw new CancellationException(reason);
+            }
+        };
+        assertThatThrownBy(() -> new EventStream(client(url), "").follow(listener))
+                .isInstanceOf(CancellationException.class)
+                .hasMessage(expectedReason);
     }
 
     @Test
