@@ -17,8 +17,7 @@ import java.util.Optional;
  * response = SHA1(password) XOR SHA1(nonce, stored); empty for the empty password
  * </pre>
  *
- * @see
- *     <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_connection_phase_authentication_methods_native_password_authentication.html">manual</a>
+ * @see "MySQL source documentation: Native Authentication"
  */
 public final class NativePassword {
     /** The method's name on the wire. */

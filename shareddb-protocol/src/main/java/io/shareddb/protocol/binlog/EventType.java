@@ -5,8 +5,7 @@ package io.shareddb.protocol.binlog;
  * unknown types are forwarded.
  *
  * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/namespacemysql_1_1binlog_1_1event.html">manual</a>
- * @see
- *     <a href="https://mariadb.com/docs/server/reference/clientserver-protocol/replication-protocol/2-binlog-event-header">MariaDB</a>
+ * @see "MariaDB documentation: Binlog Event Header"
  */
 public final class EventType {
     /** A statement, such as DDL, {@code BEGIN}, or the {@code COMMIT} for non-transactional tables. */

@@ -13,8 +13,7 @@ import io.shareddb.protocol.wire.Payload;
  * int&lt;1&gt; 01 | rest: data in the format of the method
  * </pre>
  *
- * @see
- *     <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_connection_phase_packets_protocol_auth_more_data.html">manual</a>
+ * @see "MySQL source documentation: Protocol::AuthMoreData"
  */
 public record AuthMoreData(Bytes data) implements Payload {
     /** The first byte of the payload. */

@@ -16,8 +16,7 @@ import io.shareddb.protocol.wire.Payload;
  * <p>The one-byte form of servers before 4.1 is rejected, because it requests an insecure hash.
  *
  * @param data the data as transmitted, including the zero byte
- * @see
- *     <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_connection_phase_packets_protocol_auth_switch_request.html">manual</a>
+ * @see "MySQL source documentation: Protocol::AuthSwitchRequest"
  */
 public record AuthSwitchRequest(String method, Bytes data) implements Payload {
     /** The first byte of the payload. */

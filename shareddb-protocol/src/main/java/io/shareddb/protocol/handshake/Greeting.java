@@ -29,8 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param threadId the connection id, 32 bits
  * @param collation the lower 8 bits of the server's default collation
  * @param authMethod the server's default authentication method; {@code null} without PLUGIN_AUTH
- * @see
- *     <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_connection_phase_packets_protocol_handshake_v10.html">manual</a>
+ * @see "MySQL source documentation: Protocol::HandshakeV10"
  */
 public record Greeting(
         String serverVersion,

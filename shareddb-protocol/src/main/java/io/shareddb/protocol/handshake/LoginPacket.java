@@ -41,8 +41,7 @@ import org.jspecify.annotations.Nullable;
  * @param authMethod the method that produced {@code authResponse}; {@code null} without PLUGIN_AUTH
  * @param attributes the attributes that describe the client program, in wire order
  * @param zstdLevel the compression level, 1 to 22; 0 without ZSTD_COMPRESSION_ALGORITHM
- * @see
- *     <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_connection_phase_packets_protocol_handshake_response.html">manual</a>
+ * @see "MySQL source documentation: Protocol::HandshakeResponse"
  */
 public record LoginPacket(
         Capabilities capabilities,

@@ -16,8 +16,7 @@ import io.shareddb.protocol.wire.Payload;
  *
  * @param maxPacketBytes the maximum payload size that the client accepts, 32 bits
  * @param collation the lower 8 bits of the client's collation
- * @see
- *     <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_connection_phase_packets_protocol_ssl_request.html">manual</a>
+ * @see "MySQL source documentation: Protocol::SSLRequest"
  */
 public record SslRequest(Capabilities capabilities, long maxPacketBytes, int collation) implements Payload {
     /** The length of the payload. */

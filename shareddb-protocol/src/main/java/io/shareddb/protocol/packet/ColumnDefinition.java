@@ -28,8 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param type the type code, see {@link ColumnType}
  * @param flags 16 bits: 1 NOT NULL, 2 primary key, 32 unsigned, 128 binary and so on
  * @param decimals the number of fractional digits of numbers and times; 31 if unknown
- * @see
- *     <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_query_response_text_resultset_column_definition.html">manual</a>
+ * @see "MySQL source documentation: Column Definition"
  */
 public record ColumnDefinition(
         String schema,

@@ -15,8 +15,7 @@ import io.shareddb.protocol.wire.Payload;
  * </pre>
  *
  * @param file the file name as given in the statement
- * @see
- *     <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_query_response_local_infile_request.html">manual</a>
+ * @see "MySQL source documentation: LOCAL INFILE Request"
  */
 public record LocalFileRequest(String file) implements Payload {
     /** The first byte of the payload. */

@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * @param values the column values, with {@code null} for NULL
- * @see
- *     <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_query_response_text_resultset_row.html">manual</a>
+ * @see "MySQL source documentation: Text Resultset Row"
  */
 public record TextRow(List<@Nullable Bytes> values) implements Payload {
     public TextRow {

@@ -56,7 +56,6 @@ class SizeLimitsTest {
         for (Path file : Project.sources()) {
             Files.readAllLines(file).stream()
                     .filter(line -> line.length() > MAX_LINE_CHARACTERS)
-                    .filter(line -> !line.contains("<a href=")) // A URL cannot be wrapped.
                     .forEach(line -> tooLong.add(file.getFileName() + ": " + line.strip()));
         }
 

@@ -17,8 +17,7 @@ import java.util.zip.Inflater;
  *               length, big endian | compressed data
  * </pre>
  *
- * @see
- *     <a href="https://mariadb.com/docs/server/ha-and-performance/optimization-and-tuning/optimization-and-tuning-compression/storage-engine-independent-column-compression">manual</a>
+ * @see "MariaDB documentation: Storage-Engine Independent Column Compression"
  */
 final class CompressedColumn {
     private static final int ZLIB = 8;

@@ -31,8 +31,7 @@ import java.util.function.Predicate;
  *
  * @param tableId the id by which row events refer to the table, valid until the next table map with the same id
  * @param key the indexes in {@code columns} of the primary key; empty if the table has none or the binlog omits it
- * @see
- *     <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/classmysql_1_1binlog_1_1event_1_1Table__map__event.html">manual</a>
+ * @see "MySQL source documentation: Table_map_event Class Reference"
  */
 public record TableMapEvent(long tableId, String database, String table, List<RowColumn> columns, List<Integer> key) {
     private static final int SIGNEDNESS = 1;
