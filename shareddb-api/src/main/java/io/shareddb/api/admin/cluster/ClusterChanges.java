@@ -17,6 +17,7 @@ import io.shareddb.log.io.FailureText;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -134,15 +135,31 @@ public final class ClusterChanges {
 
     /**
      * Reseeds this node from another node's snapshot, and waits until it is serving again.
-     *
      * @param node this node
+     * @throws ProblemException if the node fails or stops before it is serving again
      */
     public Map<String, String> reseed(NodeView node, String reason, Progress progress) throws Exception {
         progress.cancellable(false);
         await(service.reseed(reason));
         while (true) { // The node retries on its own until it has a snapshot.
             NodeStatus now = service.status();
-            if (now.state() == NodeState.FOLLOWING || now.state() == NodeState.LEADING) {
+            // A node that was failing before the reseed keeps reporting FAILED until it follows the leader again.
+            if (now.state() == NodeState.FAILED
+                    && !node.serves()
+                    && awaitCondition(TAKEOVER_TIMEOUT, () -> service.status().state() != NodeState.FAILED)) {
+                continue;
+            }
+            boolean stopping = now.state() == NodeState.DRAINING && now.reason().startsWith(NodeStatus.STOPPING);
+            if (stopping || now.state() == NodeState.STOPPED || now.state() == NodeState.FAILED) {
+                throw new ProblemException(new Problem(
+                        500,
+                        "reseed-failed",
+                        node.id() + " was not reseeded",
+                        "the node is " + now.state() + ": " + now.reason(),
+                        "See the node's log."));
+            }
+            if (Set.of(NodeState.FOLLOWING, NodeState.LEADING, NodeState.DRAINING)
+                    .contains(now.state())) {
                 return Map.of("node", node.id());
             }
             progress.phase(now.reason());

@@ -1,11 +1,15 @@
 package io.shareddb.api.http.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.shareddb.api.admin.cluster.ClusterChanges;
 import io.shareddb.api.admin.cluster.ManagementService;
+import io.shareddb.api.admin.monitor.NodeView;
+import io.shareddb.api.admin.operation.Progress;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.peer.NodeStatus;
@@ -19,6 +23,7 @@ import io.shareddb.cluster.peer.PeerException;
 import io.shareddb.cluster.peer.PeerReport;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.engine.admin.Caller;
+import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.Members;
@@ -103,7 +108,7 @@ class ManagementServerTest {
         pages.close();
     }
 
-    private final class Service implements ManagementService {
+    private class Service implements ManagementService {
         @Override
         public String clusterName() {
             return "shop";
@@ -402,6 +407,28 @@ class ManagementServerTest {
         HttpResponse<String> page = send(browser);
         assertThat(page.statusCode()).isEqualTo(503);
         assertThat(page.body()).contains("<h1>The probe /readyz failed</h1>", "RESEEDING (&lt;b&gt;)");
+    }
+
+    @Test
+    void reseedEndsWhenTheNodeFailsOrIsDrained() throws Exception {
+        ManagementService service = new Service() {
+            @Override
+            public CompletionStage<Void> reseed(String reason) {
+                return CompletableFuture.completedFuture(null);
+            }
+        };
+        ClusterChanges changes = new ClusterChanges(service, cluster.monitor);
+        NodeView node = cluster.monitor.findNode("node1").orElseThrow();
+
+        status = NodeStatus.withoutEngine(NodeState.FAILED, "the disk is full", 5, null, 12);
+        assertThatThrownBy(() -> changes.reseed(node, "test", Progress.NONE))
+                .isInstanceOfSatisfying(
+                        ProblemException.class,
+                        e -> assertThat(e.problem().detail()).isEqualTo("the node is FAILED: the disk is full"));
+        status = NodeStatus.withoutEngine(NodeState.DRAINING, NodeStatus.STOPPING, 5, null, 12);
+        assertThatThrownBy(() -> changes.reseed(node, "test", Progress.NONE)).isInstanceOf(ProblemException.class);
+        status = NodeStatus.withoutEngine(NodeState.DRAINING, "drained", 5, null, 12);
+        assertThat(changes.reseed(node, "test", Progress.NONE)).containsEntry("node", "node1");
     }
 
     @Test
