@@ -48,7 +48,7 @@ record ClusterPlan(Path directory, List<NodePlan> nodes, Map<Setting, String> co
     }
 
     /** Returns whether {@code setting} may be given the same value on all nodes through {@link #common}. */
-    static boolean common(Setting setting) {
+    static boolean canBeCommon(Setting setting) {
         return !RESERVED_SETTINGS.contains(setting) && !setting.isSecret();
     }
 

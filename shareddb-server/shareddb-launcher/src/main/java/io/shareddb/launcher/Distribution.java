@@ -36,7 +36,7 @@ record Distribution(Path jar, String mainClass) {
         try {
             return new Distribution(Path.of(source.getLocation().toURI()), mainClass.getName());
         } catch (URISyntaxException e) {
-            throw new IllegalStateException("the launcher's own place is no path: " + source, e);
+            throw new IllegalStateException("the launcher's location is not a file path:  " + source, e);
         }
     }
 
@@ -63,7 +63,7 @@ record Distribution(Path jar, String mainClass) {
         try {
             return provider.locate(config.withJar(config.jar().or(() -> engineJar(provider))));
         } catch (EngineException e) {
-            throw new CommandException(ExitCodes.CANNOT_START, String.valueOf(e.getMessage()));
+            throw new CommandException(ExitCodes.CANNOT_START, e);
         }
     }
 
@@ -77,9 +77,7 @@ record Distribution(Path jar, String mainClass) {
         }
         Path classes = jar.resolveSibling(CLASS_ARCHIVE);
         if (Files.isReadable(classes)) {
-            command.add("-XX:SharedArchiveFile=" + classes);
-            command.add("-Xlog:cds=off");
-            command.add("-Xlog:cds+dynamic=off");
+            command.addAll(List.of("-XX:SharedArchiveFile=" + classes, "-Xlog:cds=off", "-Xlog:cds+dynamic=off"));
         }
         command.add("-XX:ErrorFile=" + nodeDirectory.resolve("operator.crash.%p.log"));
         if (Files.isDirectory(jar)) {

@@ -5,17 +5,23 @@ import io.shareddb.launcher.admin.ManagementCommands;
 import io.shareddb.launcher.terminal.CommandException;
 import io.shareddb.launcher.terminal.ExitCodes;
 import io.shareddb.launcher.terminal.IoErrors;
+import io.shareddb.launcher.terminal.Terminal;
 import io.shareddb.node.config.ConfigException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
-import java.util.function.Consumer;
+import java.util.Optional;
+import java.util.concurrent.Callable;
 import picocli.CommandLine;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
+import picocli.CommandLine.IVersionProvider;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** The entry point of the {@code shareddb} program. */
@@ -28,25 +34,25 @@ public final class Main {
         PrintWriter out = new PrintWriter(System.out, true, Charset.defaultCharset());
         // Reading the annotations of all commands would take a tenth of a node's start-up time.
         boolean isServerCommand = arguments.length > 0 && arguments[0].equals("server");
-        System.exit((isServerCommand ? commandLine(unused -> {}) : commandLine())
-                .setOut(out)
-                .execute(arguments));
+        System.exit(commandLine(!isServerCommand).setOut(out).execute(arguments));
     }
 
     static CommandLine commandLine() {
-        return commandLine(Main::addManagementCommands);
+        return commandLine(true);
     }
 
-    private static CommandLine commandLine(Consumer<CommandLine> moreCommands) {
+    private static CommandLine commandLine(boolean withManagementCommands) {
         Distribution distribution = Distribution.of(Main.class);
+        CommandLine server = new CommandLine(new ServerCommand(distribution));
         CommandLine commandLine = new CommandLine(new SharedDbCommand())
                 .addSubcommand(new UpCommand(distribution))
-                .addSubcommand(new ServerCommand(distribution))
+                .addSubcommand(server)
                 .addSubcommand(new VersionCommand())
                 .addSubcommand(new PrepareCommand(distribution));
-        SettingOptions.addTo(Objects.requireNonNull(commandLine.getSubcommands().get("server"))
-                .getCommandSpec());
-        moreCommands.accept(commandLine);
+        SettingOptions.addTo(server.getCommandSpec(), /* hidden= */ false);
+        if (withManagementCommands) {
+            addManagementCommands(commandLine);
+        }
         HelpLayout.apply(commandLine);
         commandLine.setExpandAtFiles(false); // Parameter values may begin with @.
         commandLine.setParameterExceptionHandler((exception, arguments) -> reportUsageError(exception));
@@ -57,7 +63,7 @@ public final class Main {
 
     private static void addManagementCommands(CommandLine shareddb) {
         CommandLine recover = new CommandLine(new RecoverCommand());
-        SettingOptions.addUnlistedTo(recover.getCommandSpec());
+        SettingOptions.addTo(recover.getCommandSpec(), /* hidden= */ true);
         ManagementCommands.addTo(shareddb, recover);
         shareddb.addSubcommand(
                 CommandGroup.of("account", "Reset the password of a database account.", new ResetPasswordCommand()));
@@ -113,5 +119,61 @@ public final class Main {
 
     private static void printError(PrintWriter err, String message) {
         err.println(Ansi.AUTO.string("@|bold,red error:|@ ") + message);
+    }
+
+    /** The top-level command, which prints its help.  */
+    @Command(
+            name = "shareddb",
+            versionProvider = VersionCommand.class,
+            description = "Shared DB runs several MariaDB or MySQL servers as one replicated database.",
+            footerHeading = "%n",
+            footer = {
+                "Run 'shareddb up' to try a cluster on this machine.",
+                "Run 'shareddb COMMAND --help' for the options and exit codes of a command."
+            })
+    static final class SharedDbCommand implements Runnable {
+        @Option(
+                names = {"-V", "--version"},
+                versionHelp = true,
+                description = "Print the version.")
+        private boolean unusedVersion;
+
+        @Spec
+        private CommandSpec spec;
+
+        @Override
+        public void run() {
+            spec.commandLine().usage(spec.commandLine().getOut());
+        }
+    }
+
+    @Command(
+            name = "version",
+            description = "Print the versions of Shared DB and Java.",
+            exitCodeList = {ExitCodes.Help.OK})
+    static final class VersionCommand implements Callable<Integer>, IVersionProvider {
+        @Spec
+        private CommandSpec spec;
+
+        @Override
+        public Integer call() {
+            Terminal terminal = Terminal.of(spec);
+            for (String line : getVersion()) {
+                terminal.print(line);
+            }
+            return ExitCodes.OK;
+        }
+
+        @Override
+        public String[] getVersion() {
+            String version = Optional.ofNullable(
+                            VersionCommand.class.getPackage().getImplementationVersion())
+                    .orElse("(not packaged)");
+            return new String[] {
+                "Shared DB " + version,
+                "Java " + Runtime.version() + " on " + System.getProperty("os.name") + " "
+                        + System.getProperty("os.arch")
+            };
+        }
     }
 }

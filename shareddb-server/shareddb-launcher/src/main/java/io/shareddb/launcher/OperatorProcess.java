@@ -3,11 +3,14 @@ package io.shareddb.launcher;
 import io.shareddb.launcher.ClusterPlan.NodePlan;
 import io.shareddb.log.io.DurableFiles;
 import io.shareddb.node.config.Setting;
+import io.shareddb.node.layout.PidFile;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -53,12 +56,11 @@ final class OperatorProcess {
                         node.layout().operatorLog().toFile()));
         Map<String, String> environment = builder.environment();
         for (Setting setting : Setting.values()) {
-            // Inherit these, because keys must not appear on a command line.
-            if (setting.name().startsWith("BACKUP_")) {
-                continue;
+            // The child inherits the backup settings, because access keys must not appear on a command line.
+            if (!setting.name().startsWith("BACKUP_")) {
+                environment.remove(setting.name());
+                environment.remove(Setting.PREFIX + setting.name());
             }
-            environment.remove(setting.name());
-            environment.remove(Setting.PREFIX + setting.name());
         }
         environment.remove("authMasterOnly");
         settings.forEach((setting, value) -> environment.put(setting.name(), value));
@@ -89,6 +91,24 @@ final class OperatorProcess {
                 running.destroyForcibly().waitFor();
             }
         }
-        OrphanedEngine.kill(node.layout());
+        killOrphanedEngine();
+    }
+
+    /** Kills the process named in {@code engine.pid}, unless another program has reused the pid. */
+    private void killOrphanedEngine() {
+        OptionalLong pid = PidFile.read(node.layout().enginePid());
+        if (pid.isPresent()) {
+            ProcessHandle.of(pid.getAsLong()).filter(this::isOwnEngine).ifPresent(engine -> {
+                engine.destroyForcibly();
+                engine.onExit().join();
+            });
+        }
+    }
+
+    private boolean isOwnEngine(ProcessHandle candidate) {
+        String directory = node.layout().directory().toString();
+        return candidate.info().arguments().stream()
+                .flatMap(Arrays::stream)
+                .anyMatch(argument -> argument.contains(directory));
     }
 }

@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /** Detects problems that would make {@code up} fail, before any node is started. */
 final class Preflight {
@@ -57,11 +56,9 @@ final class Preflight {
         List<String> problems = new ArrayList<>();
         Map<Integer, String> used = new HashMap<>();
         for (NodePlan node : nodes) {
-            Stream.of(
-                            Map.entry("--client-port", node.clientPort()),
-                            Map.entry("--admin-port", node.adminPort()),
-                            Map.entry("--cluster-port", node.clusterPort()))
-                    .forEach(port -> checkPort(port.getKey(), node.name(), port.getValue(), used, problems));
+            checkPort("--client-port", node.name(), node.clientPort(), used, problems);
+            checkPort("--admin-port", node.name(), node.adminPort(), used, problems);
+            checkPort("--cluster-port", node.name(), node.clusterPort(), used, problems);
         }
         if (!problems.isEmpty()) {
             throw new CommandException(

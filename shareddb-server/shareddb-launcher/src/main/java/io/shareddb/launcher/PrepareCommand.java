@@ -3,6 +3,7 @@ package io.shareddb.launcher;
 import io.shareddb.engine.spi.EngineProvider;
 import io.shareddb.launcher.terminal.CommandException;
 import io.shareddb.launcher.terminal.ExitCodes;
+import io.shareddb.log.io.Folders;
 import io.shareddb.node.SharedDbNode;
 import io.shareddb.node.SharedDbNodeBuilder;
 import io.shareddb.node.config.NodeConfig.LoggingConfig;
@@ -13,13 +14,10 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -55,7 +53,7 @@ final class PrepareCommand implements Callable<Integer> {
         Path directory = Files.createTempDirectory("shareddb-prepare");
         try {
             LoggingSetup.apply(new LoggingConfig(Optional.of(directory.resolve("operator.log")), "INFO", false));
-            List<Integer> ports = freePorts(3);
+            List<Integer> ports = threeFreePorts();
             SharedDbNodeBuilder builder = SharedDbNode.builder()
                     .dataDirectory(directory)
                     .password("prepare")
@@ -73,33 +71,18 @@ final class PrepareCommand implements Callable<Integer> {
             }
             return ExitCodes.OK;
         } catch (TimeoutException e) {
-            throw new CommandException(ExitCodes.FAILED, String.valueOf(e.getMessage()));
+            throw new CommandException(ExitCodes.FAILED, e);
         } finally {
-            deleteRecursively(directory);
+            Folders.delete(directory);
         }
     }
 
-    private static List<Integer> freePorts(int count) throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        try {
-            for (int i = 0; i < count; i++) {
-                sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-            }
-            return sockets.stream().map(ServerSocket::getLocalPort).toList();
-        } finally {
-            for (ServerSocket socket : sockets) {
-                socket.close();
-            }
-        }
-    }
-
-    private static void deleteRecursively(Path directory) throws IOException {
-        List<Path> paths;
-        try (Stream<Path> tree = Files.walk(directory)) {
-            paths = tree.sorted(Comparator.reverseOrder()).toList();
-        }
-        for (Path path : paths) {
-            Files.deleteIfExists(path);
+    private static List<Integer> threeFreePorts() throws IOException {
+        InetAddress loopback = InetAddress.getLoopbackAddress();
+        try (ServerSocket first = new ServerSocket(0, 1, loopback);
+                ServerSocket second = new ServerSocket(0, 1, loopback);
+                ServerSocket third = new ServerSocket(0, 1, loopback)) {
+            return List.of(first.getLocalPort(), second.getLocalPort(), third.getLocalPort());
         }
     }
 }

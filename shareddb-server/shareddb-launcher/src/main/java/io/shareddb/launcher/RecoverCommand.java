@@ -1,18 +1,27 @@
 package io.shareddb.launcher;
 
 import io.shareddb.cluster.member.FileStateStore;
+import io.shareddb.cluster.member.LocalNode;
+import io.shareddb.cluster.member.Member;
+import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.StateException;
+import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.recovery.Recovery;
 import io.shareddb.cluster.recovery.RecoveryException;
 import io.shareddb.cluster.recovery.Survivor;
 import io.shareddb.engine.spi.EngineProvider;
 import io.shareddb.launcher.terminal.CommandException;
 import io.shareddb.launcher.terminal.ExitCodes;
+import io.shareddb.launcher.terminal.ExitCodes.Help;
 import io.shareddb.launcher.terminal.IoErrors;
 import io.shareddb.launcher.terminal.Terminal;
+import io.shareddb.launcher.terminal.TextTable;
+import io.shareddb.log.Members;
+import io.shareddb.log.NodeId;
 import io.shareddb.node.config.ConfigException;
 import io.shareddb.node.config.NodeConfig;
 import io.shareddb.node.config.Setting;
+import io.shareddb.node.layout.ClusterSecretFile;
 import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.node.layout.PidFile;
 import io.shareddb.node.layout.PidFile.DirectoryInUseException;
@@ -25,9 +34,11 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import org.slf4j.LoggerFactory;
@@ -50,7 +61,7 @@ import picocli.CommandLine.Spec;
             "After the recovery, the survivors form a new cluster, which refuses the lost nodes."
                     + " Other nodes join with empty data directories. See" + " docs/how-to/recover-from-quorum-loss.md."
         },
-        exitCodeList = {ExitCodes.Help.OK, ExitCodes.Help.USAGE, ExitCodes.Help.CANNOT_START, ExitCodes.Help.REFUSED})
+        exitCodeList = {Help.OK, Help.USAGE, Help.CANNOT_START, Help.REFUSED})
 final class RecoverCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..*",
@@ -79,7 +90,7 @@ final class RecoverCommand implements Callable<Integer> {
         RemainingNodes otherNodes;
         List<Path> dataDirectories = new ArrayList<>(directories);
         try {
-            NodeConfig config = RecoverySettings.read(System.getenv(), flags, directories);
+            NodeConfig config = readConfig(System.getenv(), flags, directories);
             LoggingSetup.apply(config.logging());
             otherNodes = RemainingNodes.of(config);
             if (dataDirectories.isEmpty()) {
@@ -98,7 +109,7 @@ final class RecoverCommand implements Callable<Integer> {
             }
             return recover(locked.survivors, remaining);
         } catch (RecoveryException | StateException e) {
-            throw new CommandException(ExitCodes.REFUSED, String.valueOf(e.getMessage()));
+            throw new CommandException(ExitCodes.REFUSED, e);
         } catch (DirectoryInUseException e) {
             throw new CommandException(
                     ExitCodes.REFUSED, e.getMessage() + ". Stop that node first. Nothing was changed.");
@@ -110,7 +121,7 @@ final class RecoverCommand implements Callable<Integer> {
     private int recover(List<Survivor> survivors, RemainingNodes remaining) throws IOException {
         Terminal terminal = Terminal.of(spec);
         remaining.probeAll(survivors);
-        RecoveryReport report = new RecoveryReport(survivors, remaining);
+        Report report = new Report(survivors, remaining);
         terminal.print(report.describeMembers());
         String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
         Recovery recovery = Recovery.of(
@@ -130,14 +141,74 @@ final class RecoverCommand implements Callable<Integer> {
                                         .orElse(""));
                 return ExitCodes.OK;
             }
-            uncertainty.ifPresent(why -> {
-                throw new RecoveryException(why + " Nothing was changed.");
-            });
+            if (uncertainty.isPresent()) {
+                throw new RecoveryException(uncertainty.get() + " Nothing was changed.");
+            }
         }
         recovery.apply();
         LoggerFactory.getLogger(RecoverCommand.class).info("recovered: {}", recovery.plan());
         terminal.print(report.describeResult(recovery));
         return ExitCodes.OK;
+    }
+
+    /**
+     * Reads the settings for contacting the other nodes. If they are incomplete and a directory was created by {@code
+     * up}, adds the settings of its nodes. Such a directory stores only the password and the cluster secret.
+     *
+     * @param directories the survivors' directories, as specified by the user
+     * @throws ConfigException if the settings are insufficient
+     */
+    private static NodeConfig readConfig(
+            Map<String, String> environment, Map<Setting, String> flags, List<Path> directories) {
+        Map<Setting, String> extendedFlags = new EnumMap<>(flags);
+        directories.forEach(directory -> addStoredSettings(directory, extendedFlags));
+        removeIfOverridden(extendedFlags, Setting.DB_INIT_PASS_FILE, environment, Setting.DB_INIT_PASS);
+        removeIfOverridden(extendedFlags, Setting.CLUSTER_SECRET_FILE, environment, Setting.CLUSTER_SECRET);
+        try {
+            NodeConfig given = NodeConfig.read(environment, flags);
+            return given.trust().secret().isPresent() ? given : NodeConfig.read(environment, extendedFlags);
+        } catch (ConfigException originalFailure) {
+            try {
+                return NodeConfig.read(environment, extendedFlags);
+            } catch (ConfigException retryFailure) {
+                throw retryFailure.problems().size()
+                                < originalFailure.problems().size()
+                        ? retryFailure
+                        : originalFailure;
+            }
+        }
+    }
+
+    /**
+     * Removes the setting {@code file} if the environment sets {@code valueSetting}. An explicit value takes precedence
+     * over a discovered file.
+     */
+    private static void removeIfOverridden(
+            Map<Setting, String> settings, Setting file, Map<String, String> environment, Setting valueSetting) {
+        if (environment.keySet().stream()
+                .anyMatch(name -> Setting.ofVariable(name).equals(Optional.of(valueSetting)))) {
+            settings.remove(file);
+        }
+    }
+
+    private static void addStoredSettings(Path directory, Map<Setting, String> settings) {
+        Optional<Path> password = PasswordFile.findForNode(directory);
+        if (password.isPresent() && Files.isDirectory(directory)) {
+            settings.putIfAbsent(Setting.DB_INIT_PASS_FILE, password.get().toString());
+            // Nodes authenticate each other with keys derived from the cluster's name and secret.
+            clusterName(directory).ifPresent(name -> settings.putIfAbsent(Setting.CLUSTER_NAME, name));
+        }
+        ClusterSecretFile.find(directory)
+                .or(() -> password.flatMap(file -> ClusterSecretFile.find(file.resolveSibling(""))))
+                .ifPresent(file -> settings.putIfAbsent(Setting.CLUSTER_SECRET_FILE, file.toString()));
+    }
+
+    private static Optional<String> clusterName(Path directory) {
+        try {
+            return LocalNode.lastMembership(new FileStateStore(directory)).map(Membership::clusterName);
+        } catch (StateException e) { // The error is reported later, when the directory is opened.
+            return Optional.empty();
+        }
     }
 
     /** Holds the locks on the survivors' directories, in the same way as a running node. */
@@ -169,6 +240,113 @@ final class RecoverCommand implements Callable<Integer> {
             while (!open.isEmpty()) {
                 open.pop().close();
             }
+        }
+    }
+
+    /** Formats the output of {@code cluster recover}. Not thread-safe. */
+    private static final class Report {
+        private static final String NEWLINE = System.lineSeparator();
+
+        private final List<Survivor> survivors;
+        private final RemainingNodes remaining;
+
+        Report(List<Survivor> survivors, RemainingNodes remaining) {
+            this.survivors = survivors;
+            this.remaining = remaining;
+        }
+
+        /** Returns a table of all members and their states. */
+        String describeMembers() {
+            TextTable table =
+                    new TextTable("NODE", "ID", "VOTER", "LAST ENTRY", "SEQ", "COMMITTED", "APPLIED", "STATE");
+            Map<NodeId, Member> membersById = new TreeMap<>();
+            for (Survivor survivor : survivors) {
+                survivor.knownMembers().forEach(member -> membersById.put(member.id(), member));
+                Members members = survivor.members();
+                table.addRow(
+                        name(survivor.id(), membersById),
+                        survivor.id().value(),
+                        members.isVoter(survivor.id()) ? "yes" : "no",
+                        survivor.lastPosition().index() + " of term "
+                                + survivor.lastPosition().term(),
+                        String.valueOf(survivor.lastSeq()),
+                        ">= " + survivor.committedSeq(),
+                        "at next start",
+                        "stopped, in " + survivor.location());
+            }
+            Members members = survivors.get(0).members();
+            remaining.results().forEach((id, result) -> {
+                NodeStatus status = result.status();
+                table.addRow(
+                        name(id, membersById),
+                        id.value(),
+                        members.isVoter(id) ? "yes" : "no",
+                        "-",
+                        "-",
+                        status == null ? "-" : String.valueOf(status.committedSeq()),
+                        status == null ? "-" : String.valueOf(status.appliedSeq()),
+                        status == null
+                                ? (result.mayBeRunning() ? "unknown: " : "unreachable: ") + result.problem()
+                                : "running: " + status.state() + " " + status.reason());
+            });
+            String cluster = survivors.get(0).membership().clusterName() + " ("
+                    + survivors.get(0).membership().clusterId() + ")";
+            String contactNote = remaining.notContactedReason().isEmpty()
+                    ? ""
+                    : NEWLINE + "The other nodes were not contacted: " + remaining.notContactedReason();
+            return "Cluster " + cluster + NEWLINE + NEWLINE + table.render() + contactNote;
+        }
+
+        private static String name(NodeId id, Map<NodeId, Member> membersById) {
+            Member member = membersById.get(id);
+            return member == null ? "?" : member.name();
+        }
+
+        /** Describes the plan and the possible data loss. */
+        String describePlan(Recovery recovery) {
+            Survivor chosen = recovery.chosen();
+            int voters = chosen.members().voters().size();
+            List<String> lines = new ArrayList<>();
+            lines.add("");
+            lines.add("Chosen: " + chosen.id() + (survivors.size() == 1 ? "" : ", which has the most recent Raft log")
+                    + ". The cluster continues from its transaction " + chosen.lastSeq() + ".");
+            long unconfirmed = chosen.lastSeq() - chosen.committedSeq();
+            if (unconfirmed > 0) {
+                lines.add("Kept:   Transactions " + (chosen.committedSeq() + 1) + " to " + chosen.lastSeq()
+                        + " are not known to be committed. The recovery commits them,");
+                lines.add("        although their clients may not have received a confirmation.");
+            } else if (unconfirmed < 0) {
+                lines.add("LOST:   Transactions " + (chosen.lastSeq() + 1) + " to " + chosen.committedSeq()
+                        + " were committed, but are missing from this Raft log, possibly after a power failure.");
+            } else {
+                lines.add("Kept:   All transactions in this Raft log are known to be committed.");
+            }
+            lines.add("Lost:   Any transaction that only the lost nodes stored. A commit needed " + (voters / 2 + 1)
+                    + " of the " + voters + " voters.");
+            lines.add("        The number of such transactions is unknown. Compare the data with your"
+                    + " application's records.");
+            lines.add("Voters: " + recovery.plan().voters() + ", in a cluster with a new ID.");
+            lines.add(
+                    "Gone:   " + recovery.lostMembers() + ". These nodes can rejoin only with empty data directories.");
+            lines.add("        Do not start a majority of them with their old data where they cannot reach"
+                    + " the new cluster,");
+            lines.add("        because they would continue as the old cluster.");
+            remaining.results().forEach((id, result) -> {
+                if (result.status() != null) {
+                    lines.add("        " + id
+                            + " is running. After the recovery, stop it, empty its data directory and start it.");
+                }
+            });
+            return String.join(NEWLINE, lines);
+        }
+
+        /** Describes the result and the next steps. */
+        String describeResult(Recovery recovery) {
+            return NEWLINE + "Done: " + recovery.plan().voters() + " now form the cluster "
+                    + recovery.plan().successor() + ", which replaces "
+                    + recovery.plan().former() + "." + NEWLINE + "Next: Start the recovered "
+                    + (survivors.size() == 1 ? "node" : "nodes") + " as usual, and check 'shareddb status'."
+                    + " Then start the other nodes one at a time, with empty data directories.";
         }
     }
 }

@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Probes the members whose directories were not given to the recovery. Not thread-safe. */
@@ -36,13 +37,13 @@ final class RemainingNodes implements AutoCloseable {
     record ProbeResult(@Nullable Member member, @Nullable NodeStatus status, String problem, boolean mayBeRunning) {}
 
     private final @Nullable HttpPeerClient client;
-    private final String notContacted;
+    private final String notContactedReason;
     private final Map<NodeId, ProbeResult> results = new TreeMap<>();
     private final Set<NodeId> voters = new HashSet<>();
 
-    private RemainingNodes(@Nullable HttpPeerClient client, String notContacted) {
+    private RemainingNodes(@Nullable HttpPeerClient client, String notContactedReason) {
         this.client = client;
-        this.notContacted = notContacted;
+        this.notContactedReason = notContactedReason;
     }
 
     /** Returns an instance that contacts the members in the same way as a node with {@code config}. */
@@ -54,7 +55,7 @@ final class RemainingNodes implements AutoCloseable {
                 new HttpPeerClient(new NodeId("recover"), NodeTrust.of(config).tls()), "");
     }
 
-    /** Returns an instance that contacts no node, for the reason {@code reason}. */
+    /** Returns an instance that contacts no node and reports {@code reason} as the cause. */
     static RemainingNodes notContacted(String reason) {
         return new RemainingNodes(null, reason);
     }
@@ -113,8 +114,8 @@ final class RemainingNodes implements AutoCloseable {
     }
 
     /** Returns the reason why no member was contacted, or an empty string if the members were contacted. */
-    String notContacted() {
-        return notContacted;
+    String notContactedReason() {
+        return notContactedReason;
     }
 
     /**
@@ -129,9 +130,9 @@ final class RemainingNodes implements AutoCloseable {
         if (unknownNodes.isEmpty()) {
             return Optional.empty();
         }
-        String description = notContacted.isEmpty()
+        String description = notContactedReason.isEmpty()
                 ? "the state of these nodes is unknown: " + String.join(", ", unknownNodes)
-                : "the other nodes cannot be contacted: " + notContacted;
+                : "the other nodes cannot be contacted: " + notContactedReason;
         return Optional.of(
                 description + ". Provide this node's settings: DB_INIT_PASS or DB_INIT_PASS_FILE, CLUSTER_SECRET or"
                         + " CLUSTER_SECRET_FILE, and any CLUSTER_NAME and CLUSTER_TLS settings. If you are"
@@ -140,13 +141,10 @@ final class RemainingNodes implements AutoCloseable {
 
     /** Returns the voters that responded. */
     Set<NodeId> runningVoters() {
-        Set<NodeId> alive = new HashSet<>();
-        results.forEach((id, result) -> {
-            if (result.status() != null && voters.contains(id)) {
-                alive.add(id);
-            }
-        });
-        return alive;
+        return results.entrySet().stream()
+                .filter(entry -> entry.getValue().status() != null && voters.contains(entry.getKey()))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
     }
 
     /**
@@ -155,17 +153,14 @@ final class RemainingNodes implements AutoCloseable {
      * @throws RecoveryException if such a member exists; the message names it
      */
     void checkNoneIsAhead(Survivor chosen) {
-        Optional<Map.Entry<NodeId, ProbeResult>> ahead = results.entrySet().stream()
-                .filter(entry -> entry.getValue().status() != null
-                        && entry.getValue().status().committedSeq() > chosen.lastSeq())
-                .findFirst();
-        if (ahead.isPresent()) {
-            NodeStatus status = ahead.get().getValue().status();
-            throw new RecoveryException(ahead.get().getKey() + " is running and has transactions up to "
-                    + (status == null ? 0 : status.committedSeq()) + ", but " + chosen.location()
-                    + " ends at transaction "
-                    + chosen.lastSeq() + ". Stop that node, and recover from its directory instead.");
-        }
+        results.forEach((id, result) -> {
+            NodeStatus status = result.status();
+            if (status != null && status.committedSeq() > chosen.lastSeq()) {
+                throw new RecoveryException(id + " is running and has transactions up to " + status.committedSeq()
+                        + ", but " + chosen.location() + " ends at transaction " + chosen.lastSeq()
+                        + ". Stop that node, and recover from its directory instead.");
+            }
+        });
     }
 
     @Override

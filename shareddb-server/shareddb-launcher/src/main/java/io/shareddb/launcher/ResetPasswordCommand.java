@@ -3,6 +3,7 @@ package io.shareddb.launcher;
 import io.shareddb.cluster.peer.AccountClient.PasswordRequest;
 import io.shareddb.launcher.terminal.CommandException;
 import io.shareddb.launcher.terminal.ExitCodes;
+import io.shareddb.launcher.terminal.ExitCodes.Help;
 import io.shareddb.launcher.terminal.Terminal;
 import io.shareddb.node.layout.NodeDirectories;
 import io.shareddb.node.layout.NodeLayout;
@@ -35,14 +36,7 @@ import picocli.CommandLine.Spec;
                     + " to all nodes.",
             "If the account does not exist, the command creates it with all privileges."
         },
-        exitCodeList = {
-            ExitCodes.Help.OK,
-            ExitCodes.Help.FAILED,
-            ExitCodes.Help.USAGE,
-            ExitCodes.Help.CANNOT_START,
-            ExitCodes.Help.NOT_READY,
-            ExitCodes.Help.REFUSED
-        })
+        exitCodeList = {Help.OK, Help.FAILED, Help.USAGE, Help.CANNOT_START, Help.NOT_READY, Help.REFUSED})
 final class ResetPasswordCommand implements Callable<Integer> {
     private static final int TIMEOUT_SECONDS = 30;
     private static final long POLL_MILLIS = 50;

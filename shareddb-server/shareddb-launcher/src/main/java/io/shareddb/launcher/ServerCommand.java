@@ -5,13 +5,16 @@ import io.shareddb.cluster.repair.LogReplacedException;
 import io.shareddb.engine.NoEngineException;
 import io.shareddb.launcher.terminal.CommandException;
 import io.shareddb.launcher.terminal.ExitCodes;
+import io.shareddb.launcher.terminal.ExitCodes.Help;
 import io.shareddb.launcher.terminal.IoErrors;
+import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.node.InitialDataException;
 import io.shareddb.node.SharedDbNode;
 import io.shareddb.node.config.NodeConfig;
 import io.shareddb.node.config.Ports;
 import io.shareddb.node.layout.PidFile.DirectoryInUseException;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.security.Security;
 import java.time.Duration;
 import java.util.Locale;
@@ -38,8 +41,7 @@ import picocli.CommandLine.Spec;
             "On SIGTERM or Ctrl-C, the node lets clients finish, hands over leadership, stops its"
                     + " managed engine and exits with code 0."
         },
-        exitCodeList = {ExitCodes.Help.OK, ExitCodes.Help.USAGE, ExitCodes.Help.CANNOT_START, ExitCodes.Help.NODE_FAILED
-        })
+        exitCodeList = {Help.OK, Help.USAGE, Help.CANNOT_START, Help.NODE_FAILED})
 final class ServerCommand implements Callable<Integer> {
     static final String STOP_WITH_STANDARD_INPUT = "--stop-with-standard-input";
 
@@ -81,28 +83,26 @@ final class ServerCommand implements Callable<Integer> {
                 "stop");
         Runtime.getRuntime().addShutdownHook(hook);
         if (stopWithStandardInput) {
-            StandardInputWatcher.start(() -> stopRequested.complete(null));
+            stopWhenStandardInputCloses(stopRequested);
         }
         try {
             while (true) {
-                Optional<Throwable> failure = run(config, stopRequested);
-                if (failure.isEmpty()) {
+                Throwable failure = run(config, stopRequested).orElse(null);
+                if (failure == null) {
                     exitCode.complete(ExitCodes.OK);
                     return ExitCodes.OK;
                 }
-                if (failure.get() instanceof InitialDataException) {
-                    throw new CommandException(
-                            ExitCodes.NODE_FAILED, String.valueOf(failure.get().getMessage()));
+                if (failure instanceof InitialDataException) {
+                    throw new CommandException(ExitCodes.NODE_FAILED, failure);
                 }
-                if (failure.get() instanceof NoEngineException missing) {
-                    throw new CommandException(ExitCodes.CANNOT_START, String.valueOf(missing.getMessage()));
+                if (failure instanceof NoEngineException) {
+                    throw new CommandException(ExitCodes.CANNOT_START, failure);
                 }
-                if (!(failure.get() instanceof LogReplacedException)) {
-                    log.error("{} failed", config.nodeName(), failure.get());
+                if (!(failure instanceof LogReplacedException)) {
+                    log.error("{} failed", config.nodeName(), failure);
                     return ExitCodes.NODE_FAILED;
                 }
-                log.warn(
-                        "{} is restarting: {}", config.nodeName(), failure.get().getMessage());
+                log.warn("{} is restarting: {}", config.nodeName(), failure.getMessage());
             }
         } catch (DirectoryInUseException e) {
             throw new CommandException(ExitCodes.CANNOT_START, "DATA_DIR: " + e.getMessage());
@@ -165,5 +165,16 @@ final class ServerCommand implements Callable<Integer> {
         return config.engine().jar().isPresent()
                 ? config
                 : config.withEngineJar(distribution.engineJar(config.engineProvider()));
+    }
+
+    private static void stopWhenStandardInputCloses(CompletableFuture<Void> stopRequested) {
+        DaemonThreads.start("standard-input", () -> {
+            try {
+                System.in.transferTo(OutputStream.nullOutputStream());
+            } catch (IOException e) {
+                // Treat a broken pipe as the end of the input.
+            }
+            stopRequested.complete(null);
+        });
     }
 }

@@ -14,16 +14,8 @@ import picocli.CommandLine.ParseResult;
 final class SettingOptions {
     private SettingOptions() {}
 
-    static void addTo(CommandSpec command) {
-        add(command, false);
-    }
-
-    /** Accepts the options, but omits them from the help of a command that needs only a few of them. */
-    static void addUnlistedTo(CommandSpec command) {
-        add(command, true);
-    }
-
-    private static void add(CommandSpec command, boolean hidden) {
+    /** Adds the options. A command that needs only a few of them omits them from its help with {@code hidden}. */
+    static void addTo(CommandSpec command, boolean hidden) {
         for (Setting setting : Setting.values()) {
             if (!setting.isSecret()) {
                 String choices =

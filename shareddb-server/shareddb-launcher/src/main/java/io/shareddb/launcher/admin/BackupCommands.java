@@ -1,6 +1,7 @@
 package io.shareddb.launcher.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.launcher.admin.ChangeCommand.DestructiveCommand;
 import io.shareddb.launcher.client.ApiRequest;
 import io.shareddb.launcher.client.ManagementClient;
 import io.shareddb.launcher.terminal.Column;
@@ -25,11 +26,9 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -44,7 +43,7 @@ final class BackupCommands {
             Column.of("SEQ", "/seq"),
             Column.of("SIZE", "/bytes").formattedWith(ValueFormats::bytes),
             Column.of("VERIFIED", "/verification/state"),
-            Column.of("LOCATIONS", "/locations").formattedWith(BackupCommands::joinWithCommas));
+            Column.of("LOCATIONS", "/locations").formattedWith(ValueFormats::list));
 
     private BackupCommands() {}
 
@@ -84,17 +83,12 @@ final class BackupCommands {
                         : " No backup is scheduled (BACKUP_AT is off).");
     }
 
-    private static String joinWithCommas(JsonNode texts) {
-        return texts.valueStream().map(JsonNode::asText).collect(Collectors.joining(", "));
-    }
-
     private static String verifiedMessage(JsonNode backup) {
         return (backup.path("id").asText() + " is verified. "
                         + backup.at("/verification/reason").asText(""))
                 .strip();
     }
 
-    /** {@code shareddb backup list}. */
     @Command(name = "list", description = "List the backups on all nodes and in the bucket.")
     static final class Listing extends ApiCommand {
         @Override
@@ -109,7 +103,6 @@ final class BackupCommands {
         }
     }
 
-    /** {@code shareddb backup create}. */
     @Command(name = "create", description = "Back up all databases without blocking writes.")
     static final class Create extends ChangeCommand {
         @Option(names = "--name", paramLabel = "NAME", description = "A name for the backup.")
@@ -125,71 +118,43 @@ final class BackupCommands {
         private boolean verify;
 
         @Override
-        ApiRequest request() {
-            return ApiRequest.change("POST", BACKUPS_PATH, Map.of("name", name, "node", node, "verify", verify));
+        Change change() {
+            ApiRequest request =
+                    ApiRequest.change("POST", BACKUPS_PATH, Map.of("name", name, "node", node, "verify", verify));
+            return new Change(request, this::successMessage).longRunning();
         }
 
-        @Override
-        boolean isLongRunning() {
-            return true;
-        }
-
-        @Override
-        String successMessage(JsonNode backup) {
+        private String successMessage(JsonNode backup) {
             return backup.path("id").asText() + " contains the data up to transaction "
                     + backup.path("seq").asText() + ": " + ValueFormats.bytes(backup.path("bytes")) + " on "
-                    + joinWithCommas(backup.path("locations"));
+                    + ValueFormats.list(backup.path("locations"));
         }
     }
 
-    /** {@code shareddb backup verify}. */
     @Command(name = "verify", description = "Verify the rows and checksums of a backup in a scratch engine.")
     static final class Verify extends ChangeCommand {
         @Parameters(paramLabel = "BACKUP", description = BACKUP_DESCRIPTION)
         private String backup = "";
 
         @Override
-        ApiRequest request() {
-            return ApiRequest.change("POST", path(backup) + "/verify", null);
-        }
-
-        @Override
-        boolean isLongRunning() {
-            return true;
-        }
-
-        @Override
-        String successMessage(JsonNode result) {
-            return verifiedMessage(result);
+        Change change() {
+            ApiRequest request = ApiRequest.change("POST", path(backup) + "/verify", null);
+            return new Change(request, BackupCommands::verifiedMessage).longRunning();
         }
     }
 
-    /** {@code shareddb backup delete}. */
     @Command(name = "delete", description = "Delete a backup from its node and from the bucket.")
-    static final class Delete extends ChangeCommand {
+    static final class Delete extends DestructiveCommand {
         @Parameters(paramLabel = "BACKUP", description = BACKUP_DESCRIPTION)
         private String backup = "";
 
-        @Mixin
-        private Confirmation confirmation = new Confirmation();
-
         @Override
-        ApiRequest request() {
-            return ApiRequest.change("DELETE", path(backup), null);
-        }
-
-        @Override
-        void confirm(Output output) {
-            confirmation.require(output, "This permanently deletes the backup " + backup + ".");
-        }
-
-        @Override
-        String successMessage(JsonNode result) {
-            return backup + " is deleted";
+        Change change() {
+            return new Change(ApiRequest.change("DELETE", path(backup), null), result -> backup + " is deleted")
+                    .destructive("This permanently deletes the backup " + backup + ".");
         }
     }
 
-    /** {@code shareddb backup download}. */
     @Command(
             name = "download",
             description = {"Download the file of a backup.", "Run the command again to resume an interrupted download."
@@ -213,9 +178,8 @@ final class BackupCommands {
                     : destination;
             Path partialFile = Path.of(target + ".part");
             if (Files.notExists(partialFile)) {
-                Files.move(
-                        Files.createTempFile(partialFile.toAbsolutePath().getParent(), "", ""),
-                        partialFile); // A temporary file is readable only by its owner.
+                // A temporary file is readable only by its owner.
+                Files.move(Files.createTempFile(partialFile.toAbsolutePath().getParent(), "", ""), partialFile);
             }
             if (Files.size(partialFile) < manifest.path("bytes").asLong()) {
                 try (InputStream in = cluster.stream(ApiRequest.get(path(backup) + "/file")
@@ -243,7 +207,6 @@ final class BackupCommands {
         }
     }
 
-    /** {@code shareddb backup upload}. */
     @Command(
             name = "upload",
             description = {
@@ -264,24 +227,20 @@ final class BackupCommands {
         private @Nullable String database;
 
         @Override
-        ApiRequest request() {
+        Change change() {
             try {
-                return ApiRequest.change("POST", BACKUPS_PATH + "/upload", HttpRequest.BodyPublishers.ofFile(file))
+                ApiRequest request = ApiRequest.change(
+                                "POST", BACKUPS_PATH + "/upload", HttpRequest.BodyPublishers.ofFile(file))
                         .withParameter("name", file.getFileName())
                         .withParameter("database", database)
                         .withTimeout(Duration.ofDays(1));
+                return new Change(request, BackupCommands::verifiedMessage);
             } catch (FileNotFoundException e) {
                 throw new CommandException(ExitCodes.USAGE, file + " (expected: a readable file)");
             }
         }
-
-        @Override
-        String successMessage(JsonNode result) {
-            return verifiedMessage(result);
-        }
     }
 
-    /** {@code shareddb backup schedule}. */
     @Command(name = "schedule", description = "Change the backup schedule and the retention.")
     static final class Schedule extends ChangeCommand {
         @Option(
@@ -302,7 +261,7 @@ final class BackupCommands {
         private Optional<Boolean> verify = Optional.empty();
 
         @Override
-        ApiRequest request() {
+        Change change() {
             Map<String, Object> body = new HashMap<>();
             times.ifPresent(value -> body.put("at", value));
             keepCount.ifPresent(value -> body.put("keep", value));
@@ -310,12 +269,8 @@ final class BackupCommands {
             if (body.isEmpty()) {
                 throw new CommandException(ExitCodes.USAGE, "no option was given (expected: --at, --keep or --verify)");
             }
-            return ApiRequest.change("PUT", BACKUPS_PATH + "/schedule", body);
-        }
-
-        @Override
-        String successMessage(JsonNode result) {
-            return "The backup schedule is saved.";
+            ApiRequest request = ApiRequest.change("PUT", BACKUPS_PATH + "/schedule", body);
+            return new Change(request, result -> "The backup schedule is saved.");
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.shareddb.launcher.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.launcher.admin.ChangeCommand.DestructiveCommand;
 import io.shareddb.launcher.client.ApiRequest;
 import io.shareddb.launcher.client.ManagementClient;
 import io.shareddb.launcher.terminal.Column;
@@ -15,7 +16,6 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -38,7 +38,6 @@ final class BranchCommands {
                 "branch", "Run temporary, writable copies of the database.", new Create(), new Listing(), new Delete());
     }
 
-    /** {@code shareddb branch create}. */
     @Command(
             name = "create",
             description = {
@@ -76,8 +75,7 @@ final class BranchCommands {
                             .toSeconds());
             JsonNode operation =
                     cluster.call(ApiRequest.change("POST", BRANCHES_PATH, body)).path("operation");
-            JsonNode id = new OperationPoller(cluster, output.terminal())
-                    .awaitSuccess(operation)
+            JsonNode id = OperationCommands.awaitSuccess(operation, cluster, output.terminal())
                     .at("/result/id");
             JsonNode branch = cluster.call(ApiRequest.get(BRANCHES_PATH))
                     .path("items")
@@ -101,39 +99,24 @@ final class BranchCommands {
         }
     }
 
-    /** {@code shareddb branch list}. */
     @Command(name = "list", description = "List the branches of the node that answers.")
     static final class Listing extends ApiCommand {
         @Override
         int run(ManagementClient cluster, Output output) throws InterruptedException {
-            JsonNode response = cluster.call(ApiRequest.get(BRANCHES_PATH));
-            output.printList(response, response.path("items"), COLUMNS);
-            return ExitCodes.OK;
+            return printItems(cluster.call(ApiRequest.get(BRANCHES_PATH)), COLUMNS, output);
         }
     }
 
-    /** {@code shareddb branch delete}. */
     @Command(name = "delete", description = "Stop a branch and delete its data.")
-    static final class Delete extends ChangeCommand {
+    static final class Delete extends DestructiveCommand {
         @Parameters(paramLabel = "ID", description = "The ID from 'shareddb branch list'.")
         private String id = "";
 
-        @Mixin
-        private Confirmation confirmation = new Confirmation();
-
         @Override
-        ApiRequest request() {
-            return ApiRequest.change("DELETE", BRANCHES_PATH + "/" + ApiRequest.encode(id), null);
-        }
-
-        @Override
-        void confirm(Output output) {
-            confirmation.require(output, "This permanently deletes all data in the branch " + id + ".");
-        }
-
-        @Override
-        String successMessage(JsonNode result) {
-            return id + " is deleted";
+        Change change() {
+            ApiRequest request = ApiRequest.change("DELETE", BRANCHES_PATH + "/" + ApiRequest.encode(id), null);
+            return new Change(request, result -> id + " is deleted")
+                    .destructive("This permanently deletes all data in the branch " + id + ".");
         }
     }
 }

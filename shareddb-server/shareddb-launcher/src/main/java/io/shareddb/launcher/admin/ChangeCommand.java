@@ -3,9 +3,13 @@ package io.shareddb.launcher.admin;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.launcher.client.ApiRequest;
 import io.shareddb.launcher.client.ManagementClient;
+import io.shareddb.launcher.terminal.CommandException;
 import io.shareddb.launcher.terminal.ExitCodes;
 import io.shareddb.launcher.terminal.Output;
+import io.shareddb.launcher.terminal.Terminal;
 import java.util.UUID;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** A command that changes the cluster or a node. Supports {@code --dry-run} and {@code --wait}. */
@@ -16,30 +20,20 @@ abstract class ChangeCommand extends ApiCommand {
     @Option(names = "--wait", order = 81, description = "Show the progress, and wait until the operation ends.")
     private boolean wait;
 
-    /** Returns the request that makes the change. */
-    abstract ApiRequest request();
-
-    /** Returns the success message for {@code result}, which may be a Jackson {@code MissingNode}. */
-    abstract String successMessage(JsonNode result);
-
-    /** Runs before the request is sent. A destructive command asks for confirmation here. */
-    void confirm(Output output) {}
+    /** Returns the change that the options describe. */
+    abstract Change change();
 
     /** Prints the details of a dry run, after its checks. */
     void printDryRunDetails(JsonNode preview, Output output) {}
 
-    /** Returns whether the operation is long-running. If so, the command waits for it only with {@code --wait}. */
-    boolean isLongRunning() {
-        return false;
-    }
-
     @Override
     int run(ManagementClient cluster, Output output) throws InterruptedException {
+        Change change = change();
         if (dryRun) {
-            JsonNode preview = cluster.call(request().withParameter("dryRun", true));
+            JsonNode preview = cluster.call(change.request.withParameter("dryRun", true));
             if (preview.has("operation")) {
                 JsonNode completed =
-                        new OperationPoller(cluster, output.terminal()).awaitSuccess(preview.path("operation"));
+                        OperationCommands.awaitSuccess(preview.path("operation"), cluster, output.terminal());
                 preview = cluster.call(ApiRequest.get(
                         "/v1/previews/" + completed.at("/result/id").asText()));
             }
@@ -47,15 +41,17 @@ abstract class ChangeCommand extends ApiCommand {
             printDryRunDetails(preview, output);
             return exitCode;
         }
-        confirm(output);
+        if (change.consequence != null) {
+            confirm(change.consequence, output.terminal());
+        }
         JsonNode response = cluster.call(
-                request().withHeader("Idempotency-Key", UUID.randomUUID().toString()));
+                change.request.withHeader("Idempotency-Key", UUID.randomUUID().toString()));
         JsonNode operation = response.path("operation");
         if (!operation.isObject()) {
-            output.printMessage(response, successMessage(response));
-        } else if (wait || !isLongRunning()) {
-            JsonNode ended = new OperationPoller(cluster, output.terminal()).awaitSuccess(operation);
-            return printResult(ended, cluster, output);
+            output.printMessage(response, change.successMessage.apply(response));
+        } else if (wait || !change.longRunning) {
+            JsonNode ended = OperationCommands.awaitSuccess(operation, cluster, output.terminal());
+            return printResult(change, ended, cluster, output);
         } else {
             String id = operation.path("id").asText();
             output.printMessage(
@@ -66,9 +62,21 @@ abstract class ChangeCommand extends ApiCommand {
         return ExitCodes.OK;
     }
 
+    /** Asks the user to confirm a destructive change. Throws if the user declines or there is no terminal. */
+    void confirm(String consequence, Terminal terminal) {
+        String input = terminal.prompt(consequence + " Type yes to continue: ")
+                .orElseThrow(() -> new CommandException(
+                        ExitCodes.USAGE,
+                        consequence + " Nothing was changed. Add --yes to confirm without a terminal."));
+        if (!input.strip().equalsIgnoreCase("yes")) {
+            throw new CommandException(ExitCodes.REFUSED, "the change was not confirmed, so nothing was changed");
+        }
+    }
+
     /** Prints the result of a completed operation and returns the exit code. */
-    int printResult(JsonNode operation, ManagementClient cluster, Output output) throws InterruptedException {
-        output.printMessage(operation, successMessage(operation.path("result")));
+    int printResult(Change change, JsonNode operation, ManagementClient cluster, Output output)
+            throws InterruptedException {
+        output.printMessage(operation, change.successMessage.apply(operation.path("result")));
         return ExitCodes.OK;
     }
 
@@ -83,5 +91,44 @@ abstract class ChangeCommand extends ApiCommand {
                 .append(check.path("text").asText()));
         output.printMessage(response, text.toString());
         return allowed ? ExitCodes.OK : ExitCodes.REFUSED;
+    }
+
+    /** A request, and the interaction with the user before and after it. */
+    static final class Change {
+        private final ApiRequest request;
+        private final Function<JsonNode, String> successMessage;
+        private @Nullable String consequence;
+        private boolean longRunning;
+
+        /** Creates a change. {@code successMessage} receives the result, which may be a {@code MissingNode}. */
+        Change(ApiRequest request, Function<JsonNode, String> successMessage) {
+            this.request = request;
+            this.successMessage = successMessage;
+        }
+
+        /** Makes the command wait for the operation only if {@code --wait} is given. */
+        Change longRunning() {
+            longRunning = true;
+            return this;
+        }
+
+        /** Makes the command ask for confirmation. {@code consequence} is a full sentence that describes the effect. */
+        Change destructive(String consequence) {
+            this.consequence = consequence;
+            return this;
+        }
+    }
+
+    /** A command that can make a destructive change, which {@code --yes} confirms in advance. */
+    abstract static class DestructiveCommand extends ChangeCommand {
+        @Option(names = "--yes", order = 82, description = "Do not ask for confirmation. Required without a terminal.")
+        private boolean yes;
+
+        @Override
+        void confirm(String consequence, Terminal terminal) {
+            if (!yes) {
+                super.confirm(consequence, terminal);
+            }
+        }
     }
 }

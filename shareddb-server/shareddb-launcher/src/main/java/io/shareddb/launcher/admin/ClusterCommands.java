@@ -3,28 +3,34 @@ package io.shareddb.launcher.admin;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.shareddb.launcher.admin.ChangeCommand.DestructiveCommand;
 import io.shareddb.launcher.client.ApiException;
 import io.shareddb.launcher.client.ApiRequest;
 import io.shareddb.launcher.client.ManagementClient;
+import io.shareddb.launcher.client.UnreachableException;
 import io.shareddb.launcher.terminal.Column;
 import io.shareddb.launcher.terminal.CommandException;
 import io.shareddb.launcher.terminal.ExitCodes;
+import io.shareddb.launcher.terminal.ExitCodes.Help;
 import io.shareddb.launcher.terminal.Output;
 import io.shareddb.launcher.terminal.ValueFormats;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The commands of {@code shareddb cluster}. */
+/** The commands of {@code shareddb cluster}, and {@code shareddb status}. */
 final class ClusterCommands {
     private ClusterCommands() {}
 
@@ -39,7 +45,6 @@ final class ClusterCommands {
                 recover);
     }
 
-    /** {@code shareddb cluster switchover}. */
     @Command(
             name = "switchover",
             description = {
@@ -59,20 +64,15 @@ final class ClusterCommands {
         private boolean force;
 
         @Override
-        ApiRequest request() {
+        Change change() {
             Map<String, Object> body = new HashMap<>();
             body.put("to", node);
             body.put("force", force);
-            return ApiRequest.change("POST", "/v1/cluster/switchover", body);
-        }
-
-        @Override
-        String successMessage(JsonNode result) {
-            return result.path("leader").asText(String.valueOf(node)) + " is the leader";
+            ApiRequest request = ApiRequest.change("POST", "/v1/cluster/switchover", body);
+            return new Change(request, result -> result.path("leader").asText(String.valueOf(node)) + " is the leader");
         }
     }
 
-    /** {@code shareddb cluster check}. */
     @Command(
             name = "check",
             description = {
@@ -81,15 +81,15 @@ final class ClusterCommands {
                         + " nodes differ or the comparison is incomplete."
             },
             exitCodeList = {
-                ExitCodes.Help.OK,
-                ExitCodes.Help.FAILED,
-                ExitCodes.Help.USAGE,
-                ExitCodes.Help.UNREACHABLE,
-                ExitCodes.Help.REFUSED,
-                ExitCodes.Help.NOT_ALLOWED,
-                ExitCodes.Help.CHECK_FAILED
+                Help.OK,
+                Help.FAILED,
+                Help.USAGE,
+                Help.UNREACHABLE,
+                Help.REFUSED,
+                Help.NOT_ALLOWED,
+                Help.CHECK_FAILED
             })
-    static final class Check extends ChangeCommand {
+    static final class Check extends DestructiveCommand {
         private static final String PATH = "/v1/check";
 
         @Option(
@@ -99,9 +99,6 @@ final class ClusterCommands {
 
         @Option(names = "--last", description = "Show the report of the last self-check instead of starting one.")
         private boolean showLast;
-
-        @Mixin
-        private Confirmation confirmation = new Confirmation();
 
         @Override
         int run(ManagementClient cluster, Output output) throws InterruptedException {
@@ -113,30 +110,22 @@ final class ClusterCommands {
         }
 
         @Override
-        ApiRequest request() {
-            return ApiRequest.change("POST", PATH, Map.of("repair", repair));
+        Change change() {
+            Change change = new Change(ApiRequest.change("POST", PATH, Map.of("repair", repair)), this::successMessage)
+                    .longRunning();
+            return repair
+                    ? change.destructive("This replaces the data of every node that differs from the majority.")
+                    : change;
         }
 
-        @Override
-        void confirm(Output output) {
-            if (repair) {
-                confirmation.require(output, "This replaces the data of every node that differs from the majority.");
-            }
-        }
-
-        @Override
-        boolean isLongRunning() {
-            return true;
-        }
-
-        @Override
-        String successMessage(JsonNode result) {
+        private String successMessage(JsonNode result) {
             return (showLast ? result.path("endedAt").asText() + ": " : "")
                     + result.path("summary").asText();
         }
 
         @Override
-        int printResult(JsonNode operation, ManagementClient cluster, Output output) throws InterruptedException {
+        int printResult(Change change, JsonNode operation, ManagementClient cluster, Output output)
+                throws InterruptedException {
             JsonNode result = operation.path("result");
             try {
                 JsonNode report = cluster.call(ApiRequest.get(PATH));
@@ -200,13 +189,10 @@ final class ClusterCommands {
         }
 
         private static String formatNames(JsonNode nodes) {
-            return nodes.isEmpty()
-                    ? "none"
-                    : nodes.valueStream().map(JsonNode::asText).collect(Collectors.joining(", "));
+            return nodes.isEmpty() ? "none" : ValueFormats.list(nodes);
         }
     }
 
-    /** {@code shareddb cluster restore}. */
     @Command(
             name = "restore",
             description = {
@@ -214,7 +200,7 @@ final class ClusterCommands {
                 "A restore keeps the transaction history, so a second restore can reverse it. Use"
                         + " --dry-run first to see the rows that would change."
             })
-    static final class Restore extends ChangeCommand {
+    static final class Restore extends DestructiveCommand {
         private static final List<Column> COLUMNS = List.of(
                 Column.of("TABLE", "/name"),
                 Column.of("ACTION", "/action"),
@@ -236,11 +222,16 @@ final class ClusterCommands {
                 description = "Restore only these databases or tables.")
         private List<String> tables = new ArrayList<>();
 
-        @Mixin
-        private Confirmation confirmation = new Confirmation();
-
         @Override
-        ApiRequest request() {
+        Change change() {
+            return new Change(request(), this::successMessage)
+                    .longRunning()
+                    .destructive("This restores "
+                            + (tables.isEmpty() ? "all data" : "the data of " + String.join(", ", tables))
+                            + " to " + describeTarget() + ".");
+        }
+
+        private ApiRequest request() {
             boolean bySeq = isSeq();
             return bySeq || isTime()
                     ? ApiRequest.change(
@@ -250,17 +241,15 @@ final class ClusterCommands {
                     : ApiRequest.change("POST", BackupCommands.path(restorePoint) + "/restore", Map.of("only", tables));
         }
 
-        @Override
-        boolean isLongRunning() {
-            return true;
-        }
-
-        @Override
-        void confirm(Output output) {
-            confirmation.require(
-                    output,
-                    "This restores " + (tables.isEmpty() ? "all data" : "the data of " + String.join(", ", tables))
-                            + " to " + describeTarget() + ".");
+        private String successMessage(JsonNode result) {
+            if (result.path("tables").isEmpty() && result.path("definitions").isEmpty()) {
+                return "The data already matches " + describeTarget() + ", so nothing was changed.";
+            }
+            return "Restored the data to " + describeTarget() + ". The restore was committed as transaction "
+                    + result.path("seq").asText() + "." + System.lineSeparator()
+                    + "To reverse it, run: shareddb cluster restore --at "
+                    + result.path("undoSeq").asText()
+                    + (tables.isEmpty() ? "" : " --table " + String.join(",", tables));
         }
 
         @Override
@@ -287,18 +276,6 @@ final class ClusterCommands {
             return row.isArray() ? row.toString() : "no row";
         }
 
-        @Override
-        String successMessage(JsonNode result) {
-            if (result.path("tables").isEmpty() && result.path("definitions").isEmpty()) {
-                return "The data already matches " + describeTarget() + ", so nothing was changed.";
-            }
-            return "Restored the data to " + describeTarget() + ". The restore was committed as transaction "
-                    + result.path("seq").asText() + "." + System.lineSeparator()
-                    + "To reverse it, run: shareddb cluster restore --at "
-                    + result.path("undoSeq").asText()
-                    + (tables.isEmpty() ? "" : " --table " + String.join(",", tables));
-        }
-
         private boolean isSeq() {
             return restorePoint.matches("\\d+");
         }
@@ -312,6 +289,89 @@ final class ClusterCommands {
                 return "its state after transaction " + restorePoint;
             }
             return (isTime() ? "its state at " : "its state in backup ") + restorePoint;
+        }
+    }
+
+    @Command(
+            name = "status",
+            description = {
+                "Show the health of the cluster and of each node.",
+                "The exit code is 6 if the cluster has no leader."
+            })
+    static final class Status extends ApiCommand {
+        @Option(
+                names = {"-f", "--follow"},
+                description = "Refresh the status every second until you press Ctrl-C.")
+        private boolean follow;
+
+        @Option(
+                names = "--history",
+                paramLabel = "PERIOD",
+                description = "Show the throughput, latency and lag over a period, such as 1h or 7d.")
+        private @Nullable String historyPeriod;
+
+        @Override
+        int run(ManagementClient cluster, Output output) throws InterruptedException {
+            if (historyPeriod != null) {
+                printMetrics(cluster.call(ApiRequest.get("/v1/metrics").withParameter("range", historyPeriod)), output);
+                return ExitCodes.OK;
+            }
+            while (follow) {
+                String text;
+                try {
+                    text = ClusterSummary.format(cluster.call(ApiRequest.get("/v1/cluster")), output.terminal());
+                } catch (ApiException | UnreachableException e) { // Keep polling, because the node may recover.
+                    text = String.valueOf(e.getMessage());
+                }
+                output.terminal().redraw(text);
+                TimeUnit.SECONDS.sleep(1);
+            }
+            JsonNode response = cluster.call(ApiRequest.get("/v1/cluster"));
+            if (output.isHumanReadable()) {
+                output.terminal().print(ClusterSummary.format(response, output.terminal()));
+                printBackupSummary(cluster, output);
+            } else {
+                output.printList(response, response.path("nodes"), ClusterSummary.NODE_COLUMNS);
+            }
+            return ClusterSummary.hasLeader(response) ? ExitCodes.OK : ExitCodes.UNREACHABLE;
+        }
+
+        private static void printBackupSummary(ManagementClient cluster, Output output) throws InterruptedException {
+            String text;
+            try {
+                text = BackupCommands.summary(cluster.call(ApiRequest.get("/v1/backups")));
+            } catch (ApiException | UnreachableException e) {
+                text = "Cannot list the backups: " + e.getMessage();
+            }
+            output.terminal().print(System.lineSeparator() + text);
+        }
+
+        /** Prints the response of {@code GET /v1/metrics} with a row for each time and a column for each series. */
+        private static void printMetrics(JsonNode response, Output output) {
+            List<Column> columns = new ArrayList<>();
+            columns.add(Column.of("TIME", "/time").formattedWith(ValueFormats::time));
+            List<String> names = new ArrayList<>();
+            response.path("series").fieldNames().forEachRemaining(names::add);
+            names.forEach(name -> columns.add(Column.of(heading(name), "/" + name)));
+            ArrayNode rows = ManagementClient.JSON.createArrayNode();
+            JsonNode times = response.path("times");
+            for (int i = 0; i < times.size(); i++) {
+                ObjectNode row = rows.addObject();
+                row.put("time", Instant.ofEpochSecond(times.get(i).asLong()).toString());
+                for (String name : names) {
+                    row.set(name, response.path("series").path(name).path(i));
+                }
+            }
+            output.printList(response, rows, columns);
+        }
+
+        private static String heading(String series) {
+            return series.toUpperCase(Locale.ROOT)
+                    + switch (series) {
+                        case "writes", "reads" -> "/S";
+                        case "p50", "p99" -> " MS";
+                        default -> " BEHIND";
+                    };
         }
     }
 }

@@ -7,6 +7,7 @@ import io.shareddb.launcher.terminal.Terminal.Colour;
 import io.shareddb.launcher.terminal.TextTable;
 import io.shareddb.launcher.terminal.ValueFormats;
 import java.util.List;
+import java.util.StringJoiner;
 
 /** Formats the response of {@code GET /v1/cluster} for a terminal. */
 public final class ClusterSummary {
@@ -27,8 +28,7 @@ public final class ClusterSummary {
 
     /** Returns whether the responding node knows a leader. */
     static boolean hasLeader(JsonNode cluster) {
-        return !cluster.path("leader").asText("").isEmpty()
-                && !cluster.path("leader").isNull();
+        return !cluster.path("leader").asText("").isEmpty();
     }
 
     /** Formats the cluster's health, a table of the nodes, and the reasons for their states. */
@@ -40,27 +40,18 @@ public final class ClusterSummary {
                     case "warn" -> Colour.WARNING;
                     default -> Colour.BAD;
                 };
-        StringBuilder text = new StringBuilder(cluster.path("name").asText())
-                .append(": ")
-                .append(terminal.colourize(colour, health.path("sentence").asText()))
-                .append(System.lineSeparator())
-                .append("Leader: ")
-                .append(hasLeader(cluster) ? cluster.path("leader").asText() : "none")
-                .append(", epoch ")
-                .append(cluster.path("epoch").asText())
-                .append(". ")
-                .append(health.path("advice").asText())
-                .append(System.lineSeparator())
-                .append(TextTable.of(cluster.path("nodes"), NODE_COLUMNS));
+        StringJoiner lines = new StringJoiner(System.lineSeparator());
+        lines.add(cluster.path("name").asText() + ": "
+                + terminal.colourize(colour, health.path("sentence").asText()));
+        lines.add("Leader: " + (hasLeader(cluster) ? cluster.path("leader").asText() : "none") + ", epoch "
+                + cluster.path("epoch").asText() + ". " + health.path("advice").asText());
+        lines.add(TextTable.of(cluster.path("nodes"), NODE_COLUMNS));
         for (JsonNode node : cluster.path("nodes")) {
             String reason = node.path("reason").asText("");
-            if (!reason.isBlank() && !node.path("reason").isNull()) {
-                text.append(System.lineSeparator())
-                        .append(node.path("id").asText())
-                        .append(": ")
-                        .append(reason.strip());
+            if (!reason.isBlank()) {
+                lines.add(node.path("id").asText() + ": " + reason.strip());
             }
         }
-        return text.toString();
+        return lines.toString();
     }
 }

@@ -1,7 +1,14 @@
 package io.shareddb.launcher.admin;
 
+import io.shareddb.launcher.terminal.ExitCodes;
+import io.shareddb.launcher.terminal.Terminal;
 import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.AutoComplete;
 import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
 
 /** Registers the commands of this package. */
 public final class ManagementCommands {
@@ -14,26 +21,44 @@ public final class ManagementCommands {
      */
     public static void addTo(CommandLine shareddb, CommandLine recover) {
         List.of(
-                        new StatusCommand(),
+                        new ClusterCommands.Status(),
                         // SQL may begin with a comment, which looks like an option.
                         new CommandLine(new QueryCommand()).setUnmatchedOptionsArePositionalParams(true),
                         ClusterCommands.group(recover),
                         NodeCommands.group(),
                         SettingCommands.group(),
                         OperationCommands.group(),
-                        CommandGroup.of("event", "List the events of the cluster.", new EventsCommand()),
-                        SessionCommands.group(),
-                        CommandGroup.of(
-                                "statement", "Find the statements that take the most time.", new StatementsCommand()),
+                        ActivityCommands.eventGroup(),
+                        ActivityCommands.sessionGroup(),
+                        ActivityCommands.statementGroup(),
                         TransactionCommands.group(),
-                        CommandGroup.of("change", "Read the change stream.", new ChangeStreamCommand()),
+                        TransactionCommands.changeGroup(),
                         BranchCommands.group(),
                         BackupCommands.group(),
-                        AuditCommands.group(),
-                        SecretCommands.group(),
-                        TokenCommands.group(),
+                        AccessCommands.auditGroup(),
+                        AccessCommands.secretGroup(),
+                        AccessCommands.tokenGroup(),
                         new SupportBundleCommand(),
                         new CompletionCommand())
                 .forEach(shareddb::addSubcommand);
+    }
+
+    @Command(
+            name = "completion",
+            description = {
+                "Print a completion script for bash and zsh.",
+                "To enable completion in the current shell, run 'source <(shareddb completion)'."
+            },
+            exitCodeList = {ExitCodes.Help.OK})
+    static final class CompletionCommand implements Callable<Integer> {
+        @Spec
+        private CommandSpec spec;
+
+        @Override
+        public Integer call() {
+            CommandLine shareddb = spec.root().commandLine();
+            Terminal.of(spec).print(AutoComplete.bash(shareddb.getCommandName(), shareddb));
+            return ExitCodes.OK;
+        }
     }
 }

@@ -1,6 +1,7 @@
 package io.shareddb.launcher.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.launcher.admin.ChangeCommand.DestructiveCommand;
 import io.shareddb.launcher.client.ApiRequest;
 import io.shareddb.launcher.client.ManagementClient;
 import io.shareddb.launcher.terminal.Column;
@@ -11,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -52,7 +52,10 @@ final class NodeCommands {
                 new Reseed());
     }
 
-    /** {@code shareddb node list}. */
+    private static ApiRequest nodeRequest(String method, String node, String action) {
+        return ApiRequest.change(method, "/v1/nodes/" + ApiRequest.encode(node) + action, null);
+    }
+
     @Command(name = "list", description = "List the nodes with their versions, engines and disks.")
     static final class Listing extends ApiCommand {
         @Override
@@ -63,7 +66,6 @@ final class NodeCommands {
         }
     }
 
-    /** {@code shareddb node show}. */
     @Command(name = "show", description = "Show the details of one node.")
     static final class Show extends ApiCommand {
         @Parameters(paramLabel = "NODE", description = "The name of the node.")
@@ -73,15 +75,12 @@ final class NodeCommands {
         int run(ManagementClient cluster, Output output) throws InterruptedException {
             JsonNode response = cluster.call(ApiRequest.get("/v1/nodes/" + ApiRequest.encode(node)));
             output.printFields(response);
-            if (output.isHumanReadable()) {
-                output.printSection(response.path("stages"), STAGE_COLUMNS);
-                output.printSection(response.path("settings"), SETTING_COLUMNS);
-            }
+            output.printSection(response.path("stages"), STAGE_COLUMNS);
+            output.printSection(response.path("settings"), SETTING_COLUMNS);
             return ExitCodes.OK;
         }
     }
 
-    /** {@code shareddb node add}. */
     @Command(
             name = "add",
             description = {
@@ -96,32 +95,12 @@ final class NodeCommands {
         private String address = "";
 
         @Override
-        ApiRequest request() {
-            return ApiRequest.change("POST", "/v1/nodes", Map.of("address", address));
-        }
-
-        @Override
-        boolean isLongRunning() {
-            return true;
-        }
-
-        @Override
-        String successMessage(JsonNode result) {
-            return address + " has joined the cluster";
+        Change change() {
+            ApiRequest request = ApiRequest.change("POST", "/v1/nodes", Map.of("address", address));
+            return new Change(request, result -> address + " has joined the cluster").longRunning();
         }
     }
 
-    /** A command that changes the node given as its parameter. */
-    abstract static class NodeChange extends ChangeCommand {
-        @Parameters(paramLabel = "NODE", description = "The name of the node.")
-        String node = "";
-
-        ApiRequest nodeRequest(String method, String action) {
-            return ApiRequest.change(method, "/v1/nodes/" + ApiRequest.encode(node) + action, null);
-        }
-    }
-
-    /** {@code shareddb node remove}. */
     @Command(
             name = "remove",
             description = {
@@ -130,34 +109,24 @@ final class NodeCommands {
                         + " switchover first. A removed node stops serving clients, and can rejoin only with an"
                         + " empty data directory."
             })
-    static final class Remove extends NodeChange {
+    static final class Remove extends DestructiveCommand {
+        @Parameters(paramLabel = "NODE", description = "The name of the node.")
+        private String node = "";
+
         @Option(
                 names = "--force",
                 description = "Remove the node even if the remaining nodes have no quorum. Writes then stop until"
                         + " enough nodes are up.")
         private boolean force;
 
-        @Mixin
-        private Confirmation confirmation = new Confirmation();
-
         @Override
-        ApiRequest request() {
-            ApiRequest removal = nodeRequest("DELETE", "");
-            return force ? removal.withParameter("force", true) : removal;
-        }
-
-        @Override
-        void confirm(Output output) {
-            confirmation.require(output, "This permanently removes " + node + " from the cluster.");
-        }
-
-        @Override
-        String successMessage(JsonNode result) {
-            return node + " is removed";
+        Change change() {
+            ApiRequest removal = nodeRequest("DELETE", node, "");
+            return new Change(force ? removal.withParameter("force", true) : removal, result -> node + " is removed")
+                    .destructive("This permanently removes " + node + " from the cluster.");
         }
     }
 
-    /** {@code shareddb node drain}. */
     @Command(
             name = "drain",
             description = {
@@ -166,62 +135,42 @@ final class NodeCommands {
                         + " fails until you resume or restart the node. The node continues to serve connected"
                         + " clients."
             })
-    static final class Drain extends NodeChange {
-        @Override
-        ApiRequest request() {
-            return nodeRequest("POST", "/drain");
-        }
+    static final class Drain extends ChangeCommand {
+        @Parameters(paramLabel = "NODE", description = "The name of the node.")
+        private String node = "";
 
         @Override
-        String successMessage(JsonNode result) {
-            return node + " is drained";
+        Change change() {
+            return new Change(nodeRequest("POST", node, "/drain"), result -> node + " is drained");
         }
     }
 
-    /** {@code shareddb node resume}. */
     @Command(name = "resume", description = "Return a drained node to normal service.")
-    static final class Resume extends NodeChange {
-        @Override
-        ApiRequest request() {
-            return nodeRequest("POST", "/resume");
-        }
+    static final class Resume extends ChangeCommand {
+        @Parameters(paramLabel = "NODE", description = "The name of the node.")
+        private String node = "";
 
         @Override
-        String successMessage(JsonNode result) {
-            return node + " is resumed";
+        Change change() {
+            return new Change(nodeRequest("POST", node, "/resume"), result -> node + " is resumed");
         }
     }
 
-    /** {@code shareddb node reseed}. */
     @Command(
             name = "reseed",
             description = {
                 "Replace a node's data with a copy from another node.",
                 "The node serves no reads until the reseed is complete."
             })
-    static final class Reseed extends NodeChange {
-        @Mixin
-        private Confirmation confirmation = new Confirmation();
+    static final class Reseed extends DestructiveCommand {
+        @Parameters(paramLabel = "NODE", description = "The name of the node.")
+        private String node = "";
 
         @Override
-        ApiRequest request() {
-            return nodeRequest("POST", "/reseed");
-        }
-
-        @Override
-        void confirm(Output output) {
-            confirmation.require(
-                    output, "This deletes the data of " + node + " and copies it again from another node.");
-        }
-
-        @Override
-        boolean isLongRunning() {
-            return true;
-        }
-
-        @Override
-        String successMessage(JsonNode result) {
-            return node + " is reseeded";
+        Change change() {
+            return new Change(nodeRequest("POST", node, "/reseed"), result -> node + " is reseeded")
+                    .longRunning()
+                    .destructive("This deletes the data of " + node + " and copies it again from another node.");
         }
     }
 }

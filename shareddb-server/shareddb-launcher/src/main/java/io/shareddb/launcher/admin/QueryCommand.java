@@ -2,6 +2,7 @@ package io.shareddb.launcher.admin;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.engine.sql.ColumnFormat;
 import io.shareddb.launcher.client.ApiException;
 import io.shareddb.launcher.client.ApiRequest;
 import io.shareddb.launcher.client.ManagementClient;
@@ -10,15 +11,24 @@ import io.shareddb.launcher.terminal.ExitCodes;
 import io.shareddb.launcher.terminal.IoErrors;
 import io.shareddb.launcher.terminal.Output;
 import io.shareddb.launcher.terminal.OutputFormat;
+import io.shareddb.launcher.terminal.RowPrinter;
 import io.shareddb.launcher.terminal.Terminal;
 import java.io.BufferedReader;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Visibility;
@@ -40,8 +50,8 @@ import picocli.CommandLine.Parameters;
             "  shareddb query --output csv < report.sql > report.csv"
         })
 final class QueryCommand extends ApiCommand {
-    private static final Duration FIRST_ROW_TIMEOUT =
-            Duration.ofSeconds(10); // This is added to the statement's time limit.
+    /** The time to wait for the first row, in addition to the statement's time limit. */
+    private static final Duration FIRST_ROW_TIMEOUT = Duration.ofSeconds(10);
 
     @Parameters(arity = "0..1", paramLabel = "SQL", description = "The statement. Default: standard input.")
     private @Nullable String sql;
@@ -94,7 +104,7 @@ final class QueryCommand extends ApiCommand {
     @Override
     int run(ManagementClient cluster, Output output) throws InterruptedException, IOException {
         Map<String, @Nullable Object> body = new HashMap<>();
-        body.put("sql", sql == null ? StandardInput.readAll() : sql);
+        body.put("sql", sql == null ? output.terminal().readInput() : sql);
         body.put("parameters", parameterValues());
         body.put("database", database);
         body.put("write", write);
@@ -107,7 +117,7 @@ final class QueryCommand extends ApiCommand {
                 .withTimeout(FIRST_ROW_TIMEOUT.plusSeconds(timeoutSeconds));
         try (BufferedReader lines =
                 new BufferedReader(new InputStreamReader(cluster.stream(request), StandardCharsets.UTF_8))) {
-            new QueryResultPrinter(output).print(lines);
+            new ResultPrinter(output).print(lines);
             return ExitCodes.OK;
         } catch (ApiException e) {
             if (e.code().equals("read-only")) {
@@ -136,6 +146,124 @@ final class QueryCommand extends ApiCommand {
             return ManagementClient.JSON.readTree(text);
         } catch (JsonProcessingException e) {
             throw new CommandException(ExitCodes.USAGE, "-p " + name + "=" + text + " (expected: JSON after :=)");
+        }
+    }
+
+    /**
+     * Prints the streamed response of {@code POST /v1/query}. The response has one line with the columns, one line per
+     * row, and a trailer line that marks it as complete. Each instance prints one response.
+     */
+    private static final class ResultPrinter {
+        private static final Set<ColumnFormat> NUMERIC_FORMATS =
+                EnumSet.of(ColumnFormat.INTEGER, ColumnFormat.DECIMAL, ColumnFormat.FLOAT, ColumnFormat.BIT);
+
+        private final Output output;
+        private List<ColumnFormat> formats = List.of();
+        private long rowCount;
+
+        ResultPrinter(Output output) {
+            this.output = output;
+        }
+
+        void print(BufferedReader lines) throws IOException {
+            if (output.isJson()) {
+                printJson(lines);
+                return;
+            }
+            JsonNode columns = ManagementClient.JSON.readTree(readLine(lines)).path("columns");
+            List<String> names = fieldValues(columns, "name");
+            formats =
+                    fieldValues(columns, "type").stream().map(ColumnFormat::of).toList();
+            JsonNode trailer;
+            if (names.isEmpty()) {
+                trailer = ManagementClient.JSON.readTree(readLine(lines));
+            } else {
+                try (RowPrinter printer = output.rowPrinter(
+                        names, formats.stream().map(NUMERIC_FORMATS::contains).toList())) {
+                    trailer = printRows(lines, printer);
+                }
+            }
+            if (output.terminal().isStdoutTerminal()) {
+                output.terminal().print(summary(trailer));
+            }
+            if (trailer.path("truncated").asBoolean()) {
+                output.terminal().printToStderr("The result has more rows than the limit allows.");
+            }
+        }
+
+        /** Prints all rows and returns the trailer line. */
+        private JsonNode printRows(BufferedReader lines, RowPrinter printer) throws IOException {
+            while (true) {
+                JsonNode line = ManagementClient.JSON.readTree(readLine(lines));
+                if (line.isObject()) {
+                    return line;
+                }
+                List<@Nullable String> cells = new ArrayList<>(line.size());
+                for (int i = 0; i < line.size(); i++) {
+                    cells.add(formatCell(line.get(i), formats.get(i)));
+                }
+                printer.printRow(cells);
+                rowCount++;
+            }
+        }
+
+        private static @Nullable String formatCell(JsonNode value, ColumnFormat format) {
+            if (value.isNull()) {
+                return null;
+            }
+            if (value.isObject()) { // The value holds bytes that are not valid text.
+                return toHex(value.path("base64").asText());
+            }
+            return format == ColumnFormat.BINARY ? toHex(value.asText()) : value.asText();
+        }
+
+        private static String toHex(String base64) {
+            return "0x"
+                    + HexFormat.of()
+                            .withUpperCase()
+                            .formatHex(Base64.getDecoder().decode(base64));
+        }
+
+        /** Joins the lines into the JSON document that the API returns without streaming. */
+        private void printJson(BufferedReader lines) throws IOException {
+            Terminal terminal = output.terminal();
+            String columns = readLine(lines);
+            terminal.out().print(columns.substring(0, columns.lastIndexOf('}')) + ",\"rows\":[");
+            String line = readLine(lines);
+            for (String separator = "\n"; line.startsWith("["); separator = ",\n") {
+                terminal.out().print(separator + line);
+                line = readLine(lines);
+            }
+            terminal.print("\n]," + line.substring(1));
+        }
+
+        private static String readLine(BufferedReader lines) throws IOException {
+            String line = lines.readLine();
+            if (line == null) {
+                throw new EOFException("the connection closed before the last row");
+            }
+            return line;
+        }
+
+        private static List<String> fieldValues(JsonNode columns, String field) {
+            return columns.valueStream()
+                    .map(column -> column.path(field).asText())
+                    .toList();
+        }
+
+        private String summary(JsonNode trailer) {
+            boolean isUpdateCount = formats.isEmpty();
+            long count = isUpdateCount ? trailer.path("changedRows").asLong() : rowCount;
+            return String.format(
+                    Locale.ROOT,
+                    "%s%d %s%s (%.1f ms, %s, transaction %s)",
+                    isUpdateCount ? "Query OK, " : "",
+                    count,
+                    count == 1 ? "row" : "rows",
+                    isUpdateCount ? " affected" : " in set",
+                    trailer.path("millis").asDouble(),
+                    trailer.path("node").asText(),
+                    trailer.path("seq").asText());
         }
     }
 }

@@ -47,7 +47,6 @@ final class SettingCommands {
         return settings;
     }
 
-    /** {@code shareddb setting list}. */
     @Command(name = "list", description = "List the settings with their values and sources.")
     static final class Listing extends ApiCommand {
         @Parameters(arity = "0..1", paramLabel = "SETTING", description = "List only the setting with this name.")
@@ -70,43 +69,36 @@ final class SettingCommands {
         }
     }
 
-    /** {@code shareddb setting set}. */
     @Command(name = "set", description = "Change settings on all nodes without a restart.")
     static final class Set extends ChangeCommand {
         @Parameters(arity = "1..*", paramLabel = "SETTING=VALUE", description = "The settings and their new values.")
         private Map<String, String> values = new LinkedHashMap<>();
 
         @Override
-        ApiRequest request() {
-            return ApiRequest.change("PATCH", "/v1/settings", values);
-        }
-
-        @Override
-        String successMessage(JsonNode result) {
-            return String.join(", ", values.keySet()) + (values.size() == 1 ? " is changed" : " are changed");
+        Change change() {
+            ApiRequest request = ApiRequest.change("PATCH", "/v1/settings", values);
+            return new Change(
+                    request,
+                    result ->
+                            String.join(", ", values.keySet()) + (values.size() == 1 ? " is changed" : " are changed"));
         }
     }
 
-    /** {@code shareddb setting reset}. */
     @Command(name = "reset", description = "Reset settings to the values that each node was started with.")
     static final class Reset extends ChangeCommand {
         @Parameters(arity = "1..*", paramLabel = "SETTING", description = "The names of the settings.")
         private List<String> names = List.of();
 
         @Override
-        ApiRequest request() {
+        Change change() {
             Map<String, @Nullable String> values = new HashMap<>();
             names.forEach(name -> values.put(name, null));
-            return ApiRequest.change("PATCH", "/v1/settings", values);
-        }
-
-        @Override
-        String successMessage(JsonNode result) {
-            return String.join(", ", names) + (names.size() == 1 ? " is" : " are") + " reset";
+            ApiRequest request = ApiRequest.change("PATCH", "/v1/settings", values);
+            return new Change(
+                    request, result -> String.join(", ", names) + (names.size() == 1 ? " is" : " are") + " reset");
         }
     }
 
-    /** {@code shareddb setting access}. */
     @Command(name = "access", description = "List the addresses that may connect, and the certificates in use.")
     static final class Access extends ApiCommand {
         private static final List<Column> RULE_COLUMNS = List.of(
@@ -127,7 +119,6 @@ final class SettingCommands {
         }
     }
 
-    /** {@code shareddb setting check-address}. */
     @Command(name = "check-address", description = "Show whether a client address may connect, and which rule applies.")
     static final class CheckAddress extends ApiCommand {
         @Parameters(paramLabel = "ADDRESS", description = "An IP address, such as 10.0.4.31.")
@@ -136,14 +127,10 @@ final class SettingCommands {
         @Override
         int run(ManagementClient cluster, Output output) throws InterruptedException {
             JsonNode response = cluster.call(ApiRequest.get("/v1/access/check").withParameter("address", address));
-            List<String> ports = new ArrayList<>();
-            response.path("ports").forEach(port -> ports.add(port.asText()));
-            output.printMessage(
-                    response,
-                    ports.isEmpty()
-                            ? address + " may not connect"
-                            : address + " may connect to " + String.join(", ", ports) + " because of the rule "
-                                    + response.path("rule").asText());
+            String ports = ValueFormats.list(response.path("ports"));
+            String rule = response.path("rule").asText();
+            String allowed = " may connect to " + ports + " because of the rule " + rule;
+            output.printMessage(response, address + (ports.isEmpty() ? " may not connect" : allowed));
             return ports.isEmpty() ? ExitCodes.REFUSED : ExitCodes.OK;
         }
     }

@@ -1,6 +1,9 @@
 package io.shareddb.launcher.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.shareddb.launcher.client.ApiException;
+import io.shareddb.launcher.client.ApiRequest;
 import io.shareddb.launcher.client.ManagementClient;
 import io.shareddb.launcher.client.UnreachableException;
 import io.shareddb.launcher.terminal.ExitCodes;
@@ -9,13 +12,20 @@ import io.shareddb.node.admin.Diagnostics;
 import io.shareddb.node.layout.NodeDirectories;
 import io.shareddb.node.layout.NodeLayout;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -66,14 +76,87 @@ final class SupportBundleCommand extends ApiCommand {
             } catch (UnreachableException e) {
                 bundle.recordMissing("The cluster status", String.valueOf(e.getMessage()));
                 for (NodeLayout node : NodeDirectories.of(directory).nodes()) {
-                    bundle.addFiles(
-                            node.directory().toAbsolutePath().getFileName().toString(),
-                            new Diagnostics(node, List.of()).logs());
+                    bundle.addLocalLogs(node);
                 }
             }
             output.terminal().print(target.toString());
-            bundle.missingParts().forEach(output.terminal()::printToStderr);
+            bundle.missingParts.forEach(output.terminal()::printToStderr);
         }
         return ExitCodes.OK;
+    }
+
+    /** Writes the ZIP file, including a list of missing parts. Not thread-safe. */
+    private static final class SupportBundle implements AutoCloseable {
+        private final ZipOutputStream zip;
+        private final ManagementClient cluster;
+        private final List<String> missingParts = new ArrayList<>();
+
+        /** Creates a bundle that writes to {@code out}. Closing the bundle also closes {@code out}. */
+        SupportBundle(OutputStream out, ManagementClient cluster) {
+            this.zip = new ZipOutputStream(out);
+            this.cluster = cluster;
+        }
+
+        /**
+         * Requests {@code path} and adds the response as the file {@code name}.
+         *
+         * @return the response, or a {@link MissingNode} if the API returned an error
+         * @throws UnreachableException if no node responds
+         */
+        JsonNode addJson(String name, String path) throws IOException, InterruptedException {
+            try {
+                JsonNode response = cluster.call(ApiRequest.get(path));
+                write(name, response.toPrettyString());
+                return response;
+            } catch (ApiException e) {
+                recordMissing(name, String.valueOf(e.getMessage()));
+                return MissingNode.getInstance();
+            }
+        }
+
+        void addText(String name, String path) throws IOException, InterruptedException {
+            try (InputStream text = cluster.stream(ApiRequest.get(path).accepting("text/plain"))) {
+                write(name, new String(text.readAllBytes(), StandardCharsets.UTF_8));
+            } catch (ApiException e) {
+                recordMissing(name, String.valueOf(e.getMessage()));
+            }
+        }
+
+        void addNode(String node) throws IOException, InterruptedException {
+            try {
+                JsonNode response =
+                        cluster.call(ApiRequest.get("/v1/nodes/" + ApiRequest.encode(node) + "/diagnostics"));
+                for (Map.Entry<String, JsonNode> file : response.path("files").properties()) {
+                    write(node + "/" + file.getKey(), file.getValue().asText());
+                }
+            } catch (ApiException | UnreachableException e) {
+                recordMissing(node, String.valueOf(e.getMessage()));
+            }
+        }
+
+        void addLocalLogs(NodeLayout node) throws IOException {
+            for (Map.Entry<String, String> file :
+                    new Diagnostics(node, List.of()).logs().entrySet()) {
+                write(node.directory().toAbsolutePath().getFileName() + "/" + file.getKey(), file.getValue());
+            }
+        }
+
+        void recordMissing(String part, String reason) {
+            missingParts.add(part + " is missing: " + reason);
+        }
+
+        private void write(String name, String text) throws IOException {
+            zip.putNextEntry(new ZipEntry(name));
+            zip.write(text.getBytes(StandardCharsets.UTF_8));
+            zip.closeEntry();
+        }
+
+        @Override
+        public void close() throws IOException {
+            if (!missingParts.isEmpty()) {
+                write("missing.txt", String.join("\n", missingParts) + "\n");
+            }
+            zip.close();
+        }
     }
 }

@@ -25,8 +25,9 @@ public final class ApiException extends RuntimeException {
         JsonNode problem;
         try {
             problem = JsonMapper.builder().build().readTree(body);
-            // The response came from another kind of server, or from a proxy in front of the node.
         } catch (JsonProcessingException e) {
+            // The response came from another kind of server, or from a proxy in front of the node.
+
             return new ApiException(status, "", "HTTP " + status);
         }
         String title = problem.path("title").asText();

@@ -20,8 +20,7 @@ public record ApiRequest(
         String method, String path, @Nullable Object body, Map<String, String> headers, Duration timeout) {
     private static final Map<String, String> ACCEPT_JSON = Map.of("Accept", "application/json");
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
-    private static final Duration CHANGE_TIMEOUT =
-            Duration.ofSeconds(40); // The server itself waits for up to 30 seconds.
+    private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(40); // The server waits for up to 30 seconds.
 
     public ApiRequest {
         headers = Map.copyOf(headers);
@@ -42,14 +41,11 @@ public record ApiRequest(
 
     /** Returns a copy with an additional query parameter, or this request if {@code value} is null. */
     public ApiRequest withParameter(String name, @Nullable Object value) {
-        return value == null
-                ? this
-                : new ApiRequest(
-                        method,
-                        path + (path.indexOf('?') < 0 ? '?' : '&') + name + '=' + encode(String.valueOf(value)),
-                        body,
-                        headers,
-                        timeout);
+        if (value == null) {
+            return this;
+        }
+        String parameter = (path.contains("?") ? "&" : "?") + name + "=" + encode(String.valueOf(value));
+        return new ApiRequest(method, path + parameter, body, headers, timeout);
     }
 
     /** Returns a copy with the given header set. */

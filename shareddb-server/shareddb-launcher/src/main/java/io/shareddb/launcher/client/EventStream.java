@@ -30,16 +30,7 @@ public final class EventStream {
     private String lastEventId;
 
     /**
-     * Creates a stream of {@code GET /v1/events}. The stream does not connect until {@link #follow} is called.
-     *
-     * @param lastEventId the ID of the last event received, or an empty string for new events only
-     */
-    public EventStream(ManagementClient client, String lastEventId) {
-        this(client, ApiRequest.get("/v1/events"), lastEventId);
-    }
-
-    /**
-     * Creates a stream of the events that {@code source} returns.
+     * Creates a stream of the events that {@code source} returns. It does not connect before {@link #follow}.
      *
      * @param lastEventId the ID of the last event received, or an empty string for none
      */

@@ -16,6 +16,11 @@ public final class CommandException extends RuntimeException {
         this.exitCode = exitCode;
     }
 
+    /** Creates an exception that shows the message of {@code cause}. */
+    public CommandException(int exitCode, Throwable cause) {
+        this(exitCode, String.valueOf(cause.getMessage()));
+    }
+
     public int exitCode() {
         return exitCode;
     }

@@ -38,7 +38,7 @@ public final class Output {
      */
     public RowPrinter rowPrinter(List<String> names, List<Boolean> numeric) {
         if (isHumanReadable()) {
-            return new BoxTable(terminal.out(), names, numeric);
+            return new RowPrinter.BoxTable(terminal.out(), names, numeric);
         }
         RowPrinter rows = separatedValuesPrinter();
         rows.printRow(new ArrayList<>(names));
@@ -47,7 +47,7 @@ public final class Output {
 
     /** Prints the complete response in the JSON format, or {@code message} in any other format. */
     public void printMessage(JsonNode response, String message) {
-        if (format == OutputFormat.json) {
+        if (isJson()) {
             terminal.print(response.isMissingNode() ? "{}" : response.toPrettyString());
         } else {
             terminal.print(message);
@@ -100,7 +100,9 @@ public final class Output {
     }
 
     private RowPrinter separatedValuesPrinter() {
-        return format == OutputFormat.csv ? SeparatedValues.csv(terminal.out()) : SeparatedValues.tsv(terminal.out());
+        return format == OutputFormat.csv
+                ? RowPrinter.SeparatedValues.csv(terminal.out())
+                : RowPrinter.SeparatedValues.tsv(terminal.out());
     }
 
     private static List<@Nullable String> values(JsonNode item, List<Column> columns) {
@@ -123,8 +125,7 @@ public final class Output {
                 List<String> names = columns.stream()
                         .map(column -> column.path().substring(1).replace('/', '.'))
                         .toList();
-                try (RowPrinter rows = separatedValuesPrinter()) {
-                    rows.printRow(new ArrayList<>(names));
+                try (RowPrinter rows = rowPrinter(names, List.of())) {
                     items.forEach(item -> rows.printRow(values(item, columns)));
                 }
             }

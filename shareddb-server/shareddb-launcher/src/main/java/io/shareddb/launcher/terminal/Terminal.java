@@ -1,7 +1,9 @@
 package io.shareddb.launcher.terminal;
 
 import java.io.Console;
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -28,22 +30,15 @@ public final class Terminal {
         this.coloursEnabled = coloursEnabled;
     }
 
-    @SuppressWarnings(
-            // The start script detects terminals. This check is the fallback for other launches, and works on JDK 17.
-            "SystemConsoleNull")
+    // The start script detects terminals. System.console() is the fallback for other launches, and works on JDK 17.
+    @SuppressWarnings("SystemConsoleNull")
     public static Terminal of(CommandSpec command) {
         String defaultDescriptors = System.console() == null ? "" : "012";
         return new Terminal(
                 command.commandLine().getOut(),
                 command.commandLine().getErr(),
                 System.getProperty(TERMINAL_PROPERTY, defaultDescriptors),
-                !isSet("NO_COLOR") && !"dumb".equals(System.getenv("TERM")));
-    }
-
-    private static boolean isSet(String variable) {
-        return Optional.ofNullable(System.getenv(variable))
-                .filter(text -> !text.isEmpty())
-                .isPresent();
+                System.getenv().getOrDefault("NO_COLOR", "").isEmpty() && !"dumb".equals(System.getenv("TERM")));
     }
 
     /** Prompts for a line of input. Returns empty without a terminal. */
@@ -57,7 +52,12 @@ public final class Terminal {
     }
 
     private Optional<Console> console() {
-        return terminalDescriptors.contains("0") ? Optional.ofNullable(System.console()) : Optional.empty();
+        return isStdinTerminal() ? Optional.ofNullable(System.console()) : Optional.empty();
+    }
+
+    /** Reads all of standard input as UTF-8. */
+    public String readInput() throws IOException {
+        return new String(System.in.readAllBytes(), StandardCharsets.UTF_8);
     }
 
     /** Returns whether standard input is a terminal. */
@@ -114,7 +114,7 @@ public final class Terminal {
     }
 
     /** Overwrites the current line of standard error. */
-    synchronized void overwriteLine(String text) {
+    private synchronized void overwriteLine(String text) {
         err.print("\r\u001b[K" + text);
         err.flush();
     }
@@ -127,17 +127,57 @@ public final class Terminal {
         return coloursEnabled && isStdoutTerminal() ? "\u001b[" + colour.code + "m" + text + "\u001b[0m" : text;
     }
 
-    /** The text styles, named by purpose. */
+    /** The text colours, named by purpose. */
     public enum Colour {
         GOOD("32"),
         WARNING("33"),
-        BAD("31"),
-        STRONG("1");
+        BAD("31");
 
         private final String code;
 
         Colour(String code) {
             this.code = code;
+        }
+    }
+
+    /**
+     * Shows the progress of a long operation. On a terminal, this class redraws a progress bar. Otherwise, it prints
+     * one line per step. Not thread-safe.
+     */
+    public static final class ProgressBar {
+        private static final int BAR_WIDTH = 30;
+
+        private final Terminal terminal;
+        private String lastStep = "";
+
+        public ProgressBar(Terminal terminal) {
+            this.terminal = terminal;
+        }
+
+        /**
+         * Updates the display.
+         *
+         * @param percent 0 to 100; negative if unknown
+         * @param step the description of the current step
+         * @param secondsLeft the estimated remaining time; negative if unknown
+         */
+        public void update(int percent, String step, double secondsLeft) {
+            String percentText = percent < 0 ? "" : percent + "% ";
+            if (terminal.isStderrTerminal()) {
+                int filled = Math.max(0, Math.min(100, percent)) * BAR_WIDTH / 100;
+                terminal.overwriteLine("[" + "#".repeat(filled) + "-".repeat(BAR_WIDTH - filled) + "] " + percentText
+                        + step + (secondsLeft > 0 ? ", " + ValueFormats.seconds(secondsLeft) + " left" : ""));
+            } else if (!step.equals(lastStep)) {
+                terminal.printToStderr(percentText + step);
+            }
+            lastStep = step;
+        }
+
+        /** Erases the progress bar, so that the result can be printed. */
+        public void clear() {
+            if (terminal.isStderrTerminal() && !lastStep.isEmpty()) {
+                terminal.overwriteLine("");
+            }
         }
     }
 }

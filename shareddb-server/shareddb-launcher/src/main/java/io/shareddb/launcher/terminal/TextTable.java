@@ -8,28 +8,20 @@ import java.util.List;
 public final class TextTable {
     private final List<List<String>> rows = new ArrayList<>();
 
-    public TextTable(List<String> headings) {
-        rows.add(headings);
-    }
-
     public TextTable(String... headings) {
-        this(List.of(headings));
+        rows.add(List.of(headings));
     }
 
     /** Renders a table with one row for each of {@code items}. */
     public static String of(Iterable<JsonNode> items, List<Column> columns) {
-        TextTable table = new TextTable(columns.stream().map(Column::heading).toList());
+        TextTable table = new TextTable(columns.stream().map(Column::heading).toArray(String[]::new));
         items.forEach(item -> table.addRow(
-                columns.stream().map(column -> column.formattedValue(item)).toList()));
+                columns.stream().map(column -> column.formattedValue(item)).toArray(String[]::new)));
         return table.render();
     }
 
     public void addRow(String... cells) {
         rows.add(List.of(cells));
-    }
-
-    public void addRow(List<String> cells) {
-        rows.add(cells);
     }
 
     public String render() {

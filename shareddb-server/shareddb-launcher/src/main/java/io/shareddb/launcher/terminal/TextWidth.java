@@ -36,11 +36,7 @@ final class TextWidth {
         if (text.chars().noneMatch(c -> c != '\n' && Character.isISOControl(c))) {
             return text;
         }
-        StringBuilder clean = new StringBuilder();
-        text.replace("\t", "    ")
-                .chars()
-                .forEach(c -> clean.append(c != '\n' && Character.isISOControl(c) ? '?' : (char) c));
-        return clean.toString();
+        return text.replace("\t", "    ").replaceAll("[\\p{Cc}&&[^\n]]", "?");
     }
 
     /**

@@ -8,6 +8,7 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
 /** Formats API values in human-readable form. Stateless. */
 public final class ValueFormats {
@@ -58,6 +59,11 @@ public final class ValueFormats {
     /** Formats a UTC timestamp in the system's time zone. */
     public static String time(JsonNode time) {
         return TIME_FORMAT.format(Instant.parse(time.asText()).atZone(ZoneId.systemDefault()));
+    }
+
+    /** Formats an array as a comma-separated list. */
+    public static String list(JsonNode array) {
+        return array.valueStream().map(JsonNode::asText).collect(Collectors.joining(", "));
     }
 
     /** Formats a boolean as {@code yes} or {@code no}. */

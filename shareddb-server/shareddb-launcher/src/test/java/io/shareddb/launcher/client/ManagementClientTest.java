@@ -26,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ManagementClientTest {
+    private static final ApiRequest EVENTS = ApiRequest.get("/v1/events");
     private static final String UNREACHABLE_URL = "http://127.0.0.1:1";
 
     private static ManagementClient client(String... urls) {
@@ -109,7 +110,7 @@ class ManagementClientTest {
         try (StubApiServer api =
                 new StubApiServer().on("GET /v1/events", 200, first).on("GET /v1/events", 200, second)) {
             List<String> received = new ArrayList<>();
-            new EventStream(client(api.url()), "6").follow(new EventStream.Listener() {
+            new EventStream(client(api.url()), EVENTS, "6").follow(new EventStream.Listener() {
                 @Override
                 public boolean onEvent(String name, JsonNode data) {
                     received.add(name + " " + data.path("text").asText());
@@ -171,7 +172,7 @@ class ManagementClientTest {
                 throw new CancellationException(reason);
             }
         };
-        assertThatThrownBy(() -> new EventStream(client(url), "").follow(listener))
+        assertThatThrownBy(() -> new EventStream(client(url), EVENTS, "").follow(listener))
                 .isInstanceOf(CancellationException.class)
                 .hasMessage(expectedReason);
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.shareddb.launcher.terminal.Terminal.ProgressBar;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.Arrays;
