@@ -284,7 +284,7 @@ public final class TestCluster implements AutoCloseable {
     void restoreNodes() throws IOException {
         startNodes();
         for (TestNode node : addedNodes) {
-            Poll.until(() -> node + " is no member; " + describe(), TIMEOUT, () -> remove(node));
+            Poll.until(() -> node + " is removed; " + describe(), TIMEOUT, () -> remove(node));
             node.stop();
             FileTrees.delete(node.layout().directory());
             Files.deleteIfExists(directory.resolve(node.layout().directory().getFileName() + ".out"));
@@ -360,11 +360,9 @@ public final class TestCluster implements AutoCloseable {
         private Builder() {
             set(Setting.DB_INIT_PASS, DEFAULT_PASSWORD);
             set(Setting.LEADER_TIMEOUT, "10s");
-            String enginePid = System.getProperty("shareddb.engine", "");
-            if (!enginePid.isEmpty()) {
-                set(
-                        Setting.ENGINE_BINARY,
-                        EngineBinaries.find(enginePid).server().toString());
+            String engine = System.getProperty("shareddb.engine", "");
+            if (!engine.isEmpty()) {
+                set(Setting.ENGINE_BINARY, EngineBinaries.find(engine).server().toString());
             }
         }
 

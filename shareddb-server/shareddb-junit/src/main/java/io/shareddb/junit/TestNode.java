@@ -121,10 +121,10 @@ public final class TestNode {
         return setPorts(firstPort, firstPort + 1, firstPort + 2);
     }
 
-    TestNode setPorts(int mysql, int ui, int api) {
-        return set(Setting.CLIENT_PORT, String.valueOf(mysql))
-                .set(Setting.ADMIN_PORT, String.valueOf(ui))
-                .set(Setting.CLUSTER_PORT, String.valueOf(api));
+    TestNode setPorts(int clientPort, int adminPort, int clusterPort) {
+        return set(Setting.CLIENT_PORT, String.valueOf(clientPort))
+                .set(Setting.ADMIN_PORT, String.valueOf(adminPort))
+                .set(Setting.CLUSTER_PORT, String.valueOf(clusterPort));
     }
 
     /**
@@ -182,7 +182,7 @@ public final class TestNode {
 
     private synchronized void shutDown(Runnable action) {
         if (lifecycle == Lifecycle.ATTACHED) {
-            throw new IllegalStateException("cannot end " + name() + ": another program runs it");
+            throw new IllegalStateException("cannot stop " + name() + ": another program runs it");
         }
         if (lifecycle == Lifecycle.STARTED) {
             action.run();
