@@ -51,7 +51,7 @@ final class CachingSha2Client implements ClientExchange {
         }
         if (!mayRequestPublicKey) {
             throw new AuthenticationException(CachingSha2Password.NAME
-                    + ": the server wants the password itself (expected: TLS, or leave to request its public key)");
+                    + ": the server requires the password (expected: TLS, or permission to request its public key)");
         }
         keyRequested = true;
         return Optional.of(Bytes.of(new byte[] {REQUEST_PUBLIC_KEY}));

@@ -6,6 +6,7 @@ import static io.shareddb.protocol.auth.Digests.xor;
 import io.shareddb.protocol.wire.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.util.Arrays;
 
 /**
  * The {@code caching_sha2_password} authentication method.
@@ -82,8 +83,6 @@ public final class CachingSha2Password {
      */
     static byte[] nullTerminated(String password) {
         byte[] text = password.getBytes(StandardCharsets.UTF_8);
-        byte[] result = new byte[text.length + 1];
-        System.arraycopy(text, 0, result, 0, text.length);
-        return result;
+        return Arrays.copyOf(text, text.length + 1);
     }
 }

@@ -41,7 +41,7 @@ public final class NativePassword {
             return Bytes.EMPTY;
         }
         byte[] passwordHash = sha1(password.getBytes(StandardCharsets.UTF_8));
-        return Bytes.of(xor(passwordHash, sha1(nonce.bytes().toByteArray(), sha1(passwordHash))));
+        return computeResponse(new LoginSecret.NativeKey(Bytes.of(passwordHash)), nonce);
     }
 
     /** Computes the client's response to {@code nonce} from {@code SHA1(password)}. The password must not be empty. */

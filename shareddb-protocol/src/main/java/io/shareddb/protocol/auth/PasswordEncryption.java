@@ -68,13 +68,13 @@ final class PasswordEncryption {
         int begin = pem.indexOf(PEM_HEADER);
         int end = pem.indexOf(PEM_FOOTER);
         if (begin < 0 || end < begin) {
-            throw new AuthenticationException("the server's public key is not in PEM");
+            throw new AuthenticationException("the server's public key is not in PEM format");
         }
         try {
             byte[] der = Base64.getMimeDecoder().decode(pem.substring(begin + PEM_HEADER.length(), end));
             return KeyFactory.getInstance("RSA").generatePublic(new X509EncodedKeySpec(der));
         } catch (IllegalArgumentException e) {
-            throw new AuthenticationException("the server's public key is not in PEM", e);
+            throw new AuthenticationException("the server's public key is not in PEM format", e);
         }
     }
 }

@@ -23,7 +23,7 @@ public record GtidIntervals(List<Range> ranges) {
         public Range {
             if (start < 1 || end <= start) {
                 throw new IllegalArgumentException(
-                        "range: " + start + " to before " + end + " (expected: 1 <= start < end)");
+                        "range: " + start + " to " + end + ", exclusive (expected: 1 <= start < end)");
             }
         }
 

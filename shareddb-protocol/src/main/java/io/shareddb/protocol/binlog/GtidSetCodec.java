@@ -71,7 +71,8 @@ public final class GtidSetCodec {
             long start = in.readLongLE();
             long end = in.readLongLE();
             if (start < 1 || end <= start) {
-                throw new MalformedPacketException("GTID set: range from " + start + " to before " + end);
+                throw new MalformedPacketException(
+                        "GTID set: invalid range from " + start + " to " + end + ", exclusive");
             }
             ranges.add(new Range(start, end));
         }

@@ -18,7 +18,7 @@ public record GtidSource(UUID uuid, String tag) implements Comparable<GtidSource
     public GtidSource {
         if (!isValidTag(tag)) {
             throw new IllegalArgumentException(
-                    "tag: '" + tag + "' (expected: up to 32 of a-z, 0-9 and _, not a digit first)");
+                    "tag: '" + tag + "' (expected: up to 32 characters of a-z, 0-9 and _, not starting with a digit)");
         }
     }
 

@@ -10,9 +10,7 @@ import io.shareddb.protocol.wire.Fields;
  * <p>Both MariaDB and MySQL replicas accept this format. They check that the file matches the last {@link RotateEvent}
  * and that the position is not behind their own.
  *
- * <pre>
- * next position in the header: current position of the stream | rest: file name
- * </pre>
+ * <pre>next position in the header: current position of the stream | rest: file name</pre>
  *
  * @param position an unsigned 32-bit file offset
  */

@@ -35,7 +35,15 @@ public record MySqlGtidSet(SortedMap<GtidSource, GtidIntervals> sources) {
      * @throws IllegalArgumentException if {@code text} is malformed
      */
     public static MySqlGtidSet parse(String text) {
-        return GtidSetParser.parse(text);
+        TreeMap<GtidSource, List<Range>> rangesBySource = new TreeMap<>();
+        for (String part : text.split(",", -1)) {
+            if (!part.isBlank()) {
+                parseSource(part, rangesBySource);
+            }
+        }
+        TreeMap<GtidSource, GtidIntervals> sources = new TreeMap<>();
+        rangesBySource.forEach((source, ranges) -> sources.put(source, GtidIntervals.of(ranges)));
+        return new MySqlGtidSet(sources);
     }
 
     public boolean isEmpty() {
@@ -101,55 +109,36 @@ public record MySqlGtidSet(SortedMap<GtidSource, GtidIntervals> sources) {
         return text.toString();
     }
 
-    /** Parses the text format of GTID sets. */
-    private static final class GtidSetParser {
-        private GtidSetParser() {}
-
-        static MySqlGtidSet parse(String text) {
-            TreeMap<GtidSource, List<Range>> rangesBySource = new TreeMap<>();
-            for (String part : text.split(",", -1)) {
-                if (!part.isBlank()) {
-                    parseSource(part, rangesBySource);
-                }
+    /** Parses one {@code uuid:range:range:tag:range}. Ignores empty ranges such as {@code 5-4}, as MySQL does. */
+    private static void parseSource(String text, Map<GtidSource, List<Range>> rangesBySource) {
+        String[] parts = text.split(":", -1);
+        GtidSource source = GtidSource.of(parts[0], "");
+        for (int i = 1; i < parts.length; i++) {
+            String part = parts[i].trim();
+            if (part.isEmpty()) {
+                throw new IllegalArgumentException("gtid set: empty part in '" + text + "'");
             }
-            TreeMap<GtidSource, GtidIntervals> sources = new TreeMap<>();
-            rangesBySource.forEach((source, ranges) -> sources.put(source, GtidIntervals.of(ranges)));
-            return new MySqlGtidSet(sources);
-        }
-
-        /** Parses one {@code uuid:range:range:tag:range}. Ignores empty ranges such as {@code 5-4}, as MySQL does. */
-        private static void parseSource(String text, Map<GtidSource, List<Range>> rangesBySource) {
-            String[] parts = text.split(":", -1);
-            GtidSource source = GtidSource.of(parts[0], "");
-            for (int i = 1; i < parts.length; i++) {
-                String part = parts[i].trim();
-                if (part.isEmpty()) {
-                    throw new IllegalArgumentException("gtid set: empty part in '" + text + "'");
-                }
-                if (!Character.isDigit(part.charAt(0))) {
-                    source = GtidSource.of(parts[0], part);
-                    continue;
-                }
-                int dash = part.indexOf('-');
-                long start = parseNumber(dash < 0 ? part : part.substring(0, dash));
-                long end = dash < 0 ? start : parseNumber(part.substring(dash + 1));
-                if (start < 1 || end == Long.MAX_VALUE) {
-                    throw new IllegalArgumentException("gtid set: '" + part + "' (expected: numbers of 1 to 2^63 - 2)");
-                }
-                if (end >= start) {
-                    rangesBySource
-                            .computeIfAbsent(source, key -> new ArrayList<>())
-                            .add(new Range(start, end + 1));
-                }
+            if (!Character.isDigit(part.charAt(0))) {
+                source = GtidSource.of(parts[0], part);
+                continue;
+            }
+            int dash = part.indexOf('-');
+            long start = parseNumber(dash < 0 ? part : part.substring(0, dash));
+            long end = dash < 0 ? start : parseNumber(part.substring(dash + 1));
+            if (start < 1 || end == Long.MAX_VALUE) {
+                throw new IllegalArgumentException("gtid set: '" + part + "' (expected: numbers of 1 to 2^63 - 2)");
+            }
+            if (end >= start) {
+                rangesBySource.computeIfAbsent(source, key -> new ArrayList<>()).add(new Range(start, end + 1));
             }
         }
+    }
 
-        private static long parseNumber(String text) {
-            try {
-                return Long.parseLong(text.trim());
-            } catch (NumberFormatException e) {
-                throw new IllegalArgumentException("gtid set: '" + text + "' (expected: a number)", e);
-            }
+    private static long parseNumber(String text) {
+        try {
+            return Long.parseLong(text.trim());
+        } catch (NumberFormatException e) {
+            throw new IllegalArgumentException("gtid set: '" + text + "' (expected: a number)", e);
         }
     }
 }

@@ -8,9 +8,7 @@ import io.shareddb.protocol.wire.Fields;
  * The {@link EventType#ROTATE} event, which names the file of the following events. Acknowledgements refer to this
  * name.
  *
- * <pre>
- * int&lt;8&gt; position | rest: file name
- * </pre>
+ * <pre>int&lt;8&gt; position | rest: file name</pre>
  *
  * @param position the file offset at which the stream continues, usually 4
  * @param file the file name without a directory

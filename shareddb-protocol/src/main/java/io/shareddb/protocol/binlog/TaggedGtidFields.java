@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 
 /**
- * The body of {@link EventType#GTID_TAGGED}, in MySQL's serialization format. Event loop only.
+ * The body of {@link EventType#GTID_TAGGED}, in MySQL's serialization format. Not thread-safe.
  *
  * <pre>
  * version | size | last field that must be understood | fields in ascending order, each: id | value

@@ -10,9 +10,7 @@ import java.nio.charset.Charset;
 /**
  * {@code COM_QUERY}: executes SQL. The response is an OK packet, an error, a request for a local file, or result sets.
  *
- * <pre>
- * int&lt;1&gt; 0x03 | with QUERY_ATTRIBUTES: {@link QueryAttributes} | rest: statement
- * </pre>
+ * <pre>int&lt;1&gt; 0x03 | with QUERY_ATTRIBUTES: {@link QueryAttributes} | rest: statement</pre>
  *
  * @param sql one statement, or several with MULTI_STATEMENTS
  * @param attributes {@link QueryAttributes#NONE} if there are none

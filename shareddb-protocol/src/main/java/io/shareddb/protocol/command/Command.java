@@ -11,7 +11,7 @@ import java.nio.charset.Charset;
 
 /**
  * A command from an authenticated client. Each COM_* command has its own record, and the simple ones are nested in this
- * interface.
+ * interface or in {@link StatementCommand}.
  */
 public sealed interface Command extends Payload
         permits Command.ComQuit,
@@ -28,16 +28,11 @@ public sealed interface Command extends Payload
                 ComChangeUser,
                 ComBinlogDump,
                 ComRegisterReplica,
-                ComStmtPrepare,
-                ComStmtExecute,
-                ComStmtSendLongData,
-                ComStmtClose,
-                ComStmtReset,
+                Command.ComStmtPrepare,
+                StatementCommand,
                 Command.ComSetOption,
-                ComStmtFetch,
                 ComBinlogDumpGtid,
                 Command.ComResetConnection,
-                ComStmtBulkExecute,
                 Command.ComUnknown {
     /** Returns the first byte of the payload, see {@link CommandCode}. */
     int code();
@@ -66,15 +61,15 @@ public sealed interface Command extends Payload
             case CommandCode.BINLOG_DUMP -> ComBinlogDump.read(payload);
             case CommandCode.REGISTER_REPLICA -> ComRegisterReplica.read(payload);
             case CommandCode.STMT_PREPARE -> ComStmtPrepare.read(payload, charset);
-            case CommandCode.STMT_EXECUTE -> ComStmtExecute.read(payload);
-            case CommandCode.STMT_SEND_LONG_DATA -> ComStmtSendLongData.read(payload);
-            case CommandCode.STMT_CLOSE -> ComStmtClose.read(payload);
-            case CommandCode.STMT_RESET -> ComStmtReset.read(payload);
+            case CommandCode.STMT_EXECUTE -> StatementCommand.ComStmtExecute.read(payload);
+            case CommandCode.STMT_SEND_LONG_DATA -> StatementCommand.ComStmtSendLongData.read(payload);
+            case CommandCode.STMT_CLOSE -> StatementCommand.ComStmtClose.read(payload);
+            case CommandCode.STMT_RESET -> StatementCommand.ComStmtReset.read(payload);
             case CommandCode.SET_OPTION -> ComSetOption.read(payload);
-            case CommandCode.STMT_FETCH -> ComStmtFetch.read(payload);
+            case CommandCode.STMT_FETCH -> StatementCommand.ComStmtFetch.read(payload);
             case CommandCode.BINLOG_DUMP_GTID -> ComBinlogDumpGtid.read(payload);
             case CommandCode.RESET_CONNECTION -> new ComResetConnection();
-            case CommandCode.STMT_BULK_EXECUTE -> ComStmtBulkExecute.read(payload);
+            case CommandCode.STMT_BULK_EXECUTE -> StatementCommand.ComStmtBulkExecute.read(payload);
             default -> new ComUnknown(code, Fields.readRest(payload));
         };
     }
@@ -82,9 +77,7 @@ public sealed interface Command extends Payload
     /**
      * {@code COM_QUIT}: terminates the session. The server closes the connection without responding.
      *
-     * <pre>
-     * int&lt;1&gt; 0x01
-     * </pre>
+     * <pre>int&lt;1&gt; 0x01</pre>
      *
      * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_quit.html">manual</a>
      */
@@ -103,9 +96,7 @@ public sealed interface Command extends Payload
     /**
      * {@code COM_INIT_DB}: selects the default database. The response is an OK packet.
      *
-     * <pre>
-     * int&lt;1&gt; 0x02 | rest: name
-     * </pre>
+     * <pre>int&lt;1&gt; 0x02 | rest: name</pre>
      *
      * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_init_db.html">manual</a>
      */
@@ -130,9 +121,7 @@ public sealed interface Command extends Payload
      * {@code COM_FIELD_LIST}: lists the columns of a table. The response consists of column definitions and an EOF
      * packet, without a column count. The command is obsolete, but command-line clients still use it for completion.
      *
-     * <pre>
-     * int&lt;1&gt; 0x04 | terminated string: table | rest: pattern
-     * </pre>
+     * <pre>int&lt;1&gt; 0x04 | terminated string: table | rest: pattern</pre>
      *
      * @param pattern a column name pattern with the wildcards % and _; may be empty
      * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_field_list.html">manual</a>
@@ -158,9 +147,7 @@ public sealed interface Command extends Payload
     /**
      * {@code COM_REFRESH}: flushes server state. The response is an OK packet. Obsolete.
      *
-     * <pre>
-     * int&lt;1&gt; 0x07 | int&lt;1&gt; flags
-     * </pre>
+     * <pre>int&lt;1&gt; 0x07 | int&lt;1&gt; flags</pre>
      *
      * @param flags selects the state to flush: 01 privileges, 02 logs, 04 tables and so on
      * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_refresh.html">manual</a>
@@ -184,9 +171,7 @@ public sealed interface Command extends Payload
     /**
      * {@code COM_SHUTDOWN}: stops the server. Obsolete in MySQL, but still supported by MariaDB.
      *
-     * <pre>
-     * int&lt;1&gt; 0x08 | rest: shutdown type, usually empty or a zero byte
-     * </pre>
+     * <pre>int&lt;1&gt; 0x08 | rest: shutdown type, usually empty or a zero byte</pre>
      */
     record ComShutdown(Bytes shutdownType) implements Command {
         static ComShutdown read(ByteBuf payload) {
@@ -209,9 +194,7 @@ public sealed interface Command extends Payload
      * {@code COM_STATISTICS}: requests a line of server statistics. The response is one packet of plain text, with no
      * OK packet.
      *
-     * <pre>
-     * int&lt;1&gt; 0x09
-     * </pre>
+     * <pre>int&lt;1&gt; 0x09</pre>
      *
      * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_statistics.html">manual</a>
      */
@@ -230,9 +213,7 @@ public sealed interface Command extends Payload
     /**
      * {@code COM_PROCESS_INFO}: lists connections like SHOW PROCESSLIST. The response is a result set. Obsolete.
      *
-     * <pre>
-     * int&lt;1&gt; 0x0A
-     * </pre>
+     * <pre>int&lt;1&gt; 0x0A</pre>
      *
      * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_process_info.html">manual</a>
      */
@@ -251,9 +232,7 @@ public sealed interface Command extends Payload
     /**
      * {@code COM_PROCESS_KILL}: terminates a connection. The response is an OK packet. Obsolete.
      *
-     * <pre>
-     * int&lt;1&gt; 0x0C | int&lt;4&gt; connection
-     * </pre>
+     * <pre>int&lt;1&gt; 0x0C | int&lt;4&gt; connection</pre>
      *
      * @param connectionId the connection id, unsigned 32 bits
      * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_process_kill.html">manual</a>
@@ -278,9 +257,7 @@ public sealed interface Command extends Payload
      * {@code COM_DEBUG}: writes debug information to the server's log. The response is an EOF packet, or an OK packet
      * with DEPRECATE_EOF.
      *
-     * <pre>
-     * int&lt;1&gt; 0x0D
-     * </pre>
+     * <pre>int&lt;1&gt; 0x0D</pre>
      *
      * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_debug.html">manual</a>
      */
@@ -299,9 +276,7 @@ public sealed interface Command extends Payload
     /**
      * {@code COM_PING}: checks that the server is alive. The response is an OK packet.
      *
-     * <pre>
-     * int&lt;1&gt; 0x0E
-     * </pre>
+     * <pre>int&lt;1&gt; 0x0E</pre>
      *
      * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_ping.html">manual</a>
      */
@@ -318,12 +293,35 @@ public sealed interface Command extends Payload
     }
 
     /**
+     * {@code COM_STMT_PREPARE}: prepares a statement. The response is a {@link io.shareddb.protocol.packet.PrepareOk}
+     * followed by the parameter and column definitions.
+     *
+     * <pre>int&lt;1&gt; 0x16 | rest: statement</pre>
+     *
+     * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_stmt_prepare.html">manual</a>
+     */
+    record ComStmtPrepare(SqlText sql) implements Command {
+        static ComStmtPrepare read(ByteBuf payload, Charset charset) {
+            return new ComStmtPrepare(new SqlText(Fields.readRest(payload), charset));
+        }
+
+        @Override
+        public void write(ByteBuf out) {
+            out.writeByte(code());
+            sql.bytes().write(out);
+        }
+
+        @Override
+        public int code() {
+            return CommandCode.STMT_PREPARE;
+        }
+    }
+
+    /**
      * {@code COM_SET_OPTION}: enables or disables MULTI_STATEMENTS. The response is an EOF packet, or an OK packet with
      * DEPRECATE_EOF.
      *
-     * <pre>
-     * int&lt;1&gt; 0x1B | int&lt;2&gt; option
-     * </pre>
+     * <pre>int&lt;1&gt; 0x1B | int&lt;2&gt; option</pre>
      *
      * @param option 0 to enable, 1 to disable
      * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_set_option.html">manual</a>
@@ -347,9 +345,7 @@ public sealed interface Command extends Payload
     /**
      * {@code COM_RESET_CONNECTION}: resets the session state without a new login. The response is an OK packet.
      *
-     * <pre>
-     * int&lt;1&gt; 0x1F
-     * </pre>
+     * <pre>int&lt;1&gt; 0x1F</pre>
      *
      * @see
      *     <a href=
@@ -370,9 +366,7 @@ public sealed interface Command extends Payload
     /**
      * A command that this codec does not recognize. The receiver forwards it or responds with error 1047.
      *
-     * <pre>
-     * int&lt;1&gt; code | rest
-     * </pre>
+     * <pre>int&lt;1&gt; code | rest</pre>
      *
      * @param body the payload after the command code
      */

@@ -3,15 +3,12 @@ package io.shareddb.protocol.handshake;
 import io.netty.buffer.ByteBuf;
 import io.shareddb.protocol.wire.Bytes;
 import io.shareddb.protocol.wire.Fields;
-import io.shareddb.protocol.wire.MalformedPacketException;
 import io.shareddb.protocol.wire.Payload;
 
 /**
  * A server packet that carries the next step of the authentication method.
  *
- * <pre>
- * int&lt;1&gt; 01 | rest: data in the format of the method
- * </pre>
+ * <pre>int&lt;1&gt; 01 | rest: data in the format of the method</pre>
  *
  * @see "MySQL source documentation: Protocol::AuthMoreData"
  */
@@ -21,10 +18,7 @@ public record AuthMoreData(Bytes data) implements Payload {
 
     /** Decodes {@code payload}. The caller retains ownership of the buffer. */
     public static AuthMoreData read(ByteBuf payload) {
-        int header = Fields.readInt1(payload);
-        if (header != HEADER) {
-            throw new MalformedPacketException("not authentication data: starts with 0x" + Integer.toHexString(header));
-        }
+        Fields.readHeader(payload, HEADER, "authentication data");
         return new AuthMoreData(Fields.readRest(payload));
     }
 

@@ -3,7 +3,6 @@ package io.shareddb.protocol.handshake;
 import io.netty.buffer.ByteBuf;
 import io.shareddb.protocol.wire.Bytes;
 import io.shareddb.protocol.wire.Fields;
-import io.shareddb.protocol.wire.MalformedPacketException;
 import io.shareddb.protocol.wire.Payload;
 
 /**
@@ -24,10 +23,7 @@ public record AuthSwitchRequest(String method, Bytes data) implements Payload {
 
     /** Decodes {@code payload}. The caller retains ownership of the buffer. */
     public static AuthSwitchRequest read(ByteBuf payload) {
-        int header = Fields.readInt1(payload);
-        if (header != HEADER) {
-            throw new MalformedPacketException("not a switch request: starts with 0x" + Integer.toHexString(header));
-        }
+        Fields.readHeader(payload, HEADER, "a switch request");
         return new AuthSwitchRequest(Fields.readTerminatedString(payload), Fields.readRest(payload));
     }
 

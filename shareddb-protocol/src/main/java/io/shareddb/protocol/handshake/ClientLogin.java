@@ -35,9 +35,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Performs the client side of the login, then removes itself from the pipeline. Event loop only.
  *
- * <pre>
- * greeting → (TLS →) authentication result ⇄ (method switch or more data) → done
- * </pre>
+ * <pre>greeting → (TLS →) authentication result ⇄ (method switch or more data) → done</pre>
  *
  * <p>After the login, the pipeline contains a {@link PayloadDecoder} and a {@link PayloadEncoder}. The caller adds its
  * own handler when {@link #session()} completes. A failed login closes the channel.
@@ -114,7 +112,7 @@ public final class ClientLogin extends ChannelInboundHandlerAdapter {
             } else if (phase instanceof AwaitAuthResult authPhase) {
                 onAuthResult(ctx, payload, authPhase);
             } else {
-                throw new MalformedPacketException("the server spoke before the client logged in");
+                throw new MalformedPacketException("the server sent a packet during the TLS handshake");
             }
         } catch (MalformedPacketException | AuthenticationException | SqlException e) {
             fail(ctx, e);
@@ -187,9 +185,9 @@ public final class ClientLogin extends ChannelInboundHandlerAdapter {
                 authPhase
                         .exchange()
                         .onMoreData(AuthMoreData.read(payload).data())
-                        .ifPresent(answer -> ctx.writeAndFlush(answer.toByteBuf()));
+                        .ifPresent(response -> ctx.writeAndFlush(response.toByteBuf()));
             default ->
-                throw new MalformedPacketException("answer to the login starts with 0x" + Integer.toHexString(header)
+                throw new MalformedPacketException("response to the login starts with 0x" + Integer.toHexString(header)
                         + " (expected: 00, 01, fe, ff)");
         }
     }
@@ -204,7 +202,7 @@ public final class ClientLogin extends ChannelInboundHandlerAdapter {
 
     private ClientExchange newExchange(ChannelHandlerContext ctx, String method, Nonce nonce) {
         return ClientExchange.of(method, config.secret(), nonce, isSecureTransport(ctx), config.requestPublicKey())
-                .orElseThrow(() -> new AuthenticationException("the server wants method " + method
+                .orElseThrow(() -> new AuthenticationException("the server requires method " + method
                         + " for this account (expected: mysql_native_password or caching_sha2_password)"));
     }
 

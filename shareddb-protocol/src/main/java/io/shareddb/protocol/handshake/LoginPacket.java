@@ -56,7 +56,7 @@ public record LoginPacket(
         implements Payload {
     /** Decodes {@code payload}. The caller retains ownership of the buffer. */
     public static LoginPacket read(ByteBuf payload) {
-        LoginHeader header = LoginHeader.read(payload);
+        SslRequest header = SslRequest.read(payload); // Both packets start with the same 32 bytes.
         Capabilities capabilities = header.capabilities();
         Charset charset = charset(header.collation());
         String user = Fields.readTerminatedString(payload, charset);
@@ -109,7 +109,7 @@ public record LoginPacket(
 
     @Override
     public void write(ByteBuf out) {
-        new LoginHeader(capabilities, maxPacketBytes, collation).write(out);
+        new SslRequest(capabilities, maxPacketBytes, collation).write(out);
         Fields.writeTerminatedString(out, user, charset(collation));
         if (capabilities.has(PLUGIN_AUTH_LENENC_CLIENT_DATA)) {
             Fields.writeLengthEncodedBytes(out, authResponse);

@@ -44,9 +44,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Performs the server side of the login, then removes itself from the pipeline. Event loop only.
  *
- * <pre>
- * greeting sent → AwaitLogin → (TLS → AwaitLogin →) Verifying ⇄ AwaitAuthResponse → Done
- * </pre>
+ * <pre>greeting sent → AwaitLogin → (TLS → AwaitLogin →) Verifying ⇄ AwaitAuthResponse → Done</pre>
  *
  * <p>After the login, the pipeline contains the negotiated compression, if any, a {@link PayloadDecoder} and a
  * {@link PayloadEncoder}. The decoder expects the first command with sequence number 0. A rejected client receives an
@@ -190,7 +188,7 @@ public final class ServerLogin extends ChannelInboundHandlerAdapter {
                 boolean passwordGiven = !CachingSha2Password.isEmptyPassword(response);
                 verify(ctx, awaited.attempt().withPasswordGiven(passwordGiven), awaited.exchange(), response);
             } else if (phase instanceof Verifying) {
-                throw new MalformedPacketException("the client spoke out of turn while it logged in");
+                throw new MalformedPacketException("the client sent a packet while its login was being verified");
             }
         } catch (MalformedPacketException e) {
             refuseMalformed(ctx, e);

@@ -3,6 +3,8 @@ package io.shareddb.protocol.handshake;
 import io.netty.buffer.ByteBuf;
 import io.shareddb.protocol.capability.Capabilities;
 import io.shareddb.protocol.capability.Capability;
+import io.shareddb.protocol.wire.Fields;
+import io.shareddb.protocol.wire.MalformedPacketException;
 import io.shareddb.protocol.wire.Payload;
 
 /**
@@ -22,6 +24,8 @@ public record SslRequest(Capabilities capabilities, long maxPacketBytes, int col
     /** The length of the payload. */
     public static final int BYTES = 32;
 
+    private static final int FILLER_BYTES = 19;
+
     /**
      * Returns whether {@code payload} is an SSL request rather than a login packet. The buffer is neither consumed nor
      * released.
@@ -33,12 +37,26 @@ public record SslRequest(Capabilities capabilities, long maxPacketBytes, int col
 
     /** Decodes {@code payload}. The caller retains ownership of the buffer. */
     public static SslRequest read(ByteBuf payload) {
-        LoginHeader header = LoginHeader.read(payload);
-        return new SslRequest(header.capabilities(), header.maxPacketBytes(), header.collation());
+        Fields.require(payload, BYTES);
+        long bits = payload.readUnsignedIntLE();
+        long maxPacketBytes = payload.readUnsignedIntLE();
+        int collation = payload.readUnsignedByte();
+        payload.skipBytes(FILLER_BYTES);
+        long extended = payload.readUnsignedIntLE();
+        Capabilities capabilities = new Capabilities(bits);
+        if (!capabilities.has(Capability.PROTOCOL_41)) {
+            throw new MalformedPacketException("login of a client older than MySQL 4.1: " + capabilities);
+        }
+        if (capabilities.isMariaDb()) {
+            capabilities = new Capabilities(bits | extended << 32);
+        }
+        return new SslRequest(capabilities, maxPacketBytes, collation);
     }
 
     @Override
     public void write(ByteBuf out) {
-        new LoginHeader(capabilities, maxPacketBytes, collation).write(out);
+        out.writeIntLE(capabilities.lower()).writeIntLE((int) maxPacketBytes).writeByte(collation);
+        out.writeZero(FILLER_BYTES);
+        out.writeIntLE(capabilities.isMariaDb() ? capabilities.upper() : 0);
     }
 }

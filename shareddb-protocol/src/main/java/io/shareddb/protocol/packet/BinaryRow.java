@@ -3,7 +3,6 @@ package io.shareddb.protocol.packet;
 import io.netty.buffer.ByteBuf;
 import io.shareddb.protocol.wire.Bytes;
 import io.shareddb.protocol.wire.Fields;
-import io.shareddb.protocol.wire.MalformedPacketException;
 import io.shareddb.protocol.wire.Payload;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -33,10 +32,7 @@ public record BinaryRow(List<@Nullable Bytes> values) implements Payload {
      * Decodes {@code payload} according to the types of {@code columns}. The caller retains ownership of the buffer.
      */
     public static BinaryRow read(ByteBuf payload, List<ColumnDefinition> columns) {
-        int header = Fields.readInt1(payload);
-        if (header != 0) {
-            throw new MalformedPacketException("not a binary row: starts with 0x" + Integer.toHexString(header));
-        }
+        Fields.readHeader(payload, 0, "a binary row");
         ByteBuf nullBitmap = Fields.readSlice(payload, bitmapBytes(columns.size()));
         List<@Nullable Bytes> row = new ArrayList<>(columns.size());
         for (int i = 0; i < columns.size(); i++) {

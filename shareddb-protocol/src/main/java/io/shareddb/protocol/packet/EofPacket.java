@@ -3,7 +3,6 @@ package io.shareddb.protocol.packet;
 import io.netty.buffer.ByteBuf;
 import io.shareddb.protocol.capability.ServerStatus;
 import io.shareddb.protocol.wire.Fields;
-import io.shareddb.protocol.wire.MalformedPacketException;
 import io.shareddb.protocol.wire.Payload;
 
 /**
@@ -42,10 +41,7 @@ public record EofPacket(int warnings, ServerStatus status) implements Payload {
 
     /** Decodes {@code payload}. The caller retains ownership of the buffer. */
     public static EofPacket read(ByteBuf payload) {
-        int header = Fields.readInt1(payload);
-        if (header != HEADER) {
-            throw new MalformedPacketException("not an EOF packet: starts with 0x" + Integer.toHexString(header));
-        }
+        Fields.readHeader(payload, HEADER, "an EOF packet");
         return new EofPacket(Fields.readInt2(payload), new ServerStatus(Fields.readInt2(payload)));
     }
 

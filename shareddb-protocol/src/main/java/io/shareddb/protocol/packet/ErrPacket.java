@@ -3,7 +3,6 @@ package io.shareddb.protocol.packet;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.shareddb.protocol.wire.Fields;
-import io.shareddb.protocol.wire.MalformedPacketException;
 import io.shareddb.protocol.wire.Payload;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
@@ -11,9 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * An error response.
  *
- * <pre>
- * int&lt;1&gt; FF | int&lt;2&gt; number | [ '#' | 5 characters: SQLSTATE ] | rest: message
- * </pre>
+ * <pre>int&lt;1&gt; FF | int&lt;2&gt; number | [ '#' | 5 characters: SQLSTATE ] | rest: message</pre>
  *
  * <p>Servers omit the SQLSTATE until they have read the login packet (1040 too many connections, 1130 host not
  * allowed).
@@ -43,10 +40,7 @@ public record ErrPacket(int number, @Nullable String sqlState, String message) i
 
     /** Decodes all of {@code payload}. The caller retains ownership of the buffer. */
     public static ErrPacket read(ByteBuf payload) {
-        int header = Fields.readInt1(payload);
-        if (header != HEADER) {
-            throw new MalformedPacketException("not an error packet: starts with 0x" + Integer.toHexString(header));
-        }
+        Fields.readHeader(payload, HEADER, "an error packet");
         int number = Fields.readInt2(payload);
         String sqlState = null;
         if (payload.readableBytes() >= 6 && payload.getByte(payload.readerIndex()) == '#') {

@@ -3,16 +3,13 @@ package io.shareddb.protocol.packet;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.shareddb.protocol.wire.Fields;
-import io.shareddb.protocol.wire.MalformedPacketException;
 import io.shareddb.protocol.wire.Payload;
 
 /**
  * The server's request for the file of a {@code LOAD DATA LOCAL} statement. The client sends the file in any number of
  * packets, followed by an empty packet. The server then responds with an OK or an error.
  *
- * <pre>
- * int&lt;1&gt; FB | rest: file name
- * </pre>
+ * <pre>int&lt;1&gt; FB | rest: file name</pre>
  *
  * @param file the file name as given in the statement
  * @see "MySQL source documentation: LOCAL INFILE Request"
@@ -23,10 +20,7 @@ public record LocalFileRequest(String file) implements Payload {
 
     /** Decodes {@code payload}. The caller retains ownership of the buffer. */
     public static LocalFileRequest read(ByteBuf payload) {
-        int header = Fields.readInt1(payload);
-        if (header != HEADER) {
-            throw new MalformedPacketException("not a request for a file: 0x" + Integer.toHexString(header));
-        }
+        Fields.readHeader(payload, HEADER, "a local file request");
         return new LocalFileRequest(Fields.readRestString(payload));
     }
 

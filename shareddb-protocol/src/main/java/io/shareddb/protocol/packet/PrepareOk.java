@@ -2,7 +2,6 @@ package io.shareddb.protocol.packet;
 
 import io.netty.buffer.ByteBuf;
 import io.shareddb.protocol.wire.Fields;
-import io.shareddb.protocol.wire.MalformedPacketException;
 import io.shareddb.protocol.wire.Payload;
 
 /**
@@ -26,10 +25,7 @@ public record PrepareOk(long statementId, int columns, int parameters, int warni
         implements Payload {
     /** Decodes {@code payload}. The caller retains ownership of the buffer. */
     public static PrepareOk read(ByteBuf payload) {
-        int header = Fields.readInt1(payload);
-        if (header != OkPacket.HEADER) {
-            throw new MalformedPacketException("not an answer to a prepare: 0x" + Integer.toHexString(header));
-        }
+        Fields.readHeader(payload, OkPacket.HEADER, "a response to COM_STMT_PREPARE");
         long statementId = Fields.readInt4(payload);
         int columns = Fields.readInt2(payload);
         int parameters = Fields.readInt2(payload);

@@ -94,8 +94,8 @@ public final class ResponseCollector {
         }
         expected = switch (expected) {
             case NOTHING ->
-                throw new MalformedPacketException("the server sent a packet that nobody asked for: starts with 0x"
-                        + Integer.toHexString(firstByte));
+                throw new MalformedPacketException(
+                        "the server sent an unsolicited packet: starts with 0x" + Integer.toHexString(firstByte));
             case STATUS -> {
                 addResult(payload);
                 yield Expected.NOTHING;

@@ -10,9 +10,7 @@ import java.util.List;
 /**
  * A change of session state that a statement caused, as reported at the end of an {@link OkPacket}.
  *
- * <pre>
- * int&lt;1&gt; type | length-encoded string: data in the format of the type
- * </pre>
+ * <pre>int&lt;1&gt; type | length-encoded string: data in the format of the type</pre>
  *
  * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_basic_ok_packet.html">manual</a>
  */
@@ -22,9 +20,7 @@ public sealed interface SessionChange {
      *
      * <p>One entry on the wire may contain several variables. Each becomes a separate change.
      *
-     * <pre>
-     * length-encoded string name | length-encoded string value, repeated
-     * </pre>
+     * <pre>length-encoded string name | length-encoded string value, repeated</pre>
      */
     record SystemVariable(String name, String value) implements SessionChange {}
 
@@ -45,9 +41,7 @@ public sealed interface SessionChange {
     /**
      * Type 3, MySQL only: the GTIDs of the committed transactions.
      *
-     * <pre>
-     * int&lt;1&gt; encoding, 0 | length-encoded string
-     * </pre>
+     * <pre>int&lt;1&gt; encoding, 0 | length-encoded string</pre>
      *
      * @param text a GTID set, such as {@code 44db9d9b-e6ce-11f1-aaeb-02fc00000001:5}
      */
@@ -110,11 +104,47 @@ public sealed interface SessionChange {
     default void write(ByteBuf out) {
         ByteBuf data = out.alloc().buffer();
         try {
-            int type = SessionChangeWriter.writeData(this, data);
+            int type = writeData(this, data);
             out.writeByte(type);
             Fields.writeLengthEncodedBytes(out, data);
         } finally {
             data.release();
         }
+    }
+
+    /**
+     * Appends the data of {@code change} to {@code out} and returns the type code. The caller retains ownership of the
+     * buffer.
+     */
+    private static int writeData(SessionChange change, ByteBuf out) {
+        if (change instanceof SystemVariable variable) {
+            Fields.writeLengthEncodedString(out, variable.name());
+            Fields.writeLengthEncodedString(out, variable.value());
+            return 0;
+        }
+        if (change instanceof Schema schema) {
+            Fields.writeLengthEncodedString(out, schema.name());
+            return 1;
+        }
+        if (change instanceof StateChange state) {
+            out.writeByte(state.changed() ? '1' : '0');
+            return 2;
+        }
+        if (change instanceof Gtids gtids) {
+            out.writeByte(0);
+            Fields.writeLengthEncodedString(out, gtids.text());
+            return 3;
+        }
+        if (change instanceof TransactionCharacteristics characteristics) {
+            Fields.writeLengthEncodedString(out, characteristics.sql());
+            return 4;
+        }
+        if (change instanceof TransactionState state) {
+            Fields.writeLengthEncodedString(out, state.letters());
+            return 5;
+        }
+        Other other = (Other) change;
+        other.data().write(out);
+        return other.type();
     }
 }

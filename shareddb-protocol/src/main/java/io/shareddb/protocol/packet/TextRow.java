@@ -13,9 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A row of a response to COM_QUERY.
  *
- * <pre>
- * for each column: FB for NULL, else length-encoded string: the value as text
- * </pre>
+ * <pre>for each column: FB for NULL, else length-encoded string: the value as text</pre>
  *
  * @param values the column values, with {@code null} for NULL
  * @see "MySQL source documentation: Text Resultset Row"

@@ -184,10 +184,7 @@ public final class CommandStream {
     /** Starts to forward the waiting large command. */
     public void forwardLargeCommand() {
         mode = Mode.FORWARDING;
-        remainingBodyBytes = 0;
-        lastPacket = false;
-        headerSeen = false;
-        continued = false;
+        resetForwarding();
         payloadBytes = 0;
         sequenceOffset = 0;
         lastSequence = 0xff;
@@ -209,10 +206,7 @@ public final class CommandStream {
      */
     public void forwardFile(int lastServerSequence, int sequenceOffset) {
         mode = Mode.FILE;
-        remainingBodyBytes = 0;
-        lastPacket = false;
-        headerSeen = false;
-        continued = false;
+        resetForwarding();
         this.sequenceOffset = sequenceOffset;
         lastSequence = lastServerSequence;
         processInput();
@@ -229,6 +223,13 @@ public final class CommandStream {
     public void close() {
         mode = Mode.CLOSED;
         buffer.clear();
+    }
+
+    private void resetForwarding() {
+        remainingBodyBytes = 0;
+        lastPacket = false;
+        headerSeen = false;
+        continued = false;
     }
 
     private void processInput() {
@@ -345,7 +346,7 @@ public final class CommandStream {
         int length = buffer.bodyLength();
         int expected = (lastSequence + 1) & 0xff;
         if ((buffer.sequence() != expected && !anySequence) || length > HEAD_BYTES) {
-            return fail(ProtocolErrors.malformed("no answer to the authentication"));
+            return fail(ProtocolErrors.malformed("invalid authentication response"));
         }
         if (buffer.available() < HEADER_BYTES + length) {
             return false;

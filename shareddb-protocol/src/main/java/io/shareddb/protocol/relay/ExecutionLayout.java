@@ -1,7 +1,7 @@
 package io.shareddb.protocol.relay;
 
 import io.netty.buffer.ByteBuf;
-import io.shareddb.protocol.command.ComStmtExecute;
+import io.shareddb.protocol.command.StatementCommand.ComStmtExecute;
 import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.protocol.wire.Fields;
 import io.shareddb.protocol.wire.MalformedPacketException;

@@ -8,9 +8,7 @@ import org.jspecify.annotations.Nullable;
  * Accumulates received bytes until they are forwarded. A mark separates the bytes that may be forwarded from those that
  * have not been parsed. The buffer owns its content. Event loop only.
  *
- * <pre>
- * start [ ready to forward ] mark [ not parsed yet ] end
- * </pre>
+ * <pre>start [ ready to forward ] mark [ not parsed yet ] end</pre>
  */
 final class PacketBuffer {
     private final ByteBufAllocator allocator;
@@ -127,7 +125,7 @@ final class PacketBuffer {
     private ByteBuf requireBytes() {
         ByteBuf current = bytes;
         if (current == null) {
-            throw new IndexOutOfBoundsException("nothing held");
+            throw new IndexOutOfBoundsException("the buffer is empty");
         }
         return current;
     }

@@ -181,11 +181,6 @@ public final class ResponseStream {
         return rows;
     }
 
-    /** Returns whether nothing of the response has been forwarded to the client. */
-    public boolean isUntouched() {
-        return untouched;
-    }
-
     /** Returns whether the protocol allows an error packet at this point of the response. */
     public boolean canSendError() {
         boolean boundary = remainingBodyBytes == 0 && !continued && !awaitingFile;
@@ -279,7 +274,7 @@ public final class ResponseStream {
                 }
                 yield true;
             }
-            case ROWS -> rows(length, firstByte);
+            case ROWS -> readRow(length, firstByte);
             case PREPARED_PARAMETERS, PREPARED_COLUMNS -> forwardPreparedDefinition(length);
             case LAST_BODY, DONE -> false;
         };
@@ -322,7 +317,7 @@ public final class ResponseStream {
         }
     }
 
-    private boolean rows(int length, int firstByte) {
+    private boolean readRow(int length, int firstByte) {
         boolean end = firstByte == EofPacket.HEADER && length < MAX_BODY_BYTES;
         if (!end && firstByte != ErrPacket.HEADER) {
             insertPendingEof();

@@ -193,7 +193,7 @@ final class CompressedPacketDecoder extends ChannelDuplexHandler {
         if (truncated
                 || count > remainingInflatedBytes
                 || (finished && (count < remainingInflatedBytes || remainingBodyBytes > 0))) {
-            throw new MalformedPacketException("compressed packet has another length than its header announces");
+            throw new MalformedPacketException("the length of a compressed packet differs from its header");
         }
         if (!finished && out.isWritable()) {
             return false;

@@ -27,6 +27,18 @@ public final class Fields {
 
     private Fields() {}
 
+    /**
+     * Reads the byte that identifies the type of a payload, and checks that it equals {@code expected}.
+     *
+     * @param type the expected type for the error message, such as "an EOF packet"
+     */
+    public static void readHeader(ByteBuf payload, int expected, String type) {
+        int header = readInt1(payload);
+        if (header != expected) {
+            throw new MalformedPacketException("not " + type + ": starts with 0x" + Integer.toHexString(header));
+        }
+    }
+
     public static int readInt1(ByteBuf payload) {
         require(payload, 1);
         return payload.readUnsignedByte();

@@ -5,9 +5,7 @@ import io.netty.buffer.ByteBuf;
 /**
  * Reads and writes packet headers.
  *
- * <pre>
- * int&lt;3&gt; length of the body, 0 to 2^24 - 1 | int&lt;1&gt; sequence number | body
- * </pre>
+ * <pre>int&lt;3&gt; length of the body, 0 to 2^24 - 1 | int&lt;1&gt; sequence number | body</pre>
  *
  * <p>A body of exactly 2^24 - 1 bytes means that the payload continues in the next packet, which may be empty.
  */

@@ -80,7 +80,7 @@ final class ZlibCompression implements Compression {
                 int count = inflater.inflate(out.nioBuffer(out.writerIndex(), out.writableBytes()));
                 out.writerIndex(out.writerIndex() + count);
             } catch (DataFormatException e) {
-                throw new MalformedPacketException("compressed packet is not zlib's: " + e.getMessage());
+                throw new MalformedPacketException("compressed packet is not valid zlib data: " + e.getMessage());
             }
             if (inflater.needsDictionary()) {
                 throw new MalformedPacketException("compressed packet needs a zlib dictionary");

@@ -130,7 +130,7 @@ class ResponseCollectorTest {
     void refusesAResponseToASilentCommand(int command) {
         assertThatThrownBy(() -> collect("ok_insert_mariadb1145", command))
                 .isInstanceOf(MalformedPacketException.class)
-                .hasMessageContaining("nobody asked for");
+                .hasMessageContaining("an unsolicited packet");
     }
 
     @Test

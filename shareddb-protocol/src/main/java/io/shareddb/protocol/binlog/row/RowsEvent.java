@@ -147,7 +147,7 @@ public final class RowsEvent {
         int type = EventHeader.type(event);
         Kind kind = kind(type);
         if (kind == null) {
-            throw new MalformedPacketException("event of type " + type + " (expected: one with rows)");
+            throw new MalformedPacketException("event of type " + type + " (expected: a row event)");
         }
         ByteBuf body = EventHeader.body(event, checksum);
         Fields.skip(body, 6 + 2);

@@ -65,7 +65,7 @@ public record TableMapEvent(long tableId, String database, String table, List<Ro
         String table = readName(body);
         int count = checkRange(Fields.readLengthEncodedInt(body), body.readableBytes());
         ByteBuf types = Fields.readSlice(body, count);
-        ByteBuf meta = Fields.readSlice(body, Fields.readLength(body));
+        ByteBuf meta = Fields.readLengthEncodedSlice(body);
         Builder builder = new Builder(count);
         for (int i = 0; i < count; i++) {
             builder.addColumn(types.readUnsignedByte(), meta);
@@ -73,7 +73,7 @@ public record TableMapEvent(long tableId, String database, String table, List<Ro
         Fields.skip(body, (count + 7) / 8);
         Map<Integer, ByteBuf> fields = new LinkedHashMap<>();
         while (body.isReadable()) {
-            fields.put(Fields.readInt1(body), Fields.readSlice(body, Fields.readLength(body)));
+            fields.put(Fields.readInt1(body), Fields.readLengthEncodedSlice(body));
         }
         // MariaDB gives geometries a character set, MySQL does not. Only MySQL adds visibility to the names.
         boolean mariaDb = fields.containsKey(COLUMN_NAME) && !fields.containsKey(VISIBILITY);
@@ -168,7 +168,7 @@ public record TableMapEvent(long tableId, String database, String table, List<Ro
                 case ENUM_AND_SET_COLUMN_CHARSET -> readColumnCollations(field, RowColumn::isEnumOrSet);
                 case COLUMN_NAME -> {
                     while (field.isReadable()) {
-                        names.add(readString(field));
+                        names.add(Fields.readLengthEncodedString(field));
                     }
                 }
                 case SET_MEMBERS -> readMembers(field, ColumnType.SET);
@@ -190,10 +190,6 @@ public record TableMapEvent(long tableId, String database, String table, List<Ro
 
         private int readColumnIndex(ByteBuf field) {
             return checkRange(Fields.readLengthEncodedInt(field), baseColumns.size() - 1);
-        }
-
-        private static String readString(ByteBuf field) {
-            return Fields.readSlice(field, Fields.readLength(field)).toString(StandardCharsets.UTF_8);
         }
 
         /** Reads one signedness bit per numeric column, starting with the highest bit of each byte. */
@@ -235,7 +231,7 @@ public record TableMapEvent(long tableId, String database, String table, List<Ro
                 int count = checkRange(Fields.readLengthEncodedInt(field), field.readableBytes());
                 List<Bytes> result = new ArrayList<>(count);
                 for (int i = 0; i < count; i++) {
-                    result.add(Fields.readBytes(field, Fields.readLength(field)));
+                    result.add(Fields.readLengthEncodedBytes(field));
                 }
                 members.set(column, result);
             }
