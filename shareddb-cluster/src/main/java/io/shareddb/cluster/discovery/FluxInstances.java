@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.netty.util.NetUtil;
+import io.shareddb.cluster.member.PeerAddress;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.FailureText;
 import java.io.ByteArrayOutputStream;
@@ -12,12 +13,12 @@ import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.URI;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,6 +67,17 @@ public final class FluxInstances implements AutoCloseable {
      */
     public Set<InetAddress> addresses() {
         return cachedAddresses;
+    }
+
+    /**
+     * Returns a discovery that treats each instance as a node. It does not block.
+     *
+     * @param port the port of the cluster API, which is the same on all machines
+     */
+    public Discovery asDiscovery(int port) {
+        return () -> addresses().stream()
+                .map(address -> new PeerAddress(address.getHostAddress(), port))
+                .collect(Collectors.toSet());
     }
 
     private void poll() {
@@ -123,7 +135,7 @@ public final class FluxInstances implements AutoCloseable {
         try {
             root = JSON.readTree(response);
         } catch (JsonProcessingException e) {
-            throw new IOException("no JSON", e);
+            throw new IOException("the response is not JSON", e);
         }
         if (!root.path("status").asText().equals("success")
                 || !root.path("data").isArray()) {
@@ -138,14 +150,10 @@ public final class FluxInstances implements AutoCloseable {
                     : hasPort ? ip.substring(0, ip.indexOf(':')) : ip;
             byte[] bytes = NetUtil.createByteArrayFromIpAddressString(host);
             if (bytes != null) {
-                addresses.add(toInetAddress(bytes));
+                addresses.add(InetAddress.getByAddress(bytes));
             }
         }
         return addresses;
-    }
-
-    private static InetAddress toInetAddress(byte[] bytes) throws UnknownHostException {
-        return InetAddress.getByAddress(bytes);
     }
 
     @Override

@@ -97,7 +97,7 @@ public final class ClusterSecret {
             mac.init(new SecretKeySpec(key, "HmacSHA256"));
             return mac.doFinal(message);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("HmacSHA256 is part of every JDK", e);
+            throw new IllegalStateException("HmacSHA256 is unavailable", e);
         }
     }
 

@@ -1,6 +1,5 @@
 package io.shareddb.cluster.member;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.shareddb.log.NodeId;
 import java.security.SecureRandom;
 import java.util.HexFormat;
@@ -118,9 +117,8 @@ public final class LocalNode {
      */
     public static LocalNode open(StateStore store, String name, Random random) {
         RecoveryPlan.checkFinished(store);
-        Optional<NodeDocument> node = store.read(NODE).map(json -> parse(store, NODE, json, NodeDocument.class));
-        Optional<ClusterDocument> cluster =
-                store.read(CLUSTER).map(json -> parse(store, CLUSTER, json, ClusterDocument.class));
+        Optional<NodeDocument> node = readNode(store);
+        Optional<ClusterDocument> cluster = readCluster(store);
         if (node.isEmpty()) {
             if (cluster.isPresent()) {
                 throw new StateException(store.describe(NODE) + " is missing, but the node was a member of "
@@ -128,7 +126,7 @@ public final class LocalNode {
                         + " (restore the file, or empty the data directory so that it starts as a new node)");
             }
             NodeDocument fresh = NodeDocument.fresh(newId(name, random), null);
-            store.write(NODE, toJson(fresh));
+            store.writeRecord(NODE, fresh);
             return new LocalNode(store, name, random, fresh, null);
         }
         NodeDocument document = node.get();
@@ -182,7 +180,7 @@ public final class LocalNode {
         if (plan.member(id).isEmpty()) {
             throw new IllegalArgumentException("plan: does not list " + id);
         }
-        store.write(CLUSTER, toJson(new ClusterDocument(false, plan, null)));
+        store.writeRecord(CLUSTER, new ClusterDocument(false, plan, null));
         membership = plan;
         return plan;
     }
@@ -213,7 +211,7 @@ public final class LocalNode {
     }
 
     private void becomeMember(Membership formation, @Nullable Boolean joined) {
-        store.write(CLUSTER, toJson(new ClusterDocument(true, formation, joined)));
+        store.writeRecord(CLUSTER, new ClusterDocument(true, formation, joined));
         save(document.withCluster(formation.clusterId()));
         membership = formation;
         formed = true;
@@ -224,7 +222,7 @@ public final class LocalNode {
             throw new StateException(
                     id + " was retired: this node has the id " + document.id() + " after its next start");
         }
-        store.write(NODE, toJson(next));
+        store.writeRecord(NODE, next);
         document = next;
     }
 
@@ -299,16 +297,12 @@ public final class LocalNode {
      * was removed.
      */
     public static Optional<Membership> lastMembership(StateStore store) {
-        boolean removed = store.read(NODE)
-                .map(json -> parse(store, NODE, json, NodeDocument.class))
+        boolean removed = readNode(store)
                 .filter(node -> node.removed() == null && !node.rejoining())
                 .isEmpty();
         return removed
                 ? Optional.empty()
-                : store.read(CLUSTER)
-                        .map(json -> parse(store, CLUSTER, json, ClusterDocument.class))
-                        .filter(ClusterDocument::formed)
-                        .map(ClusterDocument::membership);
+                : readCluster(store).filter(ClusterDocument::formed).map(ClusterDocument::membership);
     }
 
     /**
@@ -319,18 +313,14 @@ public final class LocalNode {
      * @param successor the id of the new cluster
      */
     public static void moveToCluster(StateStore store, String former, String successor) {
-        ClusterDocument cluster = store.read(CLUSTER)
-                .map(json -> parse(store, CLUSTER, json, ClusterDocument.class))
-                .orElseThrow(() -> new StateException(store.describe(CLUSTER) + " is missing"));
-        NodeDocument node = store.read(NODE)
-                .map(json -> parse(store, NODE, json, NodeDocument.class))
-                .orElseThrow(() -> new StateException(store.describe(NODE) + " is missing"));
+        ClusterDocument cluster =
+                readCluster(store).orElseThrow(() -> new StateException(store.describe(CLUSTER) + " is missing"));
+        NodeDocument node = readNode(store).orElseThrow(() -> new StateException(store.describe(NODE) + " is missing"));
         if (cluster.membership().clusterId().equals(former)) {
-            store.write(
-                    CLUSTER,
-                    toJson(new ClusterDocument(true, cluster.membership().replacedBy(successor), cluster.joined())));
+            store.writeRecord(
+                    CLUSTER, new ClusterDocument(true, cluster.membership().replacedBy(successor), cluster.joined()));
         }
-        store.write(NODE, toJson(node.withCluster(successor)));
+        store.writeRecord(NODE, node.withCluster(successor));
     }
 
     /** Generates an id from {@code name}, reduced to the allowed characters and length, and 48 random bits. */
@@ -343,19 +333,11 @@ public final class LocalNode {
         return new NodeId(prefix + "-" + HexFormat.of().formatHex(bits));
     }
 
-    private static String toJson(Object document) {
-        try {
-            return ClusterJson.mapper().writeValueAsString(document);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("records of strings and numbers are always JSON", e);
-        }
+    private static Optional<NodeDocument> readNode(StateStore store) {
+        return store.readRecord(NODE, NodeDocument.class, "restore the file");
     }
 
-    private static <T> T parse(StateStore store, String name, String json, Class<T> type) {
-        try {
-            return ClusterJson.mapper().readValue(json, type);
-        } catch (JsonProcessingException e) {
-            throw new StateException(store.describe(name) + ": unsupported format (restore the file)", e);
-        }
+    private static Optional<ClusterDocument> readCluster(StateStore store) {
+        return store.readRecord(CLUSTER, ClusterDocument.class, "restore the file");
     }
 }

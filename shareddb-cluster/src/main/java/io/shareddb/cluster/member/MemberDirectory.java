@@ -1,6 +1,5 @@
 package io.shareddb.cluster.member;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
 import java.util.Collection;
@@ -22,7 +21,7 @@ public final class MemberDirectory {
     private record Document(List<Member> members) {}
 
     private final String clusterId;
-    private final NodeId own;
+    private final NodeId selfId;
     private final StateStore store;
     private volatile Map<NodeId, Member> membersById; // Immutable; replaced while holding this.
     private volatile @Nullable Set<NodeId> memberIds; // The members according to the Raft log; initially null.
@@ -30,36 +29,27 @@ public final class MemberDirectory {
     /**
      * Creates a directory from the persisted addresses or, if there are none, from the initial membership.
      *
-     * @param own this node with its current address, which may differ from the persisted one
+     * @param self this node with its current address, which may differ from the persisted one
      */
-    public MemberDirectory(Membership formation, Member own, StateStore store) {
+    public MemberDirectory(Membership formation, Member self, StateStore store) {
         this.clusterId = formation.clusterId();
-        this.own = own.id();
+        this.selfId = self.id();
         this.store = store;
         Map<NodeId, Member> initial = new TreeMap<>();
         load(store).orElse(formation.members()).forEach(member -> initial.put(member.id(), member));
-        initial.put(own.id(), own);
+        initial.put(self.id(), self);
         this.membersById = Collections.unmodifiableMap(initial);
     }
 
     /** Returns the persisted members and their addresses, or empty if none were ever persisted. */
     public static Optional<List<Member>> load(StateStore store) {
-        return store.read(DOCUMENT_NAME).map(json -> {
-            try {
-                return ClusterJson.mapper().readValue(json, Document.class).members();
-            } catch (JsonProcessingException e) {
-                throw new StateException(store.describe(DOCUMENT_NAME) + ": unsupported format (delete the file)", e);
-            }
-        });
+        return store.readRecord(DOCUMENT_NAME, Document.class, "delete the file")
+                .map(Document::members);
     }
 
     /** Persists the members and their addresses. A joining node uses this to store the list that it receives. */
     public static void save(StateStore store, Collection<Member> members) {
-        try {
-            store.write(DOCUMENT_NAME, ClusterJson.mapper().writeValueAsString(new Document(List.copyOf(members))));
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("records of strings and numbers are always JSON", e);
-        }
+        store.writeRecord(DOCUMENT_NAME, new Document(List.copyOf(members)));
     }
 
     public String clusterId() {
@@ -76,13 +66,15 @@ public final class MemberDirectory {
         Set<NodeId> ids = memberIds;
         return membersById.values().stream()
                 .filter(member ->
-                        ids == null || ids.contains(member.id()) || member.id().equals(own))
+                        ids == null || ids.contains(member.id()) || member.id().equals(selfId))
                 .toList();
     }
 
-    /** Returns a copy of all members except {@code own}. */
-    public Collection<Member> others(NodeId own) {
-        return members().stream().filter(member -> !member.id().equals(own)).toList();
+    /** Returns a copy of all members except {@code excluded}. */
+    public Collection<Member> others(NodeId excluded) {
+        return members().stream()
+                .filter(member -> !member.id().equals(excluded))
+                .toList();
     }
 
     /**
@@ -131,7 +123,8 @@ public final class MemberDirectory {
         }
         memberIds = newIds;
         Map<NodeId, Member> next = new TreeMap<>(membersById);
-        next.keySet().removeIf(id -> before != null && before.contains(id) && !newIds.contains(id) && !id.equals(own));
+        next.keySet()
+                .removeIf(id -> before != null && before.contains(id) && !newIds.contains(id) && !id.equals(selfId));
         if (next.size() != membersById.size()) {
             replace(next);
         }

@@ -1,6 +1,5 @@
 package io.shareddb.cluster.member;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.shareddb.log.NodeId;
 import java.util.List;
 import java.util.Optional;
@@ -30,22 +29,12 @@ public record RecoveryPlan(
 
     /** Reads the plan of the latest recovery in which this node took part. */
     public static Optional<RecoveryPlan> read(StateStore store) {
-        return store.read(DOCUMENT_NAME).map(json -> {
-            try {
-                return ClusterJson.mapper().readValue(json, RecoveryPlan.class);
-            } catch (JsonProcessingException e) {
-                throw new StateException(store.describe(DOCUMENT_NAME) + ": unsupported format (restore the file)", e);
-            }
-        });
+        return store.readRecord(DOCUMENT_NAME, RecoveryPlan.class, "restore the file");
     }
 
     /** Stores this plan. It is durable when this method returns. */
     public void write(StateStore store) {
-        try {
-            store.write(DOCUMENT_NAME, ClusterJson.mapper().writeValueAsString(this));
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a record of strings and numbers is always JSON", e);
-        }
+        store.writeRecord(DOCUMENT_NAME, this);
     }
 
     /** Returns a copy of this plan that is marked as done. */

@@ -121,8 +121,8 @@ public final class MembershipManager {
         return logState.get().map(LogState::committedMembers);
     }
 
-    private static OperationException refused(String reason) {
-        return new OperationException(reason);
+    private static <T> CompletionStage<T> refuse(String reason) {
+        return CompletableFuture.failedFuture(new OperationException(reason));
     }
 
     private Optional<LogState> stateIfLeader() {
@@ -139,11 +139,11 @@ public final class MembershipManager {
         Member joining = request.member();
         Optional<LogState> current = stateIfLeader();
         if (!request.clusterName().equals(formation.clusterName())) {
-            return CompletableFuture.failedFuture(refused("the cluster's name is '" + formation.clusterName()
-                    + "', not '" + request.clusterName() + "' (see CLUSTER_NAME)"));
+            return refuse("the cluster's name is '" + formation.clusterName() + "', not '" + request.clusterName()
+                    + "' (see CLUSTER_NAME)");
         }
         if (current.isEmpty()) {
-            return CompletableFuture.failedFuture(refused(self.describe() + " is not the leader"));
+            return refuse(self.describe() + " is not the leader");
         }
         if (current.get().committedMembers().contains(joining.id())) {
             directory.update(joining);
@@ -155,8 +155,9 @@ public final class MembershipManager {
                         String cause = failure == null
                                 ? "another node answers there"
                                 : Failures.unwrap(failure).getMessage();
-                        throw refused("the node does not answer at its advertised address " + joining.apiAddress()
-                                + ": " + cause + " (check ADVERTISE_HOST and ADVERTISE_CLUSTER_PORT)");
+                        throw new OperationException(
+                                "the node does not answer at its advertised address " + joining.apiAddress() + ": "
+                                        + cause + " (check ADVERTISE_HOST and ADVERTISE_CLUSTER_PORT)");
                     }
                     checkEngine(report.found());
                     return report;
@@ -176,7 +177,7 @@ public final class MembershipManager {
                         .map(EngineProbeResult::kind)
                         .flatMap(kind -> EngineSeries.findIncompatibility(own, kind)))
                 .ifPresent(problem -> {
-                    throw refused(problem);
+                    throw new OperationException(problem);
                 });
     }
 
@@ -199,8 +200,8 @@ public final class MembershipManager {
                         .thenApply(start -> new JoinResult(
                                 formation,
                                 members,
-                                JoinResult.Start.of(start.orElseThrow(
-                                        () -> refused("the Raft log has lost its first entries, but has no marker")))));
+                                JoinResult.Start.of(start.orElseThrow(() -> new OperationException(
+                                        "the Raft log has lost its first entries, but has no marker")))));
     }
 
     /** Returns the size of all log segments except the newest, which contains unused space. */
@@ -214,12 +215,13 @@ public final class MembershipManager {
 
     /** Removes the member that lost its data directory: the previous owner of the engine, or of the address. */
     private CompletionStage<Void> removePredecessor(Member joining, @Nullable EngineProbeResult found) {
-        Members members =
-                stateIfLeader().map(LogState::committedMembers).orElseThrow(() -> refused("leadership was lost"));
+        Members members = stateIfLeader()
+                .map(LogState::committedMembers)
+                .orElseThrow(() -> new OperationException("leadership was lost"));
         Optional<String> owner =
                 Optional.ofNullable(found).map(EngineProbeResult::previous).map(PreviousOwner::node);
         if (owner.equals(Optional.of(self.id().value()))) {
-            return CompletableFuture.failedFuture(refused("its engine belongs to the leader (check ENGINE_HOST)"));
+            return refuse("its engine belongs to the leader (check ENGINE_HOST)");
         }
         for (PeerStatus peer : peers.get()) {
             Member former = peer.member();
@@ -227,8 +229,7 @@ public final class MembershipManager {
                     || former.apiAddress().equals(joining.apiAddress());
             if (replaced && !former.id().equals(joining.id()) && members.contains(former.id())) {
                 if (peer.reachable()) {
-                    return CompletableFuture.failedFuture(
-                            refused(former.describe() + " was reachable a moment ago and is being checked again"));
+                    return refuse(former.describe() + " was reachable a moment ago and is being checked again");
                 }
                 log.info("{} replaces {}, which is removed", joining.describe(), former.id());
                 return applyChange(Kind.REMOVE, former.id()).thenAccept(unused -> {});
@@ -256,24 +257,22 @@ public final class MembershipManager {
     private CompletionStage<Members> remove(NodeId node, boolean force, boolean permanent) {
         Optional<LogState> current = stateIfLeader();
         if (current.isEmpty()) {
-            return CompletableFuture.failedFuture(refused(self.describe() + " is not the leader"));
+            return refuse(self.describe() + " is not the leader");
         }
         Members members = current.get().committedMembers();
         if (!members.contains(node)) {
             return CompletableFuture.completedFuture(members);
         }
         if (node.equals(self.id())) {
-            return CompletableFuture.failedFuture(
-                    refused(node + " is the leader: run 'shareddb cluster switchover' first"));
+            return refuse(node + " is the leader: run 'shareddb cluster switchover' first");
         }
         if (members.isVoter(node) && !force && !hasQuorumWithout(current.get(), node)) {
-            return CompletableFuture.failedFuture(
-                    refused("without " + node + " only " + countLiveVoters(current.get(), node) + " of "
-                            + (members.voters().size() - 1) + " voters are reachable (expected: more than half)"));
+            return refuse("without " + node + " only " + countLiveVoters(current.get(), node) + " of "
+                    + (members.voters().size() - 1) + " voters are reachable (expected: more than half)");
         }
         Optional<String> shortage = permanent && !force ? findEngineShortage(node) : Optional.empty();
         if (shortage.isPresent()) {
-            return CompletableFuture.failedFuture(refused(shortage.get()));
+            return refuse(shortage.get());
         }
         return applyChange(Kind.REMOVE, node);
     }
@@ -295,9 +294,9 @@ public final class MembershipManager {
             int remaining = members.get().voters().size() - 1;
             long liveVoters = countLiveVoters(current.get(), node);
             if (remaining < settings.size() - 1 && (remaining < 2 || liveVoters < remaining)) {
-                return CompletableFuture.failedFuture(refused("without " + node + " only " + remaining
+                return refuse("without " + node + " only " + remaining
                         + " voters are left, of which " + liveVoters + " are reachable (expected: at least "
-                        + (settings.size() - 1) + ", or two that are both reachable; add voters first)"));
+                        + (settings.size() - 1) + ", or two that are both reachable; add voters first)");
             }
             log.warn("{} will be replaced: {}", node, reason);
         }
@@ -365,7 +364,7 @@ public final class MembershipManager {
     private CompletionStage<Members> applyChange(Kind kind, NodeId node) {
         Optional<LogState> current = stateIfLeader();
         if (current.isEmpty()) {
-            return CompletableFuture.failedFuture(refused(self.describe() + " is not the leader"));
+            return refuse(self.describe() + " is not the leader");
         }
         return raftLog.changeMembers(new MemberChange(
                         kind, node, current.get().committedMembers().index()))
@@ -373,7 +372,7 @@ public final class MembershipManager {
                     if (failure != null) {
                         Throwable cause = Failures.unwrap(failure);
                         throw cause instanceof AppendException || cause instanceof IllegalArgumentException
-                                ? refused(String.valueOf(cause.getMessage()))
+                                ? new OperationException(String.valueOf(cause.getMessage()))
                                 : new CompletionException(cause);
                     }
                     log.info(
@@ -387,12 +386,11 @@ public final class MembershipManager {
                 });
     }
 
-    /** Starts the next pending membership change, if any. Must be called periodically from a single thread. */
-    public void tick() {
-        tick(node -> true);
-    }
-
-    /** Works like {@link #tick()}, but promotes only the learners that {@code promotable} accepts. */
+    /**
+     * Starts the next pending membership change, if any. Must be called periodically from a single thread.
+     *
+     * @param promotable accepts the learners that may be promoted
+     */
     public void tick(Predicate<NodeId> promotable) {
         Optional<LogState> current = logState.get();
         current.map(LogState::members).map(this::newestMembership).ifPresent(directory::applyMembership);

@@ -70,11 +70,11 @@ public record NodeStatus(
                 null);
     }
 
-    /** Returns a copy of this status with {@code addition} appended to the reason. */
+    /** Returns a copy of this status with {@code addition}, which may be empty, appended to the reason. */
     public NodeStatus withAddedReason(String addition) {
         return new NodeStatus(
                 state,
-                reason.isEmpty() ? addition : reason + "; " + addition,
+                reason.isEmpty() || addition.isEmpty() ? reason + addition : reason + "; " + addition,
                 epoch,
                 leader,
                 writable,

@@ -7,7 +7,7 @@ import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.member.RecoveryPlan;
 import io.shareddb.cluster.member.StateStore;
-import io.shareddb.cluster.role.PendingReseed;
+import io.shareddb.cluster.role.reconcile.PersistentRoleState;
 import io.shareddb.log.LogCorruptException;
 import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
@@ -43,7 +43,7 @@ public final class Survivor implements AutoCloseable {
     /**
      * Opens a node's files and reads its entire log.
      *
-     * @param place the human-readable location of the files
+     * @param location the human-readable location of the files
      * @param store the node's persistent state
      * @param logDirectory the directory of the Raft log, which must not be running
      * @param archiveDirectory the directory of the log's indexes
@@ -51,7 +51,7 @@ public final class Survivor implements AutoCloseable {
      * @throws RecoveryException if the node was not a cluster member, or its log is unusable
      */
     public static Survivor open(
-            String place,
+            String location,
             StateStore store,
             Path logDirectory,
             Path archiveDirectory,
@@ -59,20 +59,20 @@ public final class Survivor implements AutoCloseable {
             throws IOException {
         Membership membership = LocalNode.lastMembership(store)
                 .orElseThrow(() -> new RecoveryException(
-                        place + " is not the directory of a cluster member: the node never joined a cluster, or was"
+                        location + " is not the directory of a cluster member: the node never joined a cluster, or was"
                                 + " removed from it"));
         try {
             OfflineLog log = OfflineLog.open(logDirectory);
             try {
                 OfflineHistory history = new OfflineHistory(archiveDirectory, families, log.latestSnapshot());
                 log.read(history);
-                return new Survivor(place, store, membership, log, history);
+                return new Survivor(location, store, membership, log, history);
             } catch (IOException | RuntimeException e) {
                 log.close();
                 throw e;
             }
         } catch (LogCorruptException e) {
-            throw new RecoveryException(place + ": its Raft log cannot be used: " + e.getMessage());
+            throw new RecoveryException(location + ": its Raft log cannot be used: " + e.getMessage());
         }
     }
 
@@ -126,7 +126,8 @@ public final class Survivor implements AutoCloseable {
                 .anyMatch(member -> member.id().equals(id()) && member.kind() == NodeKind.WITNESS);
         Optional<String> engineProblem = witness
                 ? Optional.of("it is a witness, without an engine")
-                : PendingReseed.readReason(store).map(reason -> "its engine must be reseeded (" + reason + ")");
+                : Optional.ofNullable(new PersistentRoleState(store).reseedReason())
+                        .map(reason -> "its engine must be reseeded (" + reason + ")");
         boolean logComplete = log.firstIndex() <= 1 && membership.adopted() == null;
         return engineProblem
                 .filter(problem -> !logComplete)

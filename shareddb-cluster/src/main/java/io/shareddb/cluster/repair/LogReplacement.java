@@ -49,7 +49,7 @@ public final class LogReplacement {
     private final Consumer<LogReplacedException> onReplaced;
     private final AtomicBoolean requestInFlight = new AtomicBoolean();
     private final AtomicBoolean completed = new AtomicBoolean();
-    private volatile Optional<String> wanted;
+    private volatile Optional<String> requestReason;
     private volatile String waitReason = "looking for the leader";
 
     /**
@@ -70,7 +70,7 @@ public final class LogReplacement {
         this.removalClient = removalClient;
         this.stepDown = stepDown;
         this.onReplaced = onReplaced;
-        this.wanted = localNode.replacementReason();
+        this.requestReason = localNode.replacementReason();
     }
 
     /**
@@ -78,11 +78,11 @@ public final class LogReplacement {
      * reason.
      */
     public void request(String reason) {
-        if (wanted.isPresent()) {
+        if (requestReason.isPresent()) {
             return;
         }
         log.warn("{} will rejoin the cluster under a new id: {}", localNode.id(), reason);
-        wanted = Optional.of(reason);
+        requestReason = Optional.of(reason);
         persistRequest(reason);
     }
 
@@ -98,18 +98,18 @@ public final class LogReplacement {
 
     /** Returns whether a replacement is in progress. */
     public boolean isRequested() {
-        return wanted.isPresent();
+        return requestReason.isPresent();
     }
 
     /** Returns a human-readable status of the replacement, or empty if none is in progress. */
     public Optional<String> status() {
-        return wanted.map(
+        return requestReason.map(
                 reason -> "rejoining with a new id and an empty Raft log, because " + reason + ": " + waitReason);
     }
 
     /** Performs the next step. Must be called periodically from a single thread. */
     public void tick() {
-        Optional<String> reason = wanted;
+        Optional<String> reason = requestReason;
         if (reason.isEmpty() || completed.get() || !persistRequest(reason.get())) {
             return;
         }
@@ -157,7 +157,7 @@ public final class LogReplacement {
         try {
             NodeId newId = localNode.rotateId();
             onReplaced.accept(new LogReplacedException(
-                    localNode.id() + " was removed and rejoins as " + newId + ": " + wanted.orElse("")));
+                    localNode.id() + " was removed and rejoins as " + newId + ": " + requestReason.orElse("")));
         } catch (StateException e) {
             completed.set(false); // The disk write failed, so retry later.
             setWaitReason(String.valueOf(e.getMessage()));

@@ -164,7 +164,7 @@ public final class SnapshotInstaller {
             try {
                 in.close();
             } catch (IOException e) {
-                log.debug("closing a copy that is given up: {}", e.toString());
+                log.debug("cannot close an aborted snapshot transfer: {}", e.toString());
             }
         }
     }

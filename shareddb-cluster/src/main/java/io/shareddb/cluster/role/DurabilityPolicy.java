@@ -36,27 +36,27 @@ final class DurabilityPolicy {
      */
     private static final Duration MIN_SYNCED_PERIOD = Duration.ofSeconds(10);
 
-    private final RoleDependencies parts;
-    private final PersistentRoleState plan;
+    private final RoleDependencies dependencies;
+    private final PersistentRoleState savedState;
     private final RoleExecutor executor;
     private boolean relaxed; // Whether the engine leads without syncing.
     private long relaxNotBeforeNanos;
 
-    DurabilityPolicy(RoleDependencies parts, PersistentRoleState plan, RoleExecutor executor) {
+    DurabilityPolicy(RoleDependencies dependencies, PersistentRoleState savedState, RoleExecutor executor) {
         this.executor = executor;
-        this.parts = parts;
-        this.plan = plan;
+        this.dependencies = dependencies;
+        this.savedState = savedState;
     }
 
     /** Returns whether the engine has unsynced data that a power loss could destroy. */
     boolean hasUnsyncedData() {
-        return plan.unsyncedBootId() != null;
+        return savedState.unsyncedBootId() != null;
     }
 
     /** Returns whether the machine has rebooted with unsynced data, so that the engine's files cannot be trusted. */
     boolean lostUnsyncedData() {
-        String bootId = plan.unsyncedBootId();
-        return bootId != null && !bootId.equals(parts.bootId());
+        String bootId = savedState.unsyncedBootId();
+        return bootId != null && !bootId.equals(dependencies.bootId());
     }
 
     /** Resets this policy after a promotion. A new leader starts by syncing each commit. */
@@ -71,7 +71,7 @@ final class DurabilityPolicy {
      * @param leadershipDuration how long this node has been the leader
      */
     void poll(Engine engine, Duration leadershipDuration) {
-        if (!parts.engine().isManaged() || parts.bootId().isEmpty()) {
+        if (!dependencies.engine().isManaged() || dependencies.bootId().isEmpty()) {
             return;
         }
         try {
@@ -79,7 +79,7 @@ final class DurabilityPolicy {
             if (relaxed && !safe) {
                 resumeSyncing(engine);
             } else if (!relaxed && safe && executor.nanoTime() - relaxNotBeforeNanos >= 0) {
-                plan.markUnsynced(parts.bootId());
+                savedState.markUnsynced(dependencies.bootId());
                 relaxed = true;
                 engine.syncCommits(false);
             }
@@ -103,10 +103,10 @@ final class DurabilityPolicy {
      * because their sender may have led since.
      */
     private boolean enoughVotersAreSynced(Duration leadershipDuration) {
-        LogState state = parts.log().state();
-        List<PeerStatus> peers = parts.peers().get();
+        LogState state = dependencies.log().state();
+        List<PeerStatus> peers = dependencies.peers().get();
         long possiblyUnsynced = state.voters().stream()
-                .filter(voter -> !voter.equals(parts.selfId()))
+                .filter(voter -> !voter.equals(dependencies.selfId()))
                 .filter(voter -> peers.stream().noneMatch(peer -> isFollowing(peer, voter, leadershipDuration)))
                 .count();
         int toleratedFailures = (state.voters().size() - 1) / 2;
@@ -128,11 +128,12 @@ final class DurabilityPolicy {
      */
     void syncPending() {
         if (hasUnsyncedData()) {
-            parts.engine()
+            dependencies
+                    .engine()
                     .data()
                     .orElseThrow(() -> new EngineException("cannot sync the files of an external engine"))
                     .sync();
-            plan.markSynced();
+            savedState.markSynced();
         }
     }
 
@@ -146,7 +147,7 @@ final class DurabilityPolicy {
         } catch (RuntimeException e) {
             log.warn(
                     "{}: cannot sync the engine's files; a power loss now would require a reseed: {}",
-                    parts.selfId(),
+                    dependencies.selfId(),
                     FailureText.of(e),
                     EngineException.ifUnexpected(e));
         }

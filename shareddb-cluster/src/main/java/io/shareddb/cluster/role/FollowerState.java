@@ -48,12 +48,12 @@ final class FollowerState {
     }
 
     private final RoleContext context;
-    private final PersistentRoleState plan;
+    private final PersistentRoleState savedState;
     private final CommitHorizonCheck commitHorizon;
     private final LeadershipTransfer transfer;
     private final Reseeding reseeding;
     private final DurabilityPolicy durability;
-    private final EngineHealthMonitor watch;
+    private final EngineHealthMonitor health;
     private final Reconciler reconciler;
     private final BackOff reconcileBackOff;
     private final ApplierStops applierStops = new ApplierStops();
@@ -64,26 +64,26 @@ final class FollowerState {
 
     FollowerState(
             RoleContext context,
-            PersistentRoleState plan,
+            PersistentRoleState savedState,
             CommitHorizonCheck commitHorizon,
             Adoption adoption,
             LeadershipTransfer transfer,
             Reseeding reseeding,
             DurabilityPolicy durability) {
         this.context = context;
-        this.plan = plan;
+        this.savedState = savedState;
         this.commitHorizon = commitHorizon;
         this.transfer = transfer;
         this.reseeding = reseeding;
         this.durability = durability;
-        this.watch = new EngineHealthMonitor(context.executor(), context.parts().archive());
-        RoleDependencies parts = context.parts();
+        this.health = new EngineHealthMonitor(context.executor(), context.archive());
+        RoleDependencies dependencies = context.dependencies();
         this.reconciler = new Reconciler(
-                parts.selfId(),
-                parts.engine(),
-                parts.archive(),
+                dependencies.selfId(),
+                dependencies.engine(),
+                dependencies.archive(),
                 context.settings().replayLimit(),
-                plan,
+                savedState,
                 commitHorizon,
                 adoption);
         this.reconcileBackOff = context.newBackOff();
@@ -104,14 +104,14 @@ final class FollowerState {
     }
 
     /** Counts a failed promotion of an engine that is ahead of the log. */
-    void failedPromotions() {
+    void recordFailedPromotion() {
         failedPromotions += isAhead() ? 1 : 0;
     }
 
     /** Records a completed promotion. Any transactions by which the engine was ahead are now in the history. */
     void onPromoted() {
         if (isAhead()) {
-            plan.aheadGtid(null);
+            savedState.setLastAheadTransaction(null);
             dataState = DataState.VERIFIED;
         }
         failedPromotions = 0;
@@ -124,21 +124,21 @@ final class FollowerState {
 
     /** Returns the engine's progress at the last poll. Thread-safe. */
     Progress progress() {
-        return watch.progress();
+        return health.progress();
     }
 
     /** Returns whether the engine has been unresponsive for so long that other nodes should take over its work. */
     boolean isUnresponsive() {
-        return watch.isUnresponsive(context.settings().failoverTimeout());
+        return health.isUnresponsive(context.settings().failoverTimeout());
     }
 
     /** Returns whether the applier has pending work, but has not finished a transaction for a long time. */
     boolean isStalled() {
-        return isReconciled() && watch.isStalled();
+        return isReconciled() && health.isStalled();
     }
 
     String stallMessage() {
-        return "the applier has not finished transaction " + (watch.progress().seq() + 1) + " within "
+        return "the applier has not finished transaction " + (health.progress().seq() + 1) + " within "
                 + EngineHealthMonitor.STALL_TIMEOUT.toSeconds()
                 + " s: the transaction is large, or a session on this engine holds a lock";
     }
@@ -151,13 +151,13 @@ final class FollowerState {
 
     /** Returns whether the engine has been unresponsive for so long that it should be restarted. */
     boolean isHung() {
-        return watch.isUnresponsive(context.settings().killTimeout());
+        return health.isUnresponsive(context.settings().killTimeout());
     }
 
     /** Returns why the applier stopped, or null while it is running. */
     @Nullable
     String applierStopReason() {
-        return watch.stopReason();
+        return health.stopReason();
     }
 
     /**
@@ -167,39 +167,36 @@ final class FollowerState {
      * @param onResponse called when the engine has responded
      */
     void poll(boolean following, Runnable onResponse) {
-        watch.poll(context.runner().engine(), following && !isAhead(), onResponse, context.wake());
+        health.poll(context.supervisor().engine(), following && !isAhead(), onResponse, context.wake());
     }
 
     /** Switches between serial and parallel apply, based on lag. Called when the engine has reported its progress. */
     void tuneApplier() {
-        if (isAhead() || watch.stopReason() != null) {
+        if (isAhead() || health.stopReason() != null) {
             return;
         }
-        long applied = watch.progress().seq();
-        long committed = context.parts().archive().committed().seq();
-        applyTuner.sample(context.executor().nanoTime(), committed, applied).ifPresent(parallel -> {
+        long applied = health.progress().seq();
+        long committed = context.archive().committed().seq();
+        applyTuner.sample(context.nanoTime(), committed, applied).ifPresent(parallel -> {
             log.info(
                     "{} applies transactions {}: seq={} committed={}",
-                    context.parts().selfId(),
+                    context.selfId(),
                     parallel ? "in parallel" : "serially",
                     applied,
                     committed);
             try {
-                context.runner().engine().applyInParallel(parallel);
+                context.supervisor().engine().applyInParallel(parallel);
             } catch (RuntimeException e) { // The next poll detects the stopped applier and restarts it.
-                log.warn(
-                        "{}: cannot change the applier's mode: {}",
-                        context.parts().selfId(),
-                        FailureText.of(e));
+                log.warn("{}: cannot change the applier's mode: {}", context.selfId(), FailureText.of(e));
             }
-            watch.onApplierRestarted();
+            health.onApplierRestarted();
         });
     }
 
     /** Discards everything known about the engine, because its process has stopped or been replaced. */
     void reset() {
         dataState = DataState.UNVERIFIED;
-        watch.reset();
+        health.reset();
         commitHorizon.restart();
     }
 
@@ -207,7 +204,7 @@ final class FollowerState {
     void invalidate() {
         dataState = DataState.UNVERIFIED;
         commitHorizon.restart();
-        watch.onFollowStarted();
+        health.onFollowStarted();
     }
 
     /** Reconciles an engine that neither follows nor leads, and returns whether another step is due immediately. */
@@ -223,23 +220,23 @@ final class FollowerState {
             context.statusReason().set(problem);
             log.warn(
                     "{}: {} (failures={})",
-                    context.parts().selfId(),
+                    context.selfId(),
                     problem,
                     reconcileBackOff.failures(),
                     EngineException.ifUnexpected(e));
             reseeding.requestIfDiverged(e);
             if (reconcileBackOff.failures() % context.settings().failureThreshold() == 0
-                    && context.runner().isReady()) {
-                context.runner().kill(); // A restart may fix the problem.
+                    && context.supervisor().isReady()) {
+                context.supervisor().kill(); // A restart may fix the problem.
             }
             return true;
         }
     }
 
     private boolean reconcile(RoleInputs.Snapshot inputs) {
-        Engine engine = context.runner().engine();
+        Engine engine = context.supervisor().engine();
         EngineState state = engine.state();
-        Reconciliation result = reconciler.reconcile(state, context.runner().startedEmpty(), inputs.isLeader());
+        Reconciliation result = reconciler.reconcile(state, context.supervisor().startedEmpty(), inputs.isLeader());
         if (result instanceof Reconciliation.Wait wait) {
             context.statusReason().set(wait.reason());
             transfer.stepDown(inputs, wait.reason());
@@ -256,32 +253,32 @@ final class FollowerState {
         if (crashesOnNextTransaction(follow.from())) {
             return reseeding.isPending();
         }
-        state.originated().ifPresent(gtid -> plan.markVerified(gtid.text()));
+        state.originated().ifPresent(last -> savedState.markVerified(last.text()));
         durability.syncPending();
-        engine.follow(context.parts().relay().get(), follow.from());
+        engine.follow(context.dependencies().relay().get(), follow.from());
         dataState = DataState.VERIFIED;
         applyTuner.reset();
         context.statusReason().clear();
-        watch.onFollowStarted(state);
-        context.runner().markFollowing();
+        health.onFollowStarted(state);
+        context.supervisor().markFollowing();
         reconcileBackOff.reset();
-        log.info("{} follows from {}", context.parts().selfId(), follow.from().text());
+        log.info("{} follows from {}", context.selfId(), follow.from().text());
         return true;
     }
 
     /** Returns whether the engine must not follow now, because it crashes on the transaction after {@code from}. */
     private boolean crashesOnNextTransaction(EnginePosition from) {
-        TransactionArchive archive = context.parts().archive();
+        TransactionArchive archive = context.archive();
         long seq = archive.resolve(from).nextSeq();
         if (seq > archive.committed().seq()) {
             crashes.reset(); // There was nothing to apply.
             return false;
         }
-        if (crashes.detectRepeatedCrash(seq, context.runner().exitCount())) {
+        if (crashes.detectRepeatedCrash(seq, context.supervisor().exitCount())) {
             String reason = "the engine exited "
                     + (crashes.consecutiveCrashes() == 1 ? "once" : crashes.consecutiveCrashes() + " times")
                     + " before it had applied " + describe(archive, seq);
-            log.warn("{}: {}", context.parts().selfId(), reason);
+            log.warn("{}: {}", context.selfId(), reason);
             context.statusReason().set(reason);
             if (crashes.needsReseed()) {
                 crashes.reset();
@@ -297,7 +294,7 @@ final class FollowerState {
             TransactionRecord next = cursor.next(Duration.ZERO);
             return next == null
                     ? "seq=" + seq
-                    : context.parts().engine().family().describe(next);
+                    : context.dependencies().engine().family().describe(next);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return "seq=" + seq;
@@ -312,55 +309,47 @@ final class FollowerState {
             reseeding.request(aheadResult.description() + " and cannot be appended to it");
             return true;
         }
-        state.originated().ifPresent(last -> plan.aheadGtid(last.text()));
+        state.originated().ifPresent(last -> savedState.setLastAheadTransaction(last.text()));
         dataState = DataState.AHEAD;
         reconcileBackOff.reset();
         context.statusReason().set(aheadResult.description() + ": this node was the last leader and is appending it");
         log.warn(
                 "{}: {}; appending it, because this node was the last leader",
-                context.parts().selfId(),
+                context.selfId(),
                 aheadResult.description());
         return true;
-    }
-
-    /** Returns whether the applier has stopped. */
-    boolean applierStopped() {
-        return watch.stopReason() != null;
     }
 
     /**
      * Recovers from a stopped applier. Repeated stops escalate from a retry to an engine restart and then to a reseed.
      */
     void recoverApplier() {
-        String stopReason = watch.stopReason();
-        if (watch.hasErrantTransaction()) { // The errant commit would hold its locks forever. A restart rolls it back.
-            log.warn("{}: {}; restarting the engine", context.parts().selfId(), stopReason);
+        String stopReason = health.stopReason();
+        if (health.hasErrantTransaction()) { // The errant commit would hold its locks forever. A restart rolls it back.
+            log.warn("{}: {}; restarting the engine", context.selfId(), stopReason);
             dataState = DataState.UNVERIFIED;
-            watch.onFollowStarted();
-            context.runner().kill();
+            health.onFollowStarted();
+            context.supervisor().kill();
             return;
         }
-        long seq = watch.progress().seq();
+        long seq = health.progress().seq();
         int stopCount = applierStops.recordStop(seq);
-        String reason = "the applier stopped at " + describe(context.parts().archive(), seq + 1) + ": " + stopReason;
-        log.warn("{}: {} (times={})", context.parts().selfId(), reason, stopCount);
+        String reason = "the applier stopped at " + describe(context.archive(), seq + 1) + ": " + stopReason;
+        log.warn("{}: {} (times={})", context.selfId(), reason, stopCount);
         if (applierStops.needsReseed()) {
             reseeding.requestForApplier(seq, reason + RESEED_ADVICE);
         }
         dataState = DataState.UNVERIFIED;
-        watch.onFollowStarted();
+        health.onFollowStarted();
         if (!applierStops.isFirst()) { // Something in the engine, such as a stuck commit, may block the applier.
-            context.runner().kill();
+            context.supervisor().kill();
             return;
         }
         try {
-            context.runner().engine().stopFollowing();
+            context.supervisor().engine().stopFollowing();
         } catch (RuntimeException e) {
-            log.warn(
-                    "{}: cannot stop the applier; killing the engine: {}",
-                    context.parts().selfId(),
-                    FailureText.of(e));
-            context.runner().kill();
+            log.warn("{}: cannot stop the applier; killing the engine: {}", context.selfId(), FailureText.of(e));
+            context.supervisor().kill();
         }
     }
 

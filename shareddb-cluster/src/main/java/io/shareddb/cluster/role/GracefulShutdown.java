@@ -39,11 +39,11 @@ final class GracefulShutdown {
         boolean clean =
                 !leader.isWritable() || (transfer.isFinished() ? transfer.closedCleanly() : tryCloseForWrites());
         leader.shutDown();
-        context.parts().snapshotInstaller().cancel();
+        context.dependencies().snapshotInstaller().cancel();
         if (clean) {
-            context.runner().stop(context.settings().stopTimeout());
+            context.supervisor().stop(context.settings().stopTimeout());
         } else {
-            context.runner().kill();
+            context.supervisor().kill();
         }
         durability.trySyncPending();
         return true;
@@ -51,7 +51,9 @@ final class GracefulShutdown {
 
     private boolean tryCloseForWrites() {
         try {
-            return context.runner().engine().closeForWrites(context.settings().fenceTimeout());
+            return context.supervisor()
+                    .engine()
+                    .closeForWrites(context.settings().fenceTimeout());
         } catch (EngineException e) {
             return false;
         }

@@ -36,7 +36,7 @@ final class LeaderState {
     private final FollowerState follower;
     private final Reseeding reseeding;
     private final DurabilityPolicy durability;
-    private final GroupCommitTuner grouping;
+    private final GroupCommitTuner groupCommit;
     private @Nullable Promotion promotion;
     private long openingSinceNanos;
     private long capturedIndex;
@@ -55,7 +55,7 @@ final class LeaderState {
         this.follower = follower;
         this.reseeding = reseeding;
         this.durability = durability;
-        this.grouping = new GroupCommitTuner(context.executor());
+        this.groupCommit = new GroupCommitTuner(context.executor());
     }
 
     /** Returns the current promotion, whether complete or not, or null if none was started. */
@@ -73,7 +73,9 @@ final class LeaderState {
     /** Returns whether clients may write to the engine. */
     boolean isWritable() {
         Promotion current = promotion;
-        return current != null && current.openedForWrites() && context.runner().isReady();
+        return current != null
+                && current.openedForWrites()
+                && context.supervisor().isReady();
     }
 
     /**
@@ -91,18 +93,16 @@ final class LeaderState {
         if (failure != null && failure.term() == inputs.leadingTerm()) {
             // A restarted engine may succeed.
             boolean engineRestarted =
-                    failure.engineGeneration() != context.runner().generation();
-            long remainingNanos = engineRestarted
-                    ? 0
-                    : failure.retryAtNanos() - context.executor().nanoTime();
+                    failure.engineGeneration() != context.supervisor().generation();
+            long remainingNanos = engineRestarted ? 0 : failure.retryAtNanos() - context.nanoTime();
             if (remainingNanos > 0 && !transfer.candidates().isEmpty()) {
                 transfer.stepDown(inputs, context.statusReason().text());
-                context.executor().schedule(Duration.ofNanos(remainingNanos), context.wake());
+                context.wakeAfter(Duration.ofNanos(remainingNanos));
                 return false;
             }
-            LogState state = context.parts().log().state();
+            LogState state = context.dependencies().log().state();
             if (state.commitIndex() < state.lastIndex()) { // Entries from the last attempt are not committed yet.
-                context.executor().schedule(RECHECK_DELAY, context.wake());
+                context.wakeAfter(RECHECK_DELAY);
                 return false;
             }
         }
@@ -111,15 +111,15 @@ final class LeaderState {
         }
         promotion = new Promotion(
                 inputs.leadingTerm(),
-                context.parts(),
-                context.runner().engine(),
+                context.dependencies(),
+                context.supervisor().engine(),
                 follower.isAhead(),
-                context.executor().nanoTime(),
+                context.nanoTime(),
                 context.wake());
-        openingSinceNanos = context.executor().nanoTime();
+        openingSinceNanos = context.nanoTime();
         Duration timeout =
                 follower.isAhead() ? openTimeout() : context.settings().catchUpTimeout();
-        context.executor().schedule(timeout, context.wake());
+        context.wakeAfter(timeout);
         return true;
     }
 
@@ -139,8 +139,8 @@ final class LeaderState {
         }
         Promotion.Step step = current.nextStep();
         if (step == Promotion.Step.STOP_FOLLOWING) { // The remaining steps do not depend on the engine's lag.
-            openingSinceNanos = context.executor().nanoTime();
-            context.executor().schedule(openTimeout(), context.wake());
+            openingSinceNanos = context.nanoTime();
+            context.wakeAfter(openTimeout());
         }
         try {
             boolean hasMoreSteps = current.advance();
@@ -151,7 +151,7 @@ final class LeaderState {
         } catch (RuntimeException e) {
             log.warn(
                     "{} cannot lead: {} (term={} step={})",
-                    context.parts().selfId(),
+                    context.selfId(),
                     FailureText.of(e),
                     current.term(),
                     step,
@@ -177,14 +177,14 @@ final class LeaderState {
         transfer.onPromoted();
         lastFailure = null;
         openTimeouts = 0;
-        grouping.reset();
+        groupCommit.reset();
         durability.reset();
-        leadingSinceNanos = context.executor().nanoTime();
+        leadingSinceNanos = context.nanoTime();
         log.info(
                 "{} is the leader: epoch={} seq={} after={}ms",
-                context.parts().selfId(),
+                context.selfId(),
                 current.term(),
-                context.parts().archive().committed().seq(),
+                context.archive().committed().seq(),
                 context.millisSince(current.startedNanos()));
     }
 
@@ -203,13 +203,13 @@ final class LeaderState {
             return "leadership of term " + current.term() + " was lost";
         }
         if (!follower.isReconciled()) {
-            return context.runner().failureReason().isEmpty()
+            return context.supervisor().failureReason().isEmpty()
                     ? "the engine exited"
-                    : context.runner().failureReason();
+                    : context.supervisor().failureReason();
         }
-        Throwable captureLost = current.captureFailure();
-        if (captureLost != null) {
-            return "the binlog capture ended: " + captureLost.getMessage();
+        Throwable captureFailure = current.captureFailure();
+        if (captureFailure != null) {
+            return "the binlog capture ended: " + captureFailure.getMessage();
         }
         if (follower.isUnresponsive() && !transfer.candidates().isEmpty()) {
             return follower.unresponsiveMessage();
@@ -222,7 +222,7 @@ final class LeaderState {
         return follower.isStalled()
                         && transfer.candidates().stream()
                                 .anyMatch(other -> SuccessorSelector.isReady(
-                                        other, context.parts().peers().get()))
+                                        other, context.dependencies().peers().get()))
                 ? follower.stallMessage()
                 : null;
     }
@@ -234,12 +234,12 @@ final class LeaderState {
         if (!current.stoppedFollowing() && reasonToYield() != null) {
             return reasonToYield();
         }
-        long index = context.parts().archive().committed().logIndex();
+        long index = context.archive().committed().logIndex();
         if (current.nextStep() == Promotion.Step.AWAIT_CAPTURED
                 && index != capturedIndex) { // A large backlog is making progress, so restart the timeout.
             capturedIndex = index;
-            openingSinceNanos = context.executor().nanoTime();
-            context.executor().schedule(openTimeout(), context.wake());
+            openingSinceNanos = context.nanoTime();
+            context.wakeAfter(openTimeout());
         }
         return hasTimedOut(current)
                 ? "not writable after " + timeout(current).toMillis() + "ms, at " + current.nextStep()
@@ -248,7 +248,7 @@ final class LeaderState {
 
     private boolean hasTimedOut(Promotion current) {
         long sinceNanos = current.stoppedFollowing() ? openingSinceNanos : current.startedNanos();
-        return context.executor().nanoTime() - sinceNanos >= timeout(current).toNanos();
+        return context.nanoTime() - sinceNanos >= timeout(current).toNanos();
     }
 
     private Duration timeout(Promotion current) {
@@ -278,17 +278,17 @@ final class LeaderState {
         context.statusReason().set(reason);
         transfer.onLeadershipLost(inputs, reason);
         context.publish().run();
-        log.info("{} is no longer the leader: term={} {}", context.parts().selfId(), former.term(), reason);
+        log.info("{} is no longer the leader: term={} {}", context.selfId(), former.term(), reason);
         reseeding.requestIfDiverged(former.captureFailure());
         if (inputs.leadingTerm() == former.term()) {
-            follower.failedPromotions();
-            long retryAtNanos = context.executor().nanoTime() + STEP_DOWN_PERIOD.toNanos();
-            lastFailure =
-                    new Failure(former.term(), retryAtNanos, context.runner().generation());
+            follower.recordFailedPromotion();
+            long retryAtNanos = context.nanoTime() + STEP_DOWN_PERIOD.toNanos();
+            lastFailure = new Failure(
+                    former.term(), retryAtNanos, context.supervisor().generation());
             boolean engineLost =
-                    !context.runner().isReady() || former.captureFailure() != null || follower.isUnresponsive();
+                    !context.supervisor().isReady() || former.captureFailure() != null || follower.isUnresponsive();
             Duration leadershipDuration =
-                    Duration.ofNanos(former.isDone() ? context.executor().nanoTime() - leadingSinceNanos : 0);
+                    Duration.ofNanos(former.isDone() ? context.nanoTime() - leadingSinceNanos : 0);
             transfer.onLeaderFailure(leadershipDuration, engineLost);
             if (engineLost) {
                 transfer.stepDownWithoutEngine(inputs, reason);
@@ -302,7 +302,7 @@ final class LeaderState {
         }
         follower.invalidate();
         if (follower.isUnresponsive() || !makeReadOnly(former)) {
-            context.runner().kill();
+            context.supervisor().kill();
         }
     }
 
@@ -312,21 +312,16 @@ final class LeaderState {
      */
     private boolean makeReadOnly(Promotion former) {
         try {
-            Engine engine = context.runner().engine();
+            Engine engine = context.supervisor().engine();
             if (former.openedForWrites()
                     && !engine.closeForWrites(context.settings().fenceTimeout())) {
-                log.info(
-                        "{}: commits are stuck in the engine; killing the engine to discard them",
-                        context.parts().selfId());
+                log.info("{}: commits are stuck in the engine; killing the engine to discard them", context.selfId());
                 return false;
             }
             engine.prepare();
             return true;
         } catch (EngineException e) {
-            log.warn(
-                    "{}: the engine did not become read-only; killing it: {}",
-                    context.parts().selfId(),
-                    FailureText.of(e));
+            log.warn("{}: the engine did not become read-only; killing it: {}", context.selfId(), FailureText.of(e));
             return false;
         }
     }
@@ -345,10 +340,10 @@ final class LeaderState {
      */
     void poll() {
         Promotion current = promotion;
-        if (current != null && current.isDone() && context.runner().isReady()) {
-            Engine engine = context.runner().engine();
-            grouping.sample(context.parts().clients().pollWriterCount(), engine);
-            durability.poll(engine, Duration.ofNanos(context.executor().nanoTime() - leadingSinceNanos));
+        if (current != null && current.isDone() && context.supervisor().isReady()) {
+            Engine engine = context.supervisor().engine();
+            groupCommit.sample(context.dependencies().clients().pollWriterCount(), engine);
+            durability.poll(engine, Duration.ofNanos(context.nanoTime() - leadingSinceNanos));
         }
     }
 }

@@ -42,7 +42,8 @@ final class LeadershipTransfer {
     private static final int MAX_ATTEMPTS = 5;
 
     /**
-     * After leading this long, a node resets the restart back-off: it has outlasted whatever made its predecessor fail.
+     * A leader that fails after this long resets the restart back-off, because its failure is unrelated to the previous
+     * leader's.
      */
     private static final Duration STABLE_LEADERSHIP = Duration.ofSeconds(10);
 
@@ -83,10 +84,10 @@ final class LeadershipTransfer {
         GONE
     }
 
-    private final RoleDependencies parts;
+    private final RoleDependencies dependencies;
     private final RoleSettings settings;
     private final RoleExecutor executor;
-    private final EngineSupervisor runner;
+    private final EngineSupervisor supervisor;
     private final Adoption adoption;
     private final Runnable wake;
     private final Runnable publish;
@@ -114,17 +115,17 @@ final class LeadershipTransfer {
      * @param publish publishes the current role
      */
     LeadershipTransfer(
-            RoleDependencies parts,
+            RoleDependencies dependencies,
             RoleSettings settings,
             RoleExecutor executor,
-            EngineSupervisor runner,
+            EngineSupervisor supervisor,
             Adoption adoption,
             Runnable wake,
             Runnable publish) {
-        this.parts = parts;
+        this.dependencies = dependencies;
         this.settings = settings;
         this.executor = executor;
-        this.runner = runner;
+        this.supervisor = supervisor;
         this.adoption = adoption;
         this.wake = wake;
         this.publish = publish;
@@ -169,7 +170,9 @@ final class LeadershipTransfer {
     /** Returns the voters that can take over, best first. */
     List<NodeId> candidates() {
         return adoption.eligibleLeaders(SuccessorSelector.candidates(
-                parts.selfId(), parts.log().state(), parts.peers().get()));
+                dependencies.selfId(),
+                dependencies.log().state(),
+                dependencies.peers().get()));
     }
 
     /** Returns why this node should leave leadership to another candidate, or empty if it may lead. */
@@ -178,10 +181,10 @@ final class LeadershipTransfer {
             return Optional.of("the node is drained");
         }
         return SuccessorSelector.findVersionProblem(
-                runner.info(),
-                parts.selfId(),
-                parts.log().state(),
-                parts.peers().get());
+                supervisor.info(),
+                dependencies.selfId(),
+                dependencies.log().state(),
+                dependencies.peers().get());
     }
 
     /**
@@ -219,7 +222,8 @@ final class LeadershipTransfer {
         boolean acceptAnyCandidate = executor.nanoTime() - engineDownSinceNanos >= LAST_RESORT_DELAY.toNanos();
         List<NodeId> candidates = candidates().stream()
                 .filter(candidate -> acceptAnyCandidate
-                        || SuccessorSelector.isReady(candidate, parts.peers().get()))
+                        || SuccessorSelector.isReady(
+                                candidate, dependencies.peers().get()))
                 .toList();
         if (!candidates.isEmpty()) {
             stepDown(inputs, reason, candidates);
@@ -247,7 +251,7 @@ final class LeadershipTransfer {
             return;
         }
         NodeId to = candidates.get(transferAttempts++ % candidates.size());
-        log.info("{} transfers leadership to {}: term={} {}", parts.selfId(), to, inputs.leadingTerm(), reason);
+        log.info("{} transfers leadership to {}: term={} {}", dependencies.selfId(), to, inputs.leadingTerm(), reason);
         transfer(to, failure -> {
             if (failure == null) {
                 transferAttempts = 0;
@@ -260,7 +264,8 @@ final class LeadershipTransfer {
 
     private void transfer(NodeId to, Consumer<@Nullable Throwable> completion) {
         transferring = true;
-        parts.log()
+        dependencies
+                .log()
                 .transferLeadership(to, settings.transferTimeout())
                 .whenComplete((unused, failure) -> executor.execute(() -> {
                     transferring = false;
@@ -289,7 +294,7 @@ final class LeadershipTransfer {
         if (!isActive()
                 && target.isPresent()
                 && SuccessorSelector.hasUnwritableDisk(
-                        target.get(), parts.peers().get())) {
+                        target.get(), dependencies.peers().get())) {
             completion.completeExceptionally(
                     new OperationException(target.get() + " cannot lead: its disk is not writable"));
             return;
@@ -373,7 +378,8 @@ final class LeadershipTransfer {
             return;
         }
         activityPollInFlight = true;
-        parts.clients()
+        dependencies
+                .clients()
                 .work()
                 .whenComplete((activity, failure) -> executor.execute(() -> {
                     activityPollInFlight = false;
@@ -389,9 +395,10 @@ final class LeadershipTransfer {
     private void closeWrites(boolean writable) {
         long quiescedMillis = (executor.nanoTime() - phaseSinceNanos) / 1_000_000;
         enter(Phase.CLOSED);
-        if (writable && runner.isReady()) {
+        if (writable && supervisor.isReady()) {
             try { // The capture still acknowledges, so pending commits can finish.
-                clean = runner.engine()
+                clean = supervisor
+                        .engine()
                         .closeForWrites(mode == Mode.LEAVE ? settings.drainTimeout() : settings.fenceTimeout());
             } catch (EngineException e) {
                 clean = false;
@@ -399,7 +406,7 @@ final class LeadershipTransfer {
         }
         log.info(
                 "{} stopped accepting writes: attempts={} quiesced={}ms closed={}ms clean={}",
-                parts.selfId(),
+                dependencies.selfId(),
                 attempt,
                 quiescedMillis,
                 (executor.nanoTime() - phaseSinceNanos) / 1_000_000,
@@ -417,13 +424,14 @@ final class LeadershipTransfer {
         transfer(to, failure -> {
             boolean leadershipLost = phase != Phase.CLOSED; // The loss of leadership was reported first.
             if (failure == null) {
-                log.info("{} transferred leadership to {}", parts.selfId(), to);
+                log.info("{} transferred leadership to {}", dependencies.selfId(), to);
                 if (!leadershipLost) {
                     enter(Phase.GONE);
                 }
                 pendingResult.complete(to);
             } else if (leadershipLost) {
-                Optional<NodeId> leader = parts.log().state().leader().filter(other -> !other.equals(parts.selfId()));
+                Optional<NodeId> leader =
+                        dependencies.log().state().leader().filter(other -> !other.equals(dependencies.selfId()));
                 leader.ifPresent(pendingResult::complete);
                 pendingResult.completeExceptionally(
                         new OperationException("leadership moved, but not to " + to + ": " + failure.getMessage()));
@@ -435,7 +443,7 @@ final class LeadershipTransfer {
 
     /** Fails the switchover, because leadership could not be transferred. */
     private void fail(String reason) {
-        log.warn("{} keeps leadership: {}", parts.selfId(), reason);
+        log.warn("{} keeps leadership: {}", dependencies.selfId(), reason);
         boolean wasClosed = phase == Phase.CLOSED;
         if (mode == Mode.LEAVE) {
             enter(Phase.GONE);
@@ -452,10 +460,13 @@ final class LeadershipTransfer {
 
     private void reopen() {
         try {
-            runner.engine().openForWrites();
+            supervisor.engine().openForWrites();
         } catch (RuntimeException e) {
-            log.warn("{}: cannot make the engine writable again; killing it: {}", parts.selfId(), FailureText.of(e));
-            runner.kill();
+            log.warn(
+                    "{}: cannot make the engine writable again; killing it: {}",
+                    dependencies.selfId(),
+                    FailureText.of(e));
+            supervisor.kill();
         }
     }
 
@@ -468,7 +479,7 @@ final class LeadershipTransfer {
         if (transferring) {
             return; // The transfer's callback completes the result.
         }
-        Optional<NodeId> leader = inputs.leader().filter(node -> !node.equals(parts.selfId()));
+        Optional<NodeId> leader = inputs.leader().filter(node -> !node.equals(dependencies.selfId()));
         if (leader.isPresent()) {
             result.complete(leader.get());
         } else {

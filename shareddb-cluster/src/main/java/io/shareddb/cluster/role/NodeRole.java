@@ -39,16 +39,16 @@ import org.slf4j.LoggerFactory;
 public final class NodeRole implements Role {
     private static final Logger log = LoggerFactory.getLogger(NodeRole.class);
 
-    private final RoleDependencies parts;
+    private final RoleDependencies dependencies;
     private final RoleSettings settings;
     private final RoleExecutor executor;
     private final RoleInputs inputs;
     private final RolePublisher publisher;
-    private final EngineSupervisor runner;
+    private final EngineSupervisor supervisor;
     private final StatusReason statusReason = new StatusReason();
     private final DurabilityPolicy durability;
     private final VariableReplicator variables;
-    private final LeadershipTransfer handOver;
+    private final LeadershipTransfer transfer;
     private final Reseeding reseeding;
     private final FollowerState follower;
     private final LeaderState leader;
@@ -61,27 +61,35 @@ public final class NodeRole implements Role {
      *
      * @param executor the executor, which this role owns from now on
      */
-    public NodeRole(RoleDependencies parts, RoleSettings settings, RoleExecutor executor) {
-        this.parts = parts;
+    public NodeRole(RoleDependencies dependencies, RoleSettings settings, RoleExecutor executor) {
+        this.dependencies = dependencies;
         this.settings = settings;
         this.executor = executor;
         this.inputs = new RoleInputs(this::wake);
-        this.publisher = new RolePublisher(parts.selfId().value());
-        this.runner = new EngineSupervisor(parts.engine(), parts.clients(), executor, settings, this::wake);
-        RoleContext context =
-                new RoleContext(parts, settings, executor, inputs, runner, statusReason, this::wake, this::publish);
-        PersistentRoleState plan = new PersistentRoleState(parts.store());
-        Adoption adoption = new Adoption(parts.selfId(), parts.adopted(), parts.archive());
+        this.publisher = new RolePublisher(dependencies.selfId().value());
+        this.supervisor =
+                new EngineSupervisor(dependencies.engine(), dependencies.clients(), executor, settings, this::wake);
+        RoleContext context = new RoleContext(
+                dependencies, settings, executor, inputs, supervisor, statusReason, this::wake, this::publish);
+        PersistentRoleState savedState = new PersistentRoleState(dependencies.store());
+        Adoption adoption = new Adoption(dependencies.selfId(), dependencies.adopted(), dependencies.archive());
         CommitHorizonCheck commitHorizon = new CommitHorizonCheck(
-                parts.selfId(), parts.log(), parts.archive(), parts.peers(), executor, this::wake);
-        this.durability = new DurabilityPolicy(parts, plan, executor);
+                dependencies.selfId(),
+                dependencies.log(),
+                dependencies.archive(),
+                dependencies.peers(),
+                executor,
+                this::wake);
+        this.durability = new DurabilityPolicy(dependencies, savedState, executor);
         this.variables = new VariableReplicator(executor);
-        this.handOver = new LeadershipTransfer(parts, settings, executor, runner, adoption, this::wake, this::publish);
-        this.reseeding = new Reseeding(context, plan, commitHorizon);
-        this.follower = new FollowerState(context, plan, commitHorizon, adoption, handOver, reseeding, durability);
-        this.leader = new LeaderState(context, handOver, follower, reseeding, durability);
-        this.stateMachine = new RoleStateMachine(context, handOver, follower, leader, reseeding, durability);
-        this.viewBuilder = new RoleViewBuilder(context, handOver, follower, leader, reseeding, durability);
+        this.transfer = new LeadershipTransfer(
+                dependencies, settings, executor, supervisor, adoption, this::wake, this::publish);
+        this.reseeding = new Reseeding(context, savedState, commitHorizon);
+        this.follower =
+                new FollowerState(context, savedState, commitHorizon, adoption, transfer, reseeding, durability);
+        this.leader = new LeaderState(context, transfer, follower, reseeding, durability);
+        this.stateMachine = new RoleStateMachine(context, transfer, follower, leader, reseeding, durability);
+        this.viewBuilder = new RoleViewBuilder(context, transfer, follower, leader, reseeding, durability);
     }
 
     /**
@@ -109,13 +117,13 @@ public final class NodeRole implements Role {
 
     /** Returns the engine's description, or empty before its first start. */
     Optional<EngineInfo> engineInfo() {
-        return runner.info();
+        return supervisor.info();
     }
 
     /** Returns the engine's progress as of the last poll. */
     Progress progress() {
         return publisher.view().writable()
-                ? new Progress(parts.archive().committed().seq(), 0)
+                ? new Progress(dependencies.archive().committed().seq(), 0)
                 : follower.progress();
     }
 
@@ -132,9 +140,9 @@ public final class NodeRole implements Role {
             if (stateMachine.isStopped()
                     || inputs.snapshot().stopping()
                     || !publisher.view().writable()) {
-                result.completeExceptionally(new OperationException(parts.selfId() + " is not the leader"));
+                result.completeExceptionally(new OperationException(dependencies.selfId() + " is not the leader"));
             } else {
-                handOver.startSwitchover(to, mode, result);
+                transfer.startSwitchover(to, mode, result);
             }
         });
         return result;
@@ -151,7 +159,7 @@ public final class NodeRole implements Role {
         executor.execute(() -> {
             String refusal = reseedRefusalReason();
             if (refusal != null) {
-                scheduled.completeExceptionally(new OperationException(parts.selfId() + refusal));
+                scheduled.completeExceptionally(new OperationException(dependencies.selfId() + refusal));
                 return;
             }
             if (!reseeding.isPending()) {
@@ -171,7 +179,7 @@ public final class NodeRole implements Role {
         if (inputs.snapshot().isLeader()) {
             return " is the leader: run 'shareddb cluster switchover' first";
         }
-        return parts.snapshotInstaller().hasDonor()
+        return dependencies.snapshotInstaller().hasDonor()
                 ? null
                 : " cannot be reseeded now: no other node can provide a copy";
     }
@@ -195,11 +203,14 @@ public final class NodeRole implements Role {
         try {
             stop().toCompletableFuture().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException e) {
-            log.warn("{} did not stop gracefully within {}ms; killing its engine", parts.selfId(), timeout.toMillis());
-            parts.engine().kill();
+            log.warn(
+                    "{} did not stop gracefully within {}ms; killing its engine",
+                    dependencies.selfId(),
+                    timeout.toMillis());
+            dependencies.engine().kill();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            parts.engine().kill();
+            dependencies.engine().kill();
         }
         executor.close();
     }
@@ -226,7 +237,7 @@ public final class NodeRole implements Role {
                 wake();
             }
         } catch (RuntimeException e) {
-            log.error("{}: a role transition failed", parts.selfId(), e);
+            log.error("{}: a role transition failed", dependencies.selfId(), e);
             statusReason.set(String.valueOf(e.getMessage()));
             publish();
             executor.schedule(settings.maxBackOff(), this::wake);
@@ -237,7 +248,7 @@ public final class NodeRole implements Role {
         if (stateMachine.isStopped()) {
             return;
         }
-        if (runner.isReady() && !reseeding.isPending()) {
+        if (supervisor.isReady() && !reseeding.isPending()) {
             follower.poll(follower.isReconciled() && !leader.stoppedFollowing(), this::onEngineResponse);
             if (follower.isUnresponsive()
                     || follower.isStalled()
@@ -253,12 +264,12 @@ public final class NodeRole implements Role {
     }
 
     private void onEngineResponse() {
-        if (runner.isReady() && !reseeding.isPending()) {
-            variables.poll(runner.engine());
+        if (supervisor.isReady() && !reseeding.isPending()) {
+            variables.poll(supervisor.engine());
         }
         if (leader.promotion() != null) {
             leader.poll();
-        } else if (follower.isReconciled() && runner.isReady() && !reseeding.isPending()) {
+        } else if (follower.isReconciled() && supervisor.isReady() && !reseeding.isPending()) {
             follower.tuneApplier();
         }
     }
@@ -267,8 +278,8 @@ public final class NodeRole implements Role {
     public CompletionStage<Void> prepareRemoval() {
         return CompletableFuture.runAsync(
                 () -> {
-                    if (runner.isReady() && leader.isWritable()) {
-                        durability.resumeSyncing(runner.engine());
+                    if (supervisor.isReady() && leader.isWritable()) {
+                        durability.resumeSyncing(supervisor.engine());
                     }
                 },
                 executor::execute);
@@ -278,8 +289,8 @@ public final class NodeRole implements Role {
     public CompletionStage<Void> recordVariables() {
         CompletableFuture<Void> recorded = new CompletableFuture<>();
         executor.execute(() -> {
-            if (runner.isReady()) {
-                variables.record(runner.engine()).whenComplete((unused, failure) -> {
+            if (supervisor.isReady()) {
+                variables.record(supervisor.engine()).whenComplete((unused, failure) -> {
                     if (failure == null) {
                         recorded.complete(null);
                     } else {
@@ -297,8 +308,8 @@ public final class NodeRole implements Role {
     public CompletionStage<Void> adoptVariables(EnginePosition position, Duration timeout) {
         return CompletableFuture.completedFuture(position)
                 .thenComposeAsync(
-                        target -> runner.isReady() && !reseeding.isPending()
-                                ? variables.apply(runner.engine(), target, timeout)
+                        target -> supervisor.isReady() && !reseeding.isPending()
+                                ? variables.apply(supervisor.engine(), target, timeout)
                                 : CompletableFuture.completedFuture(null),
                         executor::execute);
     }

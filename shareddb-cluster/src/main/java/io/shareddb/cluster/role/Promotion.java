@@ -44,7 +44,7 @@ final class Promotion {
 
     private final long term;
     private final CommitPoint target;
-    private final RoleDependencies parts;
+    private final RoleDependencies dependencies;
     private final Engine engine;
     private final Runnable wake;
     private final long startedNanos;
@@ -61,16 +61,17 @@ final class Promotion {
      * @param term the term in which this node leads; it has all entries of earlier terms
      * @param ahead whether the engine is ahead of the history, and therefore not following
      */
-    Promotion(long term, RoleDependencies parts, Engine engine, boolean ahead, long startedNanos, Runnable wake) {
+    Promotion(
+            long term, RoleDependencies dependencies, Engine engine, boolean ahead, long startedNanos, Runnable wake) {
         this.term = term;
-        this.parts = parts;
+        this.dependencies = dependencies;
         this.engine = engine;
         this.ahead = ahead;
         this.engineMode = ahead ? EngineMode.DETACHED : EngineMode.FOLLOWING;
         this.nextStep = ahead ? Step.PREPARE : Step.AWAIT_APPLIED;
         this.startedNanos = startedNanos;
         this.wake = wake;
-        this.target = parts.archive().committed();
+        this.target = dependencies.archive().committed();
     }
 
     long term() {
@@ -132,7 +133,7 @@ final class Promotion {
                     captureFailure = cause;
                     wake.run();
                 };
-                capture = parts.captureFactory().connect(term, onFailure);
+                capture = dependencies.captureFactory().connect(term, onFailure);
                 nextStep = Step.OPEN_EPOCH;
             }
             case OPEN_EPOCH -> {
@@ -158,15 +159,16 @@ final class Promotion {
                 nextStep = ahead ? Step.AWAIT_CAPTURED : Step.OPEN_FOR_WRITES;
             }
             case AWAIT_CAPTURED -> {
-                CommitPoint committed = parts.archive().committed();
+                CommitPoint committed = dependencies.archive().committed();
                 if (!isFullyCommitted(engine.state(), committed)) {
-                    var unused = parts.archive().whenSeq(committed.seq() + 1).thenRun(wake);
+                    var unused =
+                            dependencies.archive().whenSeq(committed.seq() + 1).thenRun(wake);
                     return false;
                 }
                 nextStep = Step.OPEN_FOR_WRITES;
             }
             case OPEN_FOR_WRITES -> {
-                parts.clients().beforeWrites(parts.engine());
+                dependencies.clients().beforeWrites(dependencies.engine());
                 engineMode = EngineMode.WRITABLE;
                 engine.openForWrites();
                 nextStep = Step.DONE;
@@ -179,7 +181,7 @@ final class Promotion {
     }
 
     private boolean isFullyCommitted(EngineState state, CommitPoint committed) {
-        return state.originated().map(parts.archive()::isCommitted).orElseGet(() -> state.applied()
+        return state.originated().map(dependencies.archive()::isCommitted).orElseGet(() -> state.applied()
                 .equals(committed.position()));
     }
 

@@ -32,7 +32,7 @@ final class Reseeding {
     private static final Duration DONOR_TIMEOUT = Duration.ofSeconds(15);
 
     private final RoleContext context;
-    private final PersistentRoleState plan;
+    private final PersistentRoleState savedState;
     private final CommitHorizonCheck commitHorizon;
     private final BackOff backOff;
     private long stoppedAtSeq = -1;
@@ -46,27 +46,27 @@ final class Reseeding {
         NEVER
     }
 
-    Reseeding(RoleContext context, PersistentRoleState plan, CommitHorizonCheck commitHorizon) {
+    Reseeding(RoleContext context, PersistentRoleState savedState, CommitHorizonCheck commitHorizon) {
         this.context = context;
-        this.plan = plan;
+        this.savedState = savedState;
         this.commitHorizon = commitHorizon;
         this.backOff = context.newBackOff();
     }
 
     /** Returns whether a reseed is pending. The engine must not be used until it is done. */
     boolean isPending() {
-        return plan.reseedReason() != null;
+        return savedState.reseedReason() != null;
     }
 
     /** Returns the reason for the pending reseed, or null if none is pending. */
     @Nullable
     String reason() {
-        return plan.reseedReason();
+        return savedState.reseedReason();
     }
 
     void request(String reason) {
-        log.warn("{} must be reseeded: {}", context.parts().selfId(), reason);
-        plan.startReseed(reason);
+        log.warn("{} must be reseeded: {}", context.selfId(), reason);
+        savedState.startReseed(reason);
         context.statusReason().set(reason);
     }
 
@@ -107,9 +107,9 @@ final class Reseeding {
      * started.
      */
     boolean requestIfCorrupt(boolean isLeader) {
-        Optional<String> corruption = context.runner().corruptionReason();
+        Optional<String> corruption = context.supervisor().corruptionReason();
         boolean confirmed = corruption.isPresent() && commitHorizon.isSettled(isLeader);
-        if (!confirmed || !(context.parts().snapshotInstaller().hasDonor() || canReplay(true))) {
+        if (!confirmed || !(context.dependencies().snapshotInstaller().hasDonor() || canReplay(true))) {
             return false;
         }
         request(corruption.get());
@@ -130,13 +130,13 @@ final class Reseeding {
         if (!commitHorizon.isSettled(isLeader)) {
             return false;
         }
-        boolean singleVoter = context.parts().log().state().voters().size() == 1;
+        boolean singleVoter = context.dependencies().log().state().voters().size() == 1;
         // No follower has ever applied a single node's log, so that node does not discard its only copy for a replay.
-        if (context.parts().snapshotInstaller().hasDonor() || (!singleVoter && canReplay(true))) {
+        if (context.dependencies().snapshotInstaller().hasDonor() || (!singleVoter && canReplay(true))) {
             request(reason);
             return true;
         }
-        long nowNanos = context.executor().nanoTime();
+        long nowNanos = context.nanoTime();
         if (isLeader && untrustedLeaderSinceNanos.isEmpty()) {
             untrustedLeaderSinceNanos = OptionalLong.of(nowNanos);
         }
@@ -147,7 +147,7 @@ final class Reseeding {
         log.error(
                 "{} keeps its data, because no node has a better copy: {}."
                         + " Recent changes of that object may be lost; a restore from a backup repairs it",
-                context.parts().selfId(),
+                context.selfId(),
                 reason);
         data().ifPresent(DataDirectory::trustData);
         return true;
@@ -159,13 +159,13 @@ final class Reseeding {
      * @param isLeader whether this node is the Raft leader
      */
     void startIfReady(boolean isLeader) {
-        String reason = plan.reseedReason();
+        String reason = savedState.reseedReason();
         if (reason == null || !commitHorizon.isSettled(isLeader) || !backOff.isDue(context.wake())) {
             return;
         }
-        EngineSupervisor runner = context.runner();
-        boolean wipe = context.parts().engine().isManaged() && (backOff.failures() > 0 || !runner.isReady());
-        Engine running = wipe ? null : runner.engine();
+        EngineSupervisor supervisor = context.supervisor();
+        boolean wipe = context.dependencies().engine().isManaged() && (backOff.failures() > 0 || !supervisor.isReady());
+        Engine running = wipe ? null : supervisor.engine();
         context.statusReason().set(reason);
         // No node has provided a snapshot for some time.
         boolean lastResort = backOff.failures() >= context.settings().failureThreshold();
@@ -173,14 +173,17 @@ final class Reseeding {
                 switch (replayPolicy) {
                     case FIRST -> canReplay(lastResort);
                     case LAST ->
-                        (lastResort || !context.parts().snapshotInstaller().hasDonor()) && canReplay(lastResort);
+                        (lastResort
+                                        || !context.dependencies()
+                                                .snapshotInstaller()
+                                                .hasDonor())
+                                && canReplay(lastResort);
                     case NEVER -> false;
                 };
         Optional<FileSnapshots> files = // Try files only once, because the engine may not work with them.
                 backOff.failures() == 0 ? data().flatMap(DataDirectory::fileSnapshots) : Optional.empty();
-        long minSeq =
-                Math.min(stoppedAtSeq + 1, context.parts().archive().committed().seq());
-        runner.reload(() -> load(running, useReplay, files, minSeq), this::onFinished);
+        long minSeq = Math.min(stoppedAtSeq + 1, context.archive().committed().seq());
+        supervisor.reload(() -> load(running, useReplay, files, minSeq), this::onFinished);
     }
 
     /**
@@ -193,34 +196,34 @@ final class Reseeding {
      */
     private Engine load(@Nullable Engine running, boolean useReplay, Optional<FileSnapshots> files, long minSeq)
             throws InterruptedException {
-        EngineSupervisor runner = context.runner();
+        EngineSupervisor supervisor = context.supervisor();
         if (useReplay) {
-            Engine empty = runner.wipeAndStart();
+            Engine empty = supervisor.wipeAndStart();
             data().ifPresent(DataDirectory::trustData);
             return empty;
         }
-        LoadTarget target = new LoadTarget(runner, running, files);
-        context.parts().snapshotInstaller().load(target, minSeq, this::reportProgress);
+        LoadTarget target = new LoadTarget(supervisor, running, files);
+        context.dependencies().snapshotInstaller().load(target, minSeq, this::reportProgress);
         data().ifPresent(DataDirectory::trustData);
         return target.engine();
     }
 
     /** The engine to load: the running one, an empty one, or one that is started on received files. */
     private static final class LoadTarget implements SnapshotInstaller.Target {
-        private final EngineSupervisor runner;
+        private final EngineSupervisor supervisor;
         private final @Nullable Engine running;
         private final Optional<FileSnapshots> files;
         private @Nullable Engine engine;
 
-        LoadTarget(EngineSupervisor runner, @Nullable Engine running, Optional<FileSnapshots> files) {
-            this.runner = runner;
+        LoadTarget(EngineSupervisor supervisor, @Nullable Engine running, Optional<FileSnapshots> files) {
+            this.supervisor = supervisor;
             this.running = running;
             this.files = files;
         }
 
         @Override
         public Engine prepareForRows() throws InterruptedException {
-            Engine ready = running == null ? runner.wipeAndStart() : running;
+            Engine ready = running == null ? supervisor.wipeAndStart() : running;
             engine = ready;
             return ready;
         }
@@ -232,7 +235,7 @@ final class Reseeding {
 
         @Override
         public void replaceFiles() throws InterruptedException {
-            engine = runner.replaceAndStart(files.orElseThrow());
+            engine = supervisor.replaceAndStart(files.orElseThrow());
         }
 
         Engine engine() {
@@ -245,18 +248,19 @@ final class Reseeding {
      * reliable than a snapshot. A long one is replayed only if {@code ignoreReplayLimit} is set, as a last resort.
      */
     private boolean canReplay(boolean ignoreReplayLimit) {
-        RoleDependencies parts = context.parts();
-        return parts.engine().isManaged()
+        RoleDependencies dependencies = context.dependencies();
+        return dependencies.engine().isManaged()
                 && (ignoreReplayLimit
-                        || parts.archive().committed().seq()
+                        || dependencies.archive().committed().seq()
                                 <= context.settings().replayLimit())
-                && !parts.archive()
-                        .resolve(parts.engine().family().parsePosition(""))
+                && !dependencies
+                        .archive()
+                        .resolve(dependencies.engine().family().parsePosition(""))
                         .dropped();
     }
 
     private Optional<DataDirectory> data() {
-        return context.parts().engine().data();
+        return context.dependencies().engine().data();
     }
 
     private void reportProgress(String message) {
@@ -268,17 +272,17 @@ final class Reseeding {
 
     private void onFinished(@Nullable Throwable failure) {
         if (failure == null) {
-            plan.finishReseed();
+            savedState.finishReseed();
             backOff.reset();
             context.statusReason().clear();
         } else {
             backOff.recordFailure();
             context.statusReason()
                     .set(failure.getMessage()
-                            + (stoppedAtSeq < 0 ? "" : "; the reseed is needed because " + plan.reseedReason()));
+                            + (stoppedAtSeq < 0 ? "" : "; the reseed is needed because " + savedState.reseedReason()));
             log.warn(
                     "{} could not be reseeded (failures={}): {}",
-                    context.parts().selfId(),
+                    context.selfId(),
                     backOff.failures(),
                     failure.getMessage(),
                     ReseedException.unlessExpected(failure));

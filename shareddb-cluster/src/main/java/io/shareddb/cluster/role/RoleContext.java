@@ -4,6 +4,9 @@ import io.shareddb.cluster.role.loop.BackOff;
 import io.shareddb.cluster.role.loop.RoleExecutor;
 import io.shareddb.cluster.role.loop.RoleInputs;
 import io.shareddb.cluster.role.loop.StatusReason;
+import io.shareddb.log.NodeId;
+import io.shareddb.log.archive.TransactionArchive;
+import java.time.Duration;
 
 /**
  * The state and services that the components of one role share.
@@ -13,14 +16,31 @@ import io.shareddb.cluster.role.loop.StatusReason;
  * @param publish publishes the current role; role thread only
  */
 record RoleContext(
-        RoleDependencies parts,
+        RoleDependencies dependencies,
         RoleSettings settings,
         RoleExecutor executor,
         RoleInputs inputs,
-        EngineSupervisor runner,
+        EngineSupervisor supervisor,
         StatusReason statusReason,
         Runnable wake,
         Runnable publish) {
+    NodeId selfId() {
+        return dependencies.selfId();
+    }
+
+    TransactionArchive archive() {
+        return dependencies.archive();
+    }
+
+    long nanoTime() {
+        return executor.nanoTime();
+    }
+
+    /** Schedules the role's next step after {@code delay}. */
+    void wakeAfter(Duration delay) {
+        executor.schedule(delay, wake);
+    }
+
     BackOff newBackOff() {
         return new BackOff(executor, settings.firstBackOff(), settings.maxBackOff());
     }

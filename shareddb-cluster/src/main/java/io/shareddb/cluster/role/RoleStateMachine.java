@@ -29,14 +29,14 @@ final class RoleStateMachine {
         }
     }
 
-    private final RoleContext role;
-    private final EngineSupervisor runner;
+    private final RoleContext context;
+    private final EngineSupervisor supervisor;
     private final LeadershipTransfer transfer;
     private final FollowerState follower;
     private final LeaderState leader;
     private final Reseeding reseeding;
     private final DurabilityPolicy durability;
-    private final GracefulShutdown plannedStop;
+    private final GracefulShutdown shutdown;
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
     private Lifecycle lifecycle = Lifecycle.NEW;
@@ -44,30 +44,30 @@ final class RoleStateMachine {
     private int engineGeneration;
 
     RoleStateMachine(
-            RoleContext role,
+            RoleContext context,
             LeadershipTransfer transfer,
             FollowerState follower,
             LeaderState leader,
             Reseeding reseeding,
             DurabilityPolicy durability) {
-        this.role = role;
-        this.runner = role.runner();
+        this.context = context;
+        this.supervisor = context.supervisor();
         this.transfer = transfer;
         this.follower = follower;
         this.leader = leader;
         this.reseeding = reseeding;
         this.durability = durability;
-        this.plannedStop = new GracefulShutdown(role, transfer, leader, durability);
+        this.shutdown = new GracefulShutdown(context, transfer, leader, durability);
     }
 
     /** Allows steps from now on. Call this method once. */
     void start() {
         lifecycle = Lifecycle.AWAITING_ENGINE;
-        startedNanos = role.executor().nanoTime();
+        startedNanos = context.nanoTime();
         if (durability.lostUnsyncedData()) {
             reseeding.request("the machine lost power while this node was the leader");
         }
-        role.executor().schedule(MAX_LOG_START_DELAY, role.wake());
+        context.wakeAfter(MAX_LOG_START_DELAY);
     }
 
     boolean isStarted() {
@@ -165,7 +165,7 @@ final class RoleStateMachine {
         if (isLogStartDue()) {
             return new Decision(RoleState.STARTING_LOG);
         }
-        return switch (runner.condition()) {
+        return switch (supervisor.condition()) {
             case BUSY -> new Decision(RoleState.ENGINE_BUSY);
             case DOWN -> new Decision(stateOfStoppedEngine());
             case READY -> decideForRunningEngine(inputs);
@@ -174,15 +174,15 @@ final class RoleStateMachine {
 
     /** Discards the follower state after an engine restart, because a new engine process neither follows nor leads. */
     private void resetIfEngineRestarted() {
-        if (engineGeneration != runner.generation()) {
-            engineGeneration = runner.generation();
+        if (engineGeneration != supervisor.generation()) {
+            engineGeneration = supervisor.generation();
             follower.reset();
         }
     }
 
     private boolean isLogStartDue() {
-        boolean overdue = role.executor().nanoTime() - startedNanos >= MAX_LOG_START_DELAY.toNanos();
-        return lifecycle == Lifecycle.AWAITING_ENGINE && (runner.startAttempted() || overdue);
+        boolean overdue = context.nanoTime() - startedNanos >= MAX_LOG_START_DELAY.toNanos();
+        return lifecycle == Lifecycle.AWAITING_ENGINE && (supervisor.startAttempted() || overdue);
     }
 
     /**
@@ -190,7 +190,7 @@ final class RoleStateMachine {
      * runs.
      */
     private RoleState stateOfStoppedEngine() {
-        return role.parts().engine().isManaged() && reseeding.isPending()
+        return context.dependencies().engine().isManaged() && reseeding.isPending()
                 ? RoleState.RESEEDING_STOPPED_ENGINE
                 : RoleState.ENGINE_DOWN;
     }
@@ -202,11 +202,11 @@ final class RoleStateMachine {
         if (reseeding.isPending()) {
             return new Decision(RoleState.RESEEDING);
         }
-        String incomplete = runner.incompleteReason();
+        String incomplete = supervisor.incompleteReason();
         if (incomplete != null) {
             return new Decision(RoleState.SNAPSHOT_INCOMPLETE, incomplete);
         }
-        Optional<String> distrusted = role.parts().engine().data().flatMap(DataDirectory::distrustReason);
+        Optional<String> distrusted = context.dependencies().engine().data().flatMap(DataDirectory::distrustReason);
         if (distrusted.isPresent()) {
             return new Decision(RoleState.DATA_DISTRUSTED, distrusted.get());
         }
@@ -224,7 +224,7 @@ final class RoleStateMachine {
         if (follower.isAhead() && !inputs.isLeader()) {
             return RoleState.DEPOSED_WHILE_AHEAD;
         }
-        if (follower.applierStopped()) {
+        if (follower.applierStopReason() != null) {
             return RoleState.APPLIER_STOPPED;
         }
         return inputs.isLeader() ? RoleState.ELECTED : RoleState.FOLLOWING;
@@ -235,9 +235,9 @@ final class RoleStateMachine {
     }
 
     private void advanceStop(RoleInputs.Snapshot inputs) {
-        if (plannedStop.advance(inputs, isLogStarted())) {
+        if (shutdown.advance(inputs, isLogStarted())) {
             lifecycle = Lifecycle.STOPPED;
-            role.publish().run();
+            context.publish().run();
             stopped.complete(null);
         }
     }
@@ -245,28 +245,30 @@ final class RoleStateMachine {
     private void startLog() {
         lifecycle = Lifecycle.RUNNING;
         try {
-            role.parts().startLog().run();
+            context.dependencies().startLog().run();
         } catch (RuntimeException e) {
-            log.error("{}: the Raft log failed to start", role.parts().selfId(), e);
-            role.inputs().onFatal(e);
+            log.error("{}: the Raft log failed to start", context.selfId(), e);
+            context.inputs().onFatal(e);
         }
     }
 
     /** Starts the engine, or requests a reseed if its data is broken. Returns whether a reseed was requested. */
     private boolean recoverEngine(RoleInputs.Snapshot inputs) {
-        if (role.parts().engine().isManaged() && isLogStarted() && reseeding.requestIfCorrupt(inputs.isLeader())) {
+        if (context.dependencies().engine().isManaged()
+                && isLogStarted()
+                && reseeding.requestIfCorrupt(inputs.isLeader())) {
             return true;
         }
-        runner.start();
+        supervisor.start();
         return false;
     }
 
     private void killHungEngine() {
         log.warn(
                 "{}: the engine has not answered for {}ms; killing it",
-                role.parts().selfId(),
-                role.settings().killTimeout().toMillis());
-        runner.kill();
+                context.selfId(),
+                context.settings().killTimeout().toMillis());
+        supervisor.kill();
     }
 
     private void reseedRunningEngine(RoleInputs.Snapshot inputs) {

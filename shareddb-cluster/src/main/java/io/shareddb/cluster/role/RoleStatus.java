@@ -2,7 +2,6 @@ package io.shareddb.cluster.role;
 
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.NodeStatus.EngineSummary;
-import io.shareddb.cluster.peer.NodeStatusSource;
 import io.shareddb.cluster.repair.SnapshotInstaller;
 import io.shareddb.cluster.role.health.AppliedSeq;
 import io.shareddb.engine.EngineProcess;
@@ -12,31 +11,30 @@ import io.shareddb.log.archive.TransactionArchive;
 import java.util.Optional;
 
 /** Builds this node's status from its role and its transaction history. Thread-safe and non-blocking. */
-public final class RoleStatus implements NodeStatusSource {
+public final class RoleStatus {
     private final NodeRole role;
     private final TransactionArchive archive;
     private final EngineProcess engine;
-    private final SnapshotInstaller reseed;
+    private final SnapshotInstaller snapshots;
     private final StaleReadPolicy staleReadPolicy;
 
     /** Creates a status source that reports the state of {@code role}. */
-    public RoleStatus(NodeRole role, RoleDependencies parts, StaleReadPolicy staleReadPolicy) {
+    public RoleStatus(NodeRole role, RoleDependencies dependencies, StaleReadPolicy staleReadPolicy) {
         this.role = role;
         this.staleReadPolicy = staleReadPolicy;
-        this.archive = parts.archive();
-        this.engine = parts.engine();
-        this.reseed = parts.snapshotInstaller();
+        this.archive = dependencies.archive();
+        this.engine = dependencies.engine();
+        this.snapshots = dependencies.snapshotInstaller();
     }
 
-    @Override
     public NodeStatus status() {
         RoleView view = role.view();
         AppliedSeq.Progress progress = role.progress();
         Optional<EngineSummary> summary = role.engineInfo()
                 .map(info -> new EngineSummary(info.product(), info.version(), engine.pid(), info.port()));
-        return new NodeStatus(
+        NodeStatus status = new NodeStatus(
                 view.state(),
-                reason(view),
+                view.reason(),
                 view.epoch(),
                 view.leader().orElse(null),
                 view.writable(),
@@ -47,14 +45,8 @@ public final class RoleStatus implements NodeStatusSource {
                 ProcessHandle.current().pid(),
                 summary.orElse(null),
                 null,
-                reseed.percent().orElse(null));
-    }
-
-    private String reason(RoleView view) {
+                snapshots.percent().orElse(null));
         boolean reportsMissingLeader = view.state() == NodeState.FOLLOWING || view.state() == NodeState.STARTING;
-        String missingLeaderReason = reportsMissingLeader ? staleReadPolicy.describe() : "";
-        return view.reason().isEmpty() || missingLeaderReason.isEmpty()
-                ? view.reason() + missingLeaderReason
-                : view.reason() + "; " + missingLeaderReason;
+        return reportsMissingLeader ? status.withAddedReason(staleReadPolicy.describe()) : status;
     }
 }

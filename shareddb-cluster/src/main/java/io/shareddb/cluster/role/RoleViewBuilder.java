@@ -45,10 +45,10 @@ final class RoleViewBuilder {
         boolean isLeader = promotion != null && promotion.isDone();
         unresponsive = follower.isUnresponsive();
         stalled = follower.isStalled();
-        boolean serving = context.runner().isReady()
+        boolean serving = context.supervisor().isReady()
                 && follower.isReconciled()
                 && !follower.isAhead()
-                && !inputs.isCutOff(context.parts().log());
+                && !inputs.isCutOff(context.dependencies().log());
         boolean writable = isLeader && serving && inputs.fatalError() == null && !transfer.isClosedForWrites();
         boolean switching = inputs.isLeader()
                 && inputs.fatalError() == null
@@ -70,7 +70,7 @@ final class RoleViewBuilder {
                 switching);
     }
 
-    /** Returns whether the last view still shows correctly if the engine is unresponsive or stalled. */
+    /** Returns false if the engine has become unresponsive or stalled since the last view, or has recovered. */
     boolean isUpToDate() {
         return unresponsive == follower.isUnresponsive() && stalled == follower.isStalled();
     }
@@ -88,35 +88,35 @@ final class RoleViewBuilder {
         if (isLeader) {
             return NodeState.LEADING;
         }
-        if (inputs.isCutOff(context.parts().log())) {
+        if (inputs.isCutOff(context.dependencies().log())) {
             return NodeState.STARTING;
         }
         if (follower.isReconciled()
                 && !follower.isAhead()
-                && context.runner().isReady()
+                && context.supervisor().isReady()
                 && !durability.hasUnsyncedData()
                 && !unresponsive) {
             return inputs.draining() ? NodeState.DRAINING : stalled ? NodeState.STALLED : NodeState.FOLLOWING;
         }
         int failureThreshold = context.settings().failureThreshold();
         boolean failed =
-                context.runner().failureCount() >= failureThreshold || follower.failureCount() >= failureThreshold;
+                context.supervisor().failureCount() >= failureThreshold || follower.failureCount() >= failureThreshold;
         return failed ? NodeState.FAILED : NodeState.STARTING;
     }
 
     private String reason(RoleInputs.Snapshot inputs, NodeState state, @Nullable Promotion promotion) {
         Throwable fatal = inputs.fatalError();
         StatusReason statusReason = context.statusReason();
-        String engineFailure = context.runner().failureReason();
+        String engineFailure = context.supervisor().failureReason();
         return switch (state) {
             case FAILED ->
                 fatal != null
-                        ? (fatal instanceof RemovedException ? "" : "the Raft log failed: ") + fatal.getMessage()
+                        ? describeLogFailure(fatal)
                         : engineFailure.isEmpty() ? statusReason.text() : engineFailure;
             case RESEEDING ->
                 statusReason.isPresent() ? statusReason.text() : Objects.requireNonNullElse(reseeding.reason(), "");
             case STARTING -> {
-                if (inputs.isCutOff(context.parts().log())) {
+                if (inputs.isCutOff(context.dependencies().log())) {
                     yield RoleInputs.CUT_OFF_REASON;
                 }
                 yield unresponsive
@@ -129,5 +129,10 @@ final class RoleViewBuilder {
             case DRAINING -> inputs.stopping() ? NodeStatus.STOPPING : "drained: this node does not become the leader";
             case STOPPED -> "";
         };
+    }
+
+    /** Returns the status reason of a node whose Raft log has stopped. A removal is not called a failure. */
+    static String describeLogFailure(Throwable cause) {
+        return (cause instanceof RemovedException ? "" : "the Raft log failed: ") + cause.getMessage();
     }
 }

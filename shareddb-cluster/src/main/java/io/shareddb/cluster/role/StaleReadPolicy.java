@@ -21,7 +21,7 @@ public final class StaleReadPolicy {
     private static final Duration REPORT_THRESHOLD = Duration.ofSeconds(3);
 
     private final NodeId localId;
-    private final LeaderlessTimer absence;
+    private final LeaderlessTimer leaderless;
     private final Optional<Duration> staleReadLimit;
     private final Supplier<Optional<Members>> members;
     private final Supplier<List<PeerStatus>> peers;
@@ -34,12 +34,12 @@ public final class StaleReadPolicy {
      */
     public StaleReadPolicy(
             NodeId localId,
-            LeaderlessTimer absence,
+            LeaderlessTimer leaderless,
             Optional<Duration> staleReadLimit,
             Supplier<Optional<Members>> members,
             Supplier<List<PeerStatus>> peers) {
         this.localId = localId;
-        this.absence = absence;
+        this.leaderless = leaderless;
         this.staleReadLimit = staleReadLimit;
         this.members = members;
         this.peers = peers;
@@ -50,7 +50,7 @@ public final class StaleReadPolicy {
      * accept stale data are never refused.
      */
     public Optional<Duration> refusesReads() {
-        return absence.duration().filter(elapsed -> staleReadLimit
+        return leaderless.duration().filter(elapsed -> staleReadLimit
                 .filter(limit -> elapsed.compareTo(limit) >= 0)
                 .isPresent());
     }
@@ -59,7 +59,7 @@ public final class StaleReadPolicy {
      * Returns a human-readable description of the leader's absence, or an empty string if there is nothing to report.
      */
     public String describe() {
-        Optional<Duration> elapsed = absence.duration().filter(time -> time.compareTo(REPORT_THRESHOLD) >= 0);
+        Optional<Duration> elapsed = leaderless.duration().filter(time -> time.compareTo(REPORT_THRESHOLD) >= 0);
         if (elapsed.isEmpty()) {
             return "";
         }

@@ -1,7 +1,6 @@
 package io.shareddb.cluster.role;
 
 import io.shareddb.cluster.peer.NodeStatus;
-import io.shareddb.cluster.peer.NodeStatusSource;
 import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.cluster.role.loop.BackOff;
@@ -11,7 +10,6 @@ import io.shareddb.cluster.role.loop.RoleInputs;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
-import io.shareddb.log.RemovedException;
 import io.shareddb.log.ReplicatedLog;
 import io.shareddb.log.archive.LeadershipListener;
 import io.shareddb.log.archive.TransactionArchive;
@@ -39,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * <p>Like {@link NodeRole}, this class runs a control loop on one thread. Each pass reads the current inputs and takes
  * one step.
  */
-public final class WitnessRole implements Role, NodeStatusSource {
+public final class WitnessRole implements Role {
     private static final Logger log = LoggerFactory.getLogger(WitnessRole.class);
 
     /** The number of leadership transfer attempts after which a planned stop proceeds anyway. */
@@ -54,16 +52,16 @@ public final class WitnessRole implements Role, NodeStatusSource {
      * @param archive the committed transaction history
      * @param peers supplies the last known status of the other members
      */
-    public record Parts(
+    public record Dependencies(
             NodeId localId,
             ReplicatedLog log,
             Runnable startLog,
             TransactionArchive archive,
             Supplier<List<PeerStatus>> peers) {}
 
-    private final Parts parts;
+    private final Dependencies dependencies;
     private final RoleSettings settings;
-    private final RoleExecutor thread;
+    private final RoleExecutor executor;
     private final StaleReadPolicy staleReadPolicy;
     private final RoleInputs inputs;
     private final RolePublisher publisher;
@@ -80,25 +78,26 @@ public final class WitnessRole implements Role, NodeStatusSource {
     /**
      * Creates the role, which stays inactive until {@link #start} is called.
      *
-     * @param thread the executor, which this role owns from now on
+     * @param executor the executor, which this role owns from now on
      */
-    public WitnessRole(Parts parts, RoleSettings settings, RoleExecutor thread, StaleReadPolicy staleReadPolicy) {
-        this.parts = parts;
+    public WitnessRole(
+            Dependencies dependencies, RoleSettings settings, RoleExecutor executor, StaleReadPolicy staleReadPolicy) {
+        this.dependencies = dependencies;
         this.settings = settings;
-        this.thread = thread;
+        this.executor = executor;
         this.staleReadPolicy = staleReadPolicy;
         this.inputs = new RoleInputs(this::wake);
-        this.publisher = new RolePublisher(parts.localId().value());
-        this.transferBackOff = new BackOff(thread, settings.firstBackOff(), settings.maxBackOff());
+        this.publisher = new RolePublisher(dependencies.localId().value());
+        this.transferBackOff = new BackOff(executor, settings.firstBackOff(), settings.maxBackOff());
     }
 
     @Override
     public void start() {
-        thread.execute(() -> {
+        executor.execute(() -> {
             try {
-                parts.startLog().run();
+                dependencies.startLog().run();
             } catch (RuntimeException e) {
-                log.error("{}: the Raft log failed to start", parts.localId(), e);
+                log.error("{}: the Raft log failed to start", dependencies.localId(), e);
                 inputs.onFatal(e);
             }
             lifecycle = Lifecycle.RUNNING;
@@ -116,18 +115,16 @@ public final class WitnessRole implements Role, NodeStatusSource {
         publisher.addListener(listener);
     }
 
-    @Override
+    /** Returns this node's status without blocking. A witness has no engine, so it never lags. */
     public NodeStatus status() {
         RoleView view = view();
-        String missingLeaderReason = view.state() == NodeState.FOLLOWING ? staleReadPolicy.describe() : "";
-        return NodeStatus.withoutEngine(
+        NodeStatus status = NodeStatus.withoutEngine(
                 view.state(),
-                view.reason().isEmpty() || missingLeaderReason.isEmpty()
-                        ? view.reason() + missingLeaderReason
-                        : view.reason() + "; " + missingLeaderReason,
+                view.reason(),
                 view.epoch(),
                 view.leader().orElse(null),
-                parts.archive().committed().seq()); // A witness has no engine, so it never lags.
+                dependencies.archive().committed().seq());
+        return view.state() == NodeState.FOLLOWING ? status.withAddedReason(staleReadPolicy.describe()) : status;
     }
 
     @Override
@@ -138,7 +135,7 @@ public final class WitnessRole implements Role, NodeStatusSource {
     @Override
     public CompletionStage<NodeId> transferLeadership(Optional<NodeId> target, boolean force) {
         return CompletableFuture.failedFuture(new OperationException(
-                parts.localId() + " is a witness: it transfers leadership automatically if it is elected"));
+                dependencies.localId() + " is a witness: it transfers leadership automatically if it is elected"));
     }
 
     @Override
@@ -160,16 +157,16 @@ public final class WitnessRole implements Role, NodeStatusSource {
         try {
             stop().toCompletableFuture().get(limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException e) {
-            log.warn("{} did not stop gracefully within {}ms", parts.localId(), limit.toMillis());
+            log.warn("{} did not stop gracefully within {}ms", dependencies.localId(), limit.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        thread.close();
+        executor.close();
     }
 
     private void wake() {
         if (passQueued.compareAndSet(false, true)) {
-            thread.execute(this::runPass);
+            executor.execute(this::runPass);
         }
     }
 
@@ -196,7 +193,7 @@ public final class WitnessRole implements Role, NodeStatusSource {
         publisher.publish(deriveView(snapshot));
         if (isCutOff(snapshot) && lifecycle == Lifecycle.RUNNING && !recheckScheduled) {
             recheckScheduled = true;
-            thread.schedule(settings.pollInterval(), this::recheck);
+            executor.schedule(settings.pollInterval(), this::recheck);
         }
     }
 
@@ -207,12 +204,14 @@ public final class WitnessRole implements Role, NodeStatusSource {
     }
 
     private boolean isCutOff(RoleInputs.Snapshot snapshot) {
-        return snapshot.isCutOff(parts.log());
+        return snapshot.isCutOff(dependencies.log());
     }
 
     private List<NodeId> candidates() {
         return SuccessorSelector.candidates(
-                parts.localId(), parts.log().state(), parts.peers().get());
+                dependencies.localId(),
+                dependencies.log().state(),
+                dependencies.peers().get());
     }
 
     /**
@@ -231,13 +230,14 @@ public final class WitnessRole implements Role, NodeStatusSource {
         NodeId target = candidates.get(transferAttempts++ % candidates.size());
         log.info(
                 "{} transfers leadership to {}: term={}, because it is a witness",
-                parts.localId(),
+                dependencies.localId(),
                 target,
                 snapshot.leadingTerm());
         transferring = true;
-        parts.log()
+        dependencies
+                .log()
                 .transferLeadership(target, settings.transferTimeout())
-                .whenComplete((unused, failure) -> thread.execute(() -> onTransferFinished(target, failure)));
+                .whenComplete((unused, failure) -> executor.execute(() -> onTransferFinished(target, failure)));
     }
 
     private void onTransferFinished(NodeId target, @Nullable Throwable failure) {
@@ -254,7 +254,7 @@ public final class WitnessRole implements Role, NodeStatusSource {
         Throwable fatal = snapshot.fatalError();
         NodeState state = state(snapshot);
         String reason = fatal != null
-                ? (fatal instanceof RemovedException ? "" : "the Raft log failed: ") + fatal.getMessage()
+                ? RoleViewBuilder.describeLogFailure(fatal)
                 : state == NodeState.STARTING
                         ? RoleInputs.CUT_OFF_REASON
                         : snapshot.isLeader() ? "elected without an engine; transferring leadership" : "";

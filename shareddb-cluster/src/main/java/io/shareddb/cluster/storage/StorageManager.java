@@ -27,6 +27,11 @@ public final class StorageManager {
     /** MariaDB checks only once a minute whether disk space is available again. */
     private static final Duration ENGINE_RECOVERY_DELAY = Duration.ofSeconds(70);
 
+    /**
+     * The active segment and its predecessor are always kept, so that a follower can catch up after a brief absence.
+     */
+    private static final int MIN_RETAINED_SEGMENTS = 2;
+
     /** The transaction history that is stored on the disk. */
     public interface History {
         /** Returns the log segments, oldest first, or an empty list if the log has not started. */
@@ -45,7 +50,7 @@ public final class StorageManager {
     }
 
     private final String nodeName;
-    private final DiskSpaceMonitor watch;
+    private final DiskSpaceMonitor diskMonitor;
     private final StorageLimits limits;
     private final History history;
     private final Supplier<NodeStatus> localStatus;
@@ -72,7 +77,7 @@ public final class StorageManager {
             Supplier<List<PeerStatus>> peers,
             InstantSource clock) {
         this.nodeName = nodeName;
-        this.watch = new DiskSpaceMonitor(nodeName, disk, limits);
+        this.diskMonitor = new DiskSpaceMonitor(nodeName, disk, limits);
         this.limits = limits;
         this.history = history;
         this.localStatus = localStatus;
@@ -82,9 +87,8 @@ public final class StorageManager {
 
     /** Returns the status of the disk as of the last poll. */
     public DiskStatus status() {
-        NodeDisk.State disk = watch.state();
-        return new DiskStatus(
-                watch.level(), disk.freeBytes(), disk.totalBytes(), LogRetention.totalBytes(history.segments()));
+        NodeDisk.State disk = diskMonitor.state();
+        return new DiskStatus(diskMonitor.level(), disk.freeBytes(), disk.totalBytes(), totalBytes(history.segments()));
     }
 
     /**
@@ -114,7 +118,9 @@ public final class StorageManager {
 
     /** Returns a human-readable reason while the disk accepts no writes, and empty otherwise. */
     public Optional<String> problem() {
-        return watch.level().acceptsWrites() ? Optional.empty() : Optional.of("its disk " + watch.describeProblem());
+        return diskMonitor.level().acceptsWrites()
+                ? Optional.empty()
+                : Optional.of("its disk " + diskMonitor.describeProblem());
     }
 
     /**
@@ -122,12 +128,12 @@ public final class StorageManager {
      * fills quickly.
      */
     public void checkFreeSpace() {
-        watch.poll();
-        if (!watch.level().acceptsWrites()) {
+        diskMonitor.poll();
+        if (!diskMonitor.level().acceptsWrites()) {
             lastFullMillis = clock.millis();
         }
         writeRefusal = computeWriteRefusal();
-        shouldStepDown = !watch.level().acceptsWrites() && peersCanAcceptWrites();
+        shouldStepDown = !diskMonitor.level().acceptsWrites() && peersCanAcceptWrites();
     }
 
     /**
@@ -136,16 +142,16 @@ public final class StorageManager {
      */
     public void poll() {
         checkFreeSpace();
-        boolean due = pollCount++ % POLLS_PER_CLEANUP == 0 || watch.level() != DiskLevel.OK;
-        if (due && watch.level() != DiskLevel.FAILED) {
+        boolean due = pollCount++ % POLLS_PER_CLEANUP == 0 || diskMonitor.level() != DiskLevel.OK;
+        if (due && diskMonitor.level() != DiskLevel.FAILED) {
             cleanUp();
         }
     }
 
     private Optional<String> computeWriteRefusal() {
-        if (!watch.level().acceptsWrites()) {
+        if (!diskMonitor.level().acceptsWrites()) {
             return Optional.of("the disk of " + nodeName
-                    + (watch.level() == DiskLevel.REFUSE ? " is nearly full" : " cannot be written"));
+                    + (diskMonitor.level() == DiskLevel.REFUSE ? " is nearly full" : " cannot be written"));
         }
         List<PeerStatus> others = otherVoters();
         List<String> fullNodes = new ArrayList<>();
@@ -206,8 +212,7 @@ public final class StorageManager {
         }
         long lastExpiredIndex =
                 history.indexBefore(clock.millis() - limits.logAge().toMillis());
-        long dropIndex =
-                LogRetention.lastIndexToDrop(segments, limits, lastExpiredIndex, watch.level() != DiskLevel.OK);
+        long dropIndex = lastIndexToDrop(segments, lastExpiredIndex, diskMonitor.level() != DiskLevel.OK);
         long releasableSeq = releasableSeq(status);
         if (dropIndex > 0 && releasableSeq > 0) {
             history.release(releasableSeq, dropIndex);
@@ -215,11 +220,7 @@ public final class StorageManager {
                     .mapToLong(LogSegment::firstIndex)
                     .findFirst()
                     .orElse(0);
-            log.debug(
-                    "{} drops its log up to {} where nobody needs it: it begins at {}",
-                    nodeName,
-                    dropIndex,
-                    firstIndex);
+            log.debug("{} released its Raft log up to index {}: firstIndex={}", nodeName, dropIndex, firstIndex);
         }
     }
 
@@ -236,5 +237,31 @@ public final class StorageManager {
             }
         }
         return seq;
+    }
+
+    private static long totalBytes(List<LogSegment> segments) {
+        return segments.stream().mapToLong(LogSegment::bytes).sum();
+    }
+
+    /**
+     * Returns the index of the last entry that may be dropped, or 0 if all entries are retained.
+     *
+     * @param segments the log segments, oldest first
+     * @param lastExpiredIndex the index of the last entry that exceeds the maximum age, or 0 for none
+     * @param lowOnSpace whether disk space is so low that no history is kept beyond the required minimum
+     */
+    private long lastIndexToDrop(List<LogSegment> segments, long lastExpiredIndex, boolean lowOnSpace) {
+        long remainingBytes = totalBytes(segments);
+        long allowedBytes = lowOnSpace ? 0 : limits.logBytes();
+        long dropIndex = 0;
+        for (int i = 0; i + MIN_RETAINED_SEGMENTS < segments.size(); i++) {
+            long lastIndex = segments.get(i + 1).firstIndex() - 1;
+            if (remainingBytes <= allowedBytes && lastIndex > lastExpiredIndex) {
+                break;
+            }
+            remainingBytes -= segments.get(i).bytes();
+            dropIndex = lastIndex;
+        }
+        return dropIndex;
     }
 }

@@ -2,7 +2,6 @@ package io.shareddb.cluster.bootstrap;
 
 import io.shareddb.cluster.bootstrap.Bootstrap.BootstrapConfig;
 import io.shareddb.cluster.bootstrap.Bootstrap.BootstrapEngine;
-import io.shareddb.cluster.discovery.StaticPeers;
 import io.shareddb.cluster.member.LocalNode;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
@@ -88,7 +87,7 @@ final class SimulatedNodes {
                         opened,
                         member(),
                         new BootstrapConfig(clusterName, clusterSize, Duration.ofMillis(1), adopt),
-                        new StaticPeers(addresses),
+                        () -> addresses,
                         new FakePeerClient(this),
                         () -> "cluster-" + ++lastClusterId,
                         engine,

@@ -57,7 +57,7 @@ class FluxInstancesTest {
         try (FluxInstances instances = FluxInstances.start(api, "wordpress", Duration.ofMillis(5))) {
             InetAddress member = inet("203.0.113.7");
             eventually(() -> instances.addresses().contains(member));
-            assertThat(new FluxPeers(instances, 7071).addresses())
+            assertThat(instances.asDiscovery(7071).addresses())
                     .hasSize(4)
                     .contains(new PeerAddress("203.0.113.7", 7071), new PeerAddress("203.0.113.8", 7071));
             status.set(500);

@@ -3,13 +3,11 @@ package io.shareddb.cluster.examples;
 import io.shareddb.cluster.bootstrap.Bootstrap;
 import io.shareddb.cluster.bootstrap.Bootstrap.BootstrapConfig;
 import io.shareddb.cluster.bootstrap.Bootstrap.BootstrapEngine;
-import io.shareddb.cluster.discovery.StaticPeers;
 import io.shareddb.cluster.member.FileStateStore;
 import io.shareddb.cluster.member.LocalNode;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.StateStore;
-import io.shareddb.cluster.peer.NodeStatusSource;
 import io.shareddb.cluster.peer.OperationClient;
 import io.shareddb.cluster.peer.PeerClient;
 import io.shareddb.cluster.peer.PeerStatus;
@@ -38,6 +36,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -62,7 +61,7 @@ public final class OneNode {
                 local,
                 own,
                 new BootstrapConfig("shop", 1, Duration.ofMillis(200), ""),
-                StaticPeers.parse("", 7071),
+                Set::of, // There are no peers to discover.
                 client,
                 () -> UUID.randomUUID().toString(),
                 ownEngine,
@@ -78,7 +77,7 @@ public final class OneNode {
      *
      * @return the source of the node's status
      */
-    public static NodeStatusSource start(
+    public static RoleStatus start(
             Membership membership,
             Member own,
             StateStore store,

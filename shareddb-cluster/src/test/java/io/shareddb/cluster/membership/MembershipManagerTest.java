@@ -156,7 +156,7 @@ class MembershipManagerTest {
 
     private void tick(int times) {
         for (int i = 0; i < times; i++) {
-            manager.tick();
+            manager.tick(node -> true);
         }
     }
 
@@ -361,7 +361,7 @@ class MembershipManagerTest {
         assertThat(log.changes).as("the leader alone is no majority of three").isEmpty();
         setReachable(b, NodeState.FOLLOWING);
         setReachable(d, NodeState.FOLLOWING);
-        manager(Optional.empty()).tick();
+        manager(Optional.empty()).tick(node -> true);
         assertThat(log.changes).isEmpty();
     }
 
@@ -402,13 +402,13 @@ class MembershipManagerTest {
     @Test
     void laggingNodeLearnsOfNewMembersFromPeers() {
         log.members = new Members(20, List.of(a.id(), b.id()), List.of(a.id(), b.id()));
-        manager.tick();
+        manager.tick(node -> true);
         manager.onPeerReport(reportFrom(b, new Members(30, List.of(a.id(), d.id()), List.of(a.id(), d.id()))));
-        manager.tick();
+        manager.tick(node -> true);
         directory.addIfAbsent(d);
         assertThat(directory.members()).containsExactly(a, d);
         log.members = new Members(40, List.of(a.id(), b.id(), d.id()), List.of(a.id(), b.id(), d.id()));
-        manager.tick();
+        manager.tick(node -> true);
         directory.addIfAbsent(b);
         assertThat(directory.members()).containsExactly(a, b, d);
     }

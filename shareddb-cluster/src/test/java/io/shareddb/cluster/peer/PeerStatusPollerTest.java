@@ -2,7 +2,6 @@ package io.shareddb.cluster.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.shareddb.cluster.discovery.StaticPeers;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.MemberDirectory;
 import io.shareddb.cluster.member.Membership;
@@ -56,7 +55,7 @@ class PeerStatusPollerTest {
     private final PeerStatusPoller poller = new PeerStatusPoller(
             self.id(),
             directory,
-            new StaticPeers(Set.of(new PeerAddress("127.0.0.1", 7001), new PeerAddress("127.0.0.1", 7009))),
+            () -> Set.of(new PeerAddress("127.0.0.1", 7001), new PeerAddress("127.0.0.1", 7009)),
             client,
             () -> nanos,
             receivedReports::add);

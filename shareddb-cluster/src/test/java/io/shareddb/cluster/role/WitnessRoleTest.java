@@ -35,7 +35,8 @@ class WitnessRoleTest {
         StaleReadPolicy staleReadPolicy = new StaleReadPolicy(
                 FakeLog.LOCAL_ID, new LeaderlessTimer(executor::nanoTime), Optional.empty(), Optional::empty, List::of);
         role = new WitnessRole(
-                new WitnessRole.Parts(FakeLog.LOCAL_ID, log, () -> starts.add("log"), new FakeArchive(), () -> peers),
+                new WitnessRole.Dependencies(
+                        FakeLog.LOCAL_ID, log, () -> starts.add("log"), new FakeArchive(), () -> peers),
                 RoleSettings.defaults(),
                 executor,
                 staleReadPolicy);

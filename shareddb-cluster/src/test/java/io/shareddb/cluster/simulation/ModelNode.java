@@ -499,7 +499,7 @@ final class ModelNode {
             process.schedule(Duration.ZERO, poller::poll);
             process.scheduleRepeatedly(PEER_POLL_INTERVAL, () -> {
                 poller.poll();
-                membership.tick();
+                membership.tick(learner -> true);
                 replacement.tick();
             });
             process.scheduleRepeatedly(ARCHIVE_POLL_INTERVAL, this::pollArchive);

@@ -104,7 +104,7 @@ final class InitialData implements AutoCloseable {
         try {
             return proxy.initialLoader().hasMarker();
         } catch (IOException | RuntimeException e) {
-            log.debug("cannot tell whether the initial data is complete", e);
+            log.debug("cannot determine whether the initial data is complete", e);
             return true;
         }
     }

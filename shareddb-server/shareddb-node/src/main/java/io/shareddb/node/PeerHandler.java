@@ -108,8 +108,8 @@ record PeerHandler(
     }
 
     @Override
-    public Optional<SnapshotSource> snapshot(SnapshotFormat form) {
-        return member.get().flatMap(joined -> joined.snapshot(form));
+    public Optional<SnapshotSource> snapshot(SnapshotFormat format) {
+        return member.get().flatMap(joined -> joined.snapshot(format));
     }
 
     private Operations operations(ClusterMember joined) {

@@ -149,7 +149,7 @@ public final class SharedDbNode implements AutoCloseable {
             peerClient = closer.register("peer client", new HttpPeerClient(self.id(), trust.tls()));
             engineFactory = new NodeEngineFactory(config, layout);
             engineProbe = closer.register(
-                    "examination",
+                    "engine probe",
                     isWitness() ? EngineProbe.fixed(EngineProbeResult.NONE) : engineFactory.startProbe(local));
             bootstrap = new Bootstrap(
                     local,
@@ -384,7 +384,7 @@ public final class SharedDbNode implements AutoCloseable {
             joined.role().addListener(management.monitor().roleListener());
             joined.start();
         } catch (InterruptedException e) {
-            log.debug("{} is closed before it was a member", config.nodeName());
+            log.debug("{} was closed before it became a member", config.nodeName());
         } catch (IOException | RuntimeException e) {
             failure.complete(e);
         }

@@ -144,7 +144,7 @@ public final class EngineHealthMonitor {
                         return;
                     }
                     if (result == null) {
-                        log.debug("the engine did not say how it is: {}", String.valueOf(failure));
+                        log.debug("cannot query the engine's state: {}", String.valueOf(failure));
                     } else {
                         unansweredSinceNanos = OptionalLong.empty();
                         stalled = false;
@@ -164,10 +164,10 @@ public final class EngineHealthMonitor {
     }
 
     private void checkApplier(EngineState state, Runnable wake) {
-        String lastLocalGtid = state.originated().map(TransactionId::text).orElse("");
-        if (originated.isPresent() && !lastLocalGtid.isEmpty() && !lastLocalGtid.equals(originated.get())) {
+        String lastLocal = state.originated().map(TransactionId::text).orElse("");
+        if (originated.isPresent() && !lastLocal.isEmpty() && !lastLocal.equals(originated.get())) {
             errant = true;
-            stopReason = "a client wrote " + lastLocalGtid + " directly to this follower's engine";
+            stopReason = "a client wrote " + lastLocal + " directly to this follower's engine";
             wake.run();
             return;
         }

@@ -4,7 +4,6 @@ import io.shareddb.log.NodeId;
 import io.shareddb.log.ReplicatedLog;
 import io.shareddb.log.archive.LeadershipListener;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,105 +48,69 @@ public final class RoleInputs implements LeadershipListener {
     }
 
     private final Runnable wake;
-    private Snapshot snapshot = new Snapshot(0, Optional.empty(), 0, 0, null, false, false); // Guarded by this.
+    // The values of the next snapshot, all guarded by this.
+    private long leadingTerm;
+    private Optional<NodeId> leader = Optional.empty();
+    private long term;
+    private long lastMissingIndex;
+    private @Nullable Throwable fatalError;
+    private boolean stopping;
+    private boolean draining;
 
     public RoleInputs(Runnable wake) {
         this.wake = wake;
     }
 
     public synchronized Snapshot snapshot() {
-        return snapshot;
+        return new Snapshot(leadingTerm, leader, term, lastMissingIndex, fatalError, stopping, draining);
     }
 
-    private void update(UnaryOperator<Snapshot> change) {
+    private void update(Runnable change) {
         synchronized (this) {
-            snapshot = change.apply(snapshot);
+            change.run();
         }
         wake.run();
     }
 
     @Override
-    public void onLeader(long term) {
-        update(previous -> new Snapshot(
-                Math.max(term, previous.leadingTerm),
-                previous.leader,
-                Math.max(term, previous.term),
-                previous.lastMissingIndex,
-                previous.fatalError,
-                previous.stopping,
-                previous.draining));
+    public void onLeader(long newTerm) {
+        update(() -> {
+            leadingTerm = Math.max(newTerm, leadingTerm);
+            term = Math.max(newTerm, term);
+        });
     }
 
     @Override
-    public void onNotLeader(long term) {
-        update(previous -> new Snapshot(
-                previous.leadingTerm <= term ? 0 : previous.leadingTerm,
-                previous.leader,
-                previous.term,
-                previous.lastMissingIndex,
-                previous.fatalError,
-                previous.stopping,
-                previous.draining));
+    public void onNotLeader(long lostTerm) {
+        update(() -> leadingTerm = leadingTerm <= lostTerm ? 0 : leadingTerm);
     }
 
     @Override
-    public void onLeaderChanged(Optional<NodeId> leader, long term) {
-        update(previous -> term < previous.term
-                ? previous
-                : new Snapshot(
-                        previous.leadingTerm,
-                        leader,
-                        term,
-                        previous.lastMissingIndex,
-                        previous.fatalError,
-                        previous.stopping,
-                        previous.draining));
+    public void onLeaderChanged(Optional<NodeId> newLeader, long newTerm) {
+        update(() -> {
+            if (newTerm >= term) {
+                leader = newLeader;
+                term = newTerm;
+            }
+        });
     }
 
     @Override
     public void onReseedRequired(long firstAvailable) {
-        update(previous -> new Snapshot(
-                previous.leadingTerm,
-                previous.leader,
-                previous.term,
-                firstAvailable - 1,
-                previous.fatalError,
-                previous.stopping,
-                previous.draining));
+        update(() -> lastMissingIndex = firstAvailable - 1);
     }
 
     /** Records that the Raft log has failed permanently. */
     @Override
     public void onFatal(Throwable cause) {
-        update(previous -> new Snapshot(
-                previous.leadingTerm,
-                previous.leader,
-                previous.term,
-                previous.lastMissingIndex,
-                cause,
-                previous.stopping,
-                previous.draining));
+        update(() -> fatalError = cause);
     }
 
-    public void setDraining(boolean draining) {
-        update(previous -> new Snapshot(
-                previous.leadingTerm,
-                previous.leader,
-                previous.term,
-                previous.lastMissingIndex,
-                previous.fatalError,
-                previous.stopping,
-                draining));
+    public void setDraining(boolean enabled) {
+        update(() -> draining = enabled);
     }
 
     public void requestStop() {
-        update(previous -> new Snapshot(
-                previous.leadingTerm,
-                previous.leader,
-                previous.term,
-                previous.lastMissingIndex,
-                previous.fatalError,
-                true,
-                previous.draining));
+        update(() -> stopping = true);
     }
 }

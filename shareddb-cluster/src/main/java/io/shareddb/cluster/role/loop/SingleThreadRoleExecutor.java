@@ -43,7 +43,7 @@ public final class SingleThreadRoleExecutor implements RoleExecutor {
         try {
             roleThread.execute(withErrorLogging(task));
         } catch (RejectedExecutionException e) {
-            log.debug("closed: a task of the role is dropped");
+            log.debug("dropped a role task, because the executor is closed");
         }
     }
 
@@ -53,7 +53,7 @@ public final class SingleThreadRoleExecutor implements RoleExecutor {
             ScheduledFuture<?> unused =
                     roleThread.schedule(withErrorLogging(task), delay.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
-            log.debug("closed: a task of the role is dropped");
+            log.debug("dropped a role task, because the executor is closed");
         }
     }
 

@@ -58,7 +58,7 @@ public final class Adoption {
         }
         // Writes by a privileged account after the engine was adopted are part of the adopted data.
         return Optional.of(new Reconciliation.Follow(state.originated()
-                .filter(gtid -> !state.applied().contains(gtid))
+                .filter(last -> !state.applied().contains(last))
                 .map(state.applied()::plus)
                 .orElse(state.applied())));
     }

@@ -116,7 +116,7 @@ public final class CommitHorizonCheck {
                         .map(PeerStatus::lastKnown)
                         .filter(status -> status != null && status.epoch() == state.term())
                         .findFirst())
-                .filter(said -> archive.committed().seq() >= said.committedSeq())
+                .filter(status -> archive.committed().seq() >= status.committedSeq())
                 .isPresent();
     }
 

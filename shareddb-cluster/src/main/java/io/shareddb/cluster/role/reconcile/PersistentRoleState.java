@@ -1,8 +1,5 @@
 package io.shareddb.cluster.role.reconcile;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import io.shareddb.cluster.member.ClusterJson;
-import io.shareddb.cluster.member.StateException;
 import io.shareddb.cluster.member.StateStore;
 import org.jspecify.annotations.Nullable;
 
@@ -28,15 +25,7 @@ public final class PersistentRoleState {
 
     public PersistentRoleState(StateStore store) {
         this.store = store;
-        this.document = store.read(DOCUMENT_NAME)
-                .map(json -> {
-                    try {
-                        return ClusterJson.mapper().readValue(json, Document.class);
-                    } catch (JsonProcessingException e) {
-                        throw new StateException(
-                                store.describe(DOCUMENT_NAME) + ": unsupported format (restore the file)", e);
-                    }
-                })
+        this.document = store.readRecord(DOCUMENT_NAME, Document.class, "restore the file")
                 .orElse(Document.EMPTY);
     }
 
@@ -46,7 +35,7 @@ public final class PersistentRoleState {
     }
 
     /** Returns the engine's last local transaction that was found in the history, or null for none. */
-    public @Nullable String lastVerifiedGtid() {
+    public @Nullable String lastVerifiedTransaction() {
         return document.verified();
     }
 
@@ -65,11 +54,11 @@ public final class PersistentRoleState {
     /**
      * Returns the last of the engine's extra transactions while they are being appended to the log, or null for none.
      */
-    public @Nullable String aheadGtid() {
+    public @Nullable String lastAheadTransaction() {
         return document.ahead();
     }
 
-    public void aheadGtid(@Nullable String last) {
+    public void setLastAheadTransaction(@Nullable String last) {
         save(new Document(document.reseed(), document.verified(), document.unsyncedBoot(), last));
     }
 
@@ -93,11 +82,7 @@ public final class PersistentRoleState {
         if (next.equals(document)) {
             return;
         }
-        try {
-            store.write(DOCUMENT_NAME, ClusterJson.mapper().writeValueAsString(next));
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a record of strings is always JSON", e);
-        }
+        store.writeRecord(DOCUMENT_NAME, next);
         document = next;
     }
 }

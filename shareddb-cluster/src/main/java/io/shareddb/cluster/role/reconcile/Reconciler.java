@@ -1,20 +1,38 @@
 package io.shareddb.cluster.role.reconcile;
 
+import io.shareddb.engine.EngineFamily;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.EngineState;
 import io.shareddb.log.NodeId;
+import io.shareddb.log.archive.CommitPoint;
+import io.shareddb.log.archive.PositionResolution;
 import io.shareddb.log.archive.TransactionArchive;
+import io.shareddb.log.position.EnginePosition;
+import io.shareddb.log.position.TransactionId;
+import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Decides how an engine that neither follows nor leads can join the committed history. Before the first epoch of an
- * adopted database, {@link Adoption} decides. Afterwards {@link PositionCheck} does. Role thread only.
+ * adopted database, {@link Adoption} decides. Afterwards the engine's position is compared with the history. Role
+ * thread only.
+ *
+ * <p>Transactions that the engine applied as a follower came from the history, but its local transactions may never
+ * have reached it.
+ *
+ * <p>A transaction that is missing from this node's history may still be committed. After a restart the node does not
+ * know the commit point, and a new leader may still commit the tail of a deposed leader's log. In such cases the
+ * reconciler waits until the history is <em>settled</em>: a leader of a later term has committed an entry, and this
+ * node has that entry.
  */
 public final class Reconciler {
     private final EngineProcess engine;
     private final PersistentRoleState persistentState;
     private final CommitHorizonCheck horizon;
     private final Adoption adoption;
-    private final PositionCheck positions;
+    private final NodeId localId;
+    private final TransactionArchive archive;
+    private final long replayLimit;
 
     /**
      * Creates a reconciler for the engine of node {@code localId}.
@@ -33,7 +51,9 @@ public final class Reconciler {
         this.persistentState = persistentState;
         this.horizon = horizon;
         this.adoption = adoption;
-        this.positions = new PositionCheck(localId, archive, replayLimit);
+        this.localId = localId;
+        this.archive = archive;
+        this.replayLimit = replayLimit;
     }
 
     /**
@@ -45,13 +65,89 @@ public final class Reconciler {
     public Reconciliation reconcile(EngineState state, boolean startedEmpty, boolean isLeader) {
         boolean settled = horizon.isSettled(isLeader);
         return adoption.reconcile(state, settled)
-                .orElseGet(() -> positions.reconcile(
-                        engine.family(),
-                        state,
-                        startedEmpty,
-                        persistentState.lastVerifiedGtid(),
-                        persistentState.aheadGtid(),
-                        settled,
-                        isLeader));
+                .orElseGet(() -> compareWithHistory(state, startedEmpty, settled, isLeader));
+    }
+
+    /**
+     * Compares the engine's last local transaction and its position with the history.
+     *
+     * @param settled whether this node knows which of the engine's writes will ever be committed
+     * @param isLeader whether this node is the leader, so that no other node can open an epoch meanwhile
+     */
+    private Reconciliation compareWithHistory(
+            EngineState state, boolean startedEmpty, boolean settled, boolean isLeader) {
+        EnginePosition applied = state.applied();
+        OptionalLong originatedSeq = OptionalLong.empty();
+        if (state.originated().isPresent()) {
+            TransactionId originated = state.originated().get();
+            originatedSeq = archive.seqOf(originated);
+            boolean alreadyVerified =
+                    originated.text().equals(persistentState.lastVerifiedTransaction()) && applied.contains(originated);
+            if (originatedSeq.isEmpty() && !alreadyVerified) {
+                String description =
+                        "the engine's own last transaction, " + originated.text() + ", is not in the Raft log";
+                return reconcileExtraTransactions(description, continuesLastEpoch(state), settled, isLeader);
+            }
+        }
+        PositionResolution resolution = archive.resolve(applied);
+        long nextSeq = resolution.nextSeq();
+        if (resolution.diverged()) {
+            String mismatch = "the engine's position, " + applied.text() + ", is not in the Raft log";
+            return reconcileExtraTransactions(mismatch, continuesLastEpoch(state), settled, isLeader);
+        }
+        if (originatedSeq.isPresent() && (resolution.dropped() || originatedSeq.getAsLong() >= nextSeq)) {
+            return new Reconciliation.Follow(archive.positionAt(originatedSeq.getAsLong()));
+        }
+        if (resolution.dropped()) {
+            return new Reconciliation.Reseed(
+                    (applied.text().isEmpty() ? "the engine is empty" : "the engine is at " + applied.text())
+                            + " and lacks transactions that are older than the Raft log");
+        }
+        if (startedEmpty) {
+            if (!settled) {
+                return new Reconciliation.Wait(
+                        "the engine is empty; the length of the transaction history is not known yet");
+            }
+            long missing = archive.committed().seq() - nextSeq + 1;
+            if (missing > replayLimit) {
+                return new Reconciliation.Reseed("the engine is empty and lacks " + missing + " transactions");
+            }
+        }
+        return new Reconciliation.Follow(applied);
+    }
+
+    /**
+     * Returns whether this node's engine wrote its extra transactions in the last epoch, or in the previous epoch if
+     * the last one was opened to append them.
+     */
+    private boolean continuesLastEpoch(EngineState state) {
+        EngineFamily family = engine.family();
+        String appending = persistentState.lastAheadTransaction();
+        CommitPoint end = archive.committed();
+        boolean appendStarted =
+                state.originated().filter(last -> last.text().equals(appending)).isPresent();
+        return archive.leaderOf(end.epoch()).equals(Optional.of(localId))
+                && family.name().equals(end.family())
+                && (appendStarted || family.continues(state, end.position(), end.epoch()));
+    }
+
+    /**
+     * Decides how to proceed with an engine that holds transactions missing from the history. They can still be
+     * appended until a later epoch opens, because only then do proxies report a rollback to their clients.
+     *
+     * @param continuesLastEpoch whether the transactions continue the last epoch, in which this node was the leader
+     */
+    private Reconciliation reconcileExtraTransactions(
+            String description, boolean continuesLastEpoch, boolean settled, boolean isLeader) {
+        if (!settled) {
+            return new Reconciliation.Wait(description + " as far as this node knows");
+        }
+        if (!continuesLastEpoch) {
+            return new Reconciliation.Reseed(description);
+        }
+        return isLeader
+                ? new Reconciliation.Ahead(description)
+                : new Reconciliation.Wait(description
+                        + " yet: waiting for this node to become the leader, or for another leader to open an epoch");
     }
 }

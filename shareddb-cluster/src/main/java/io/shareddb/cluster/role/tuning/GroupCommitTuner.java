@@ -48,7 +48,7 @@ public final class GroupCommitTuner {
                 (unused, failure) -> {
                     updateInFlight = false;
                     if (failure != null) {
-                        log.debug("the engine does not take the number of writers: {}", failure.toString());
+                        log.debug("cannot pass the number of writers to the engine: {}", failure.toString());
                     }
                 });
     }

@@ -40,7 +40,7 @@ public final class VariableReplicator {
                 (unused, failure) -> {
                     syncInFlight = false;
                     if (failure != null) {
-                        log.debug("global variables are not shared: {}", failure.toString());
+                        log.debug("cannot replicate the global variables: {}", failure.toString());
                     }
                 });
     }

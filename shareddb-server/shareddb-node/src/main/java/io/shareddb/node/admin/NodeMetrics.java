@@ -162,22 +162,22 @@ public final class NodeMetrics implements AutoCloseable {
                 "members.reachable",
                 "Nodes that this node can reach, including itself",
                 "",
-                figures -> 1.0
-                        + figures.peers().stream().filter(PeerStatus::reachable).count());
+                sample -> 1.0
+                        + sample.peers().stream().filter(PeerStatus::reachable).count());
         for (NodeState state : NodeState.values()) {
             gauge(
                     "state",
                     "1 for the current state of the node, otherwise 0",
                     "",
                     Tags.of("state", state.name()),
-                    figures -> figures.status().state() == state ? 1 : 0);
+                    sample -> sample.status().state() == state ? 1 : 0);
         }
     }
 
     private void registerDiskMetrics() {
-        registerDiskMetrics("disk.free", "Free space on the disk of the data directory", DiskStatus::freeBytes);
-        registerDiskMetrics("disk.size", "Size of the data directory's disk", DiskStatus::totalBytes);
-        registerDiskMetrics("log.size", "Size of the Raft log files", DiskStatus::logBytes);
+        diskGauge("disk.free", "Free space on the disk of the data directory", DiskStatus::freeBytes);
+        diskGauge("disk.size", "Size of the data directory's disk", DiskStatus::totalBytes);
+        diskGauge("log.size", "Size of the Raft log files", DiskStatus::logBytes);
         for (DiskLevel level : DiskLevel.values()) {
             gauge(
                     "disk.level",
@@ -191,7 +191,7 @@ public final class NodeMetrics implements AutoCloseable {
         }
     }
 
-    private void registerDiskMetrics(String name, String help, ToLongFunction<DiskStatus> value) {
+    private void diskGauge(String name, String help, ToLongFunction<DiskStatus> value) {
         statusGauge(name, help, "bytes", status -> {
             DiskStatus disk = status.disk();
             return disk == null ? 0 : value.applyAsLong(disk);
@@ -213,7 +213,7 @@ public final class NodeMetrics implements AutoCloseable {
                     "Sessions pinned to the leader, by the first reason",
                     "",
                     Tags.of("reason", reason),
-                    figures -> figures.pins().getOrDefault(reason, 0L));
+                    sample -> sample.pins().getOrDefault(reason, 0L));
         }
     }
 

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -120,7 +121,7 @@ public final class RuntimeSettings implements SettingsService {
 
     @Override
     public List<SettingGroup> groups() {
-        return SettingList.of(current());
+        return listGroups(current());
     }
 
     @Override
@@ -153,11 +154,7 @@ public final class RuntimeSettings implements SettingsService {
         if (!newer.isNewerThan(changed)) {
             return;
         }
-        try {
-            store.write(DOCUMENT, ClusterJson.mapper().writeValueAsString(newer));
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("cannot write settings as JSON", e);
-        }
+        store.writeRecord(DOCUMENT, newer);
         changed = newer;
         current = applyChanges(newer);
         log.info("settings changed: {}", newer.values());
@@ -205,5 +202,28 @@ public final class RuntimeSettings implements SettingsService {
         } catch (UnknownHostException e) {
             throw new IllegalStateException("address of " + bytes.length + " bytes", e);
         }
+    }
+
+    private static List<SettingGroup> listGroups(NodeConfig config) {
+        return Stream.of(Setting.Group.values())
+                .map(group -> new SettingGroup(
+                        group.title(),
+                        Stream.of(Setting.values())
+                                .filter(setting -> setting.group() == group)
+                                .map(setting -> describe(config, setting))
+                                .toList()))
+                .toList();
+    }
+
+    private static SettingGroup.SettingView describe(NodeConfig config, Setting setting) {
+        return new SettingGroup.SettingView(
+                setting.name(),
+                setting.isSecret() ? null : config.settings().text(setting),
+                setting.defaultText(),
+                config.settings().source(setting),
+                setting.description(),
+                !setting.isChangeable(),
+                setting.choices().isEmpty() ? null : setting.choices(),
+                null);
     }
 }

@@ -38,7 +38,7 @@ final class NodeConfigReader {
     static NodeConfig read(SettingReader reader) {
         Secret password = password(reader);
         Ports ports = ports(reader);
-        CheckSchedule check = CheckConfigReader.read(reader);
+        CheckSchedule check = checkSchedule(reader);
         ClusterConfig cluster = cluster(reader);
         Path directory = reader.path(Setting.DATA_DIR);
         NodeConfig config = new NodeConfig(
@@ -46,7 +46,7 @@ final class NodeConfigReader {
                 directory,
                 ports,
                 cluster,
-                TrustConfigReader.read(reader, cluster, ports, directory),
+                TrustConfig.read(reader, cluster, ports, directory),
                 access(reader, password),
                 limits(reader),
                 engine(reader),
@@ -65,7 +65,7 @@ final class NodeConfigReader {
      */
     static NodeConfig applyChanges(NodeConfig config, SettingSources sources, Set<Setting> changed) {
         SettingReader reader = new SettingReader(sources);
-        CheckSchedule check = CheckConfigReader.read(reader);
+        CheckSchedule check = checkSchedule(reader);
         AccessConfig access = access(reader, config.access().password());
         NodeConfig updated = new NodeConfig(
                 config.nodeName(),
@@ -340,5 +340,18 @@ final class NodeConfigReader {
         } catch (IOException | UncheckedIOException e) {
             return hostName();
         }
+    }
+
+    private static CheckSchedule checkSchedule(SettingReader reader) {
+        return new CheckSchedule(
+                durationOrOff(reader, Setting.CHECK_INTERVAL),
+                durationOrOff(reader, Setting.CHECK_DDL_DELAY),
+                reader.flag(Setting.CHECK_REPAIR));
+    }
+
+    private static Optional<Duration> durationOrOff(SettingReader reader, Setting setting) {
+        return reader.text(setting).equals("off")
+                ? Optional.empty()
+                : Optional.of(reader.duration(setting, Duration.ofSeconds(1), Duration.ofDays(365)));
     }
 }

@@ -7,8 +7,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
@@ -30,6 +32,10 @@ public final class SettingSources {
             Pattern.compile(".*_(SERVICE_(HOST|PORT.*)|PORT_\\d+_(TCP|UDP|SCTP).*)");
 
     private static final Pattern SERVICE_URL = Pattern.compile("(tcp|udp|sctp)://");
+
+    private static final int MIN_TYPO_LENGTH = 7; // Shorter variables of other programs can be one edit away by chance.
+
+    private static final int MIN_TYPO_ALIAS_LENGTH = 8; // Applications have their own APP_PORT and DB_PORTS.
 
     private final Map<Setting, String> values = new EnumMap<>(Setting.class);
     private final Map<Setting, String> sources = new EnumMap<>(Setting.class);
@@ -105,9 +111,8 @@ public final class SettingSources {
                 }
             } else if (!CLI_VARIABLES.contains(variable)
                     && (variable.startsWith(Setting.PREFIX)
-                            || Misspelling.findIntendedSetting(variable).isPresent())) {
-                reportUnknown(
-                        variable, Misspelling.findIntendedSetting(variable).map(Setting::name));
+                            || findIntendedSetting(variable).isPresent())) {
+                reportUnknown(variable, findIntendedSetting(variable).map(Setting::name));
             }
         });
     }
@@ -153,7 +158,7 @@ public final class SettingSources {
                                     setting, value, (existing, inFile) -> existing.isEmpty() ? inFile : existing),
                             () -> reportUnknown(
                                     key + " in " + file,
-                                    Misspelling.findIntendedSetting(key).map(Setting::key)));
+                                    findIntendedSetting(key).map(Setting::key)));
         }
     }
 
@@ -162,5 +167,53 @@ public final class SettingSources {
                 .map(suggested -> "did you mean " + suggested + "?")
                 .orElse("a setting listed in docs/reference/settings.md");
         problems.add(name + ": unknown setting (expected: " + hint + ")");
+    }
+
+    /**
+     * Returns the setting whose name differs from {@code variable} by one edit, by two swapped letters, or only in case
+     * and separators.
+     */
+    private static Optional<Setting> findIntendedSetting(String variable) {
+        String name = variable.startsWith(Setting.PREFIX) ? variable.substring(Setting.PREFIX.length()) : variable;
+        return Arrays.stream(Setting.values())
+                .filter(setting -> isSimilar(name, setting.name())
+                        || setting.aliases().stream()
+                                .anyMatch(alias -> alias.length() > MIN_TYPO_ALIAS_LENGTH && isSimilar(name, alias)))
+                .findFirst();
+    }
+
+    private static boolean isSimilar(String name, String settingName) {
+        if (normalize(name).equals(normalize(settingName))) {
+            return true;
+        }
+        return name.length() >= MIN_TYPO_LENGTH
+                && settingName.length() >= MIN_TYPO_LENGTH
+                && isWithinOneEdit(name, settingName);
+    }
+
+    private static String normalize(String name) {
+        return name.replace("_", "").replace("-", "").replace(".", "").toUpperCase(Locale.ROOT);
+    }
+
+    private static boolean isWithinOneEdit(String a, String b) {
+        int prefixLength = 0;
+        while (prefixLength < a.length()
+                && prefixLength < b.length()
+                && a.charAt(prefixLength) == b.charAt(prefixLength)) {
+            prefixLength++;
+        }
+        int endA = a.length();
+        int endB = b.length();
+        while (endA > prefixLength && endB > prefixLength && a.charAt(endA - 1) == b.charAt(endB - 1)) {
+            endA--;
+            endB--;
+        }
+        int differingA = endA - prefixLength;
+        int differingB = endB - prefixLength;
+        boolean swapped = differingA == 2
+                && differingB == 2
+                && a.charAt(prefixLength) == b.charAt(prefixLength + 1)
+                && a.charAt(prefixLength + 1) == b.charAt(prefixLength);
+        return swapped || (differingA <= 1 && differingB <= 1);
     }
 }

@@ -44,8 +44,8 @@ final class EnginePort {
 
     /**
      * Chooses a free port below the ephemeral range, so that no outgoing connection takes it while the engine is down.
-     * The first candidate is derived from the node's address. Nodes that start simultaneously on one machine see the
-     * same free ports, but therefore choose different ones.
+     * The first candidate is derived from the node's address. Nodes that start simultaneously on one machine therefore
+     * choose different ports.
      */
     private static int choose(Ports nodePorts) throws IOException {
         int port = nodePorts.cluster() + nodePorts.bindAddress().hashCode();

@@ -94,7 +94,7 @@ public final class EngineProbe implements BootstrapEngine, AutoCloseable {
     }
 
     private void start() {
-        DaemonThreads.start(nodeName + "-examination", this::run);
+        DaemonThreads.start(nodeName + "-engine-probe", this::run);
     }
 
     @Override

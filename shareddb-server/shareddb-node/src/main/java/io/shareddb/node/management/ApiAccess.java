@@ -56,7 +56,7 @@ record ApiAccess(ManagementAccess access, List<EndpointGroup> endpoints) {
         NodeTrust trust = node.trust();
         ClientAddresses clients = node.clients();
         NodeLayout layout = new NodeLayout(config.dataDirectory());
-        MetadataStore metadata = closer.register("cluster tables", client.newMetadataStore());
+        MetadataStore metadata = closer.register("metadata store", client.newMetadataStore());
         ApiTokens tokens = new ApiTokens(metadata.tokens(), Clock.systemUTC());
         SecretStore secrets =
                 new SecretStore(metadata.secrets(), trust.sealer(Purpose.SECRET_STORE), Clock.systemUTC());

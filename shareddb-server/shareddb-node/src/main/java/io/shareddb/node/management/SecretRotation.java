@@ -14,8 +14,9 @@ import org.slf4j.LoggerFactory;
  * Completes a change of {@code CLUSTER_SECRET}. When all reachable members use the same secret, the leader encrypts the
  * stored data with it and publishes an event. Thread-safe.
  *
- * <p>The first and the second round of a change look alike: all nodes have two secrets and agree on the current one.
- * Each node therefore stores the fingerprint of the secret that it last saw in force.
+ * <p>A rotation first adds the new secret to every node, and then makes it the current one. After either step, all
+ * nodes have two secrets and agree on the current one. To tell the steps apart, each node stores the fingerprint of the
+ * secret that was last in effect.
  */
 final class SecretRotation implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SecretRotation.class);
@@ -58,9 +59,9 @@ final class SecretRotation implements AutoCloseable {
         this.cluster = cluster;
     }
 
-    /** Polls in the background if the node has two secrets. A node's only or first secret is the one in force. */
+    /** Polls in the background if the node has two secrets. A node's only or first secret is the one in effect. */
     void start(boolean hasTwoSecrets) {
-        if (hasTwoSecrets ? store.read(DOCUMENT_NAME).isEmpty() : !isInForce()) {
+        if (hasTwoSecrets ? store.read(DOCUMENT_NAME).isEmpty() : !isInEffect()) {
             store.write(DOCUMENT_NAME, document);
         }
         if (hasTwoSecrets) {
@@ -68,7 +69,7 @@ final class SecretRotation implements AutoCloseable {
         }
     }
 
-    private boolean isInForce() {
+    private boolean isInEffect() {
         return store.read(DOCUMENT_NAME).equals(Optional.of(document));
     }
 
@@ -81,7 +82,7 @@ final class SecretRotation implements AutoCloseable {
             if (agreed && isLeader) {
                 cluster.reencrypt();
             }
-            if (agreed && (isLeader || agreedPolls >= FOLLOWER_POLLS) && !isInForce()) {
+            if (agreed && (isLeader || agreedPolls >= FOLLOWER_POLLS) && !isInEffect()) {
                 store.write(DOCUMENT_NAME, document);
                 if (isLeader) {
                     cluster.announce();

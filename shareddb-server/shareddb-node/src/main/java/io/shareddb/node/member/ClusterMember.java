@@ -13,7 +13,6 @@ import io.shareddb.cluster.member.StateStore;
 import io.shareddb.cluster.membership.MembershipManager;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.NodeStatus.EngineSummary;
-import io.shareddb.cluster.peer.NodeStatusSource;
 import io.shareddb.cluster.peer.PeerReport;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.cluster.peer.PeerStatusPoller;
@@ -81,6 +80,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -122,13 +122,13 @@ public final class ClusterMember implements AutoCloseable {
     private final MembershipManager membershipManager;
     private final ScheduledExecutorService pollThread;
     private final Role role;
-    private final NodeStatusSource status;
+    private final Supplier<NodeStatus> status;
     private final LogReplacement replacement;
     private long lastStepDownNanos = System.nanoTime() - STEP_DOWN_INTERVAL.toNanos(); // Confined to the poll thread.
     private final NodeId localId;
     private final boolean beganEmpty;
     private final RetiredLog retiredLog;
-    private final Consumer<Throwable> failed;
+    private final Consumer<Throwable> onFailure;
     private final StaleReadPolicy staleReadPolicy;
     private volatile Set<String> allowedDonors = Set.of(); // Member IDs. An empty set allows all members.
     private volatile boolean logStarted;
@@ -151,7 +151,7 @@ public final class ClusterMember implements AutoCloseable {
     public ClusterMember(
             NodeConfig config,
             Membership membership,
-            Member localId,
+            Member self,
             LocalNode local,
             StateStore store,
             Discovery discovery,
@@ -164,14 +164,14 @@ public final class ClusterMember implements AutoCloseable {
             Closer opened)
             throws IOException {
         engine.ifPresent(process -> opened.register("engine", process));
-        NodeId id = localId.id();
+        NodeId id = self.id();
         this.localId = id;
         this.engine = engine;
         this.beganEmpty = membership.adopted() == null;
-        this.failed = onFailure;
+        this.onFailure = onFailure;
         NodeLayout layout = new NodeLayout(config.dataDirectory());
         logLock = new FileIdentity(layout.log().resolve("lock"));
-        directory = new MemberDirectory(membership, localId, store);
+        directory = new MemberDirectory(membership, self, store);
         NettyLogTransport transport = opened.register("transport", transport(port, membership, id, tls));
         RaftReplicatedLog raft = opened.register("log", openLog(config, layout, membership, id, transport));
         log = raft;
@@ -188,7 +188,7 @@ public final class ClusterMember implements AutoCloseable {
         capabilities().checksummer().ifPresent(checksummer -> checksummer.addDdlListener(pendingDdlChecks::add));
         poller = new PeerStatusPoller(id, directory, discovery, peers, System::nanoTime, this::onReport);
         membershipManager = new MembershipManager(
-                localId,
+                self,
                 membership,
                 log,
                 () -> logStarted ? Optional.of(log.state()) : Optional.empty(),
@@ -202,10 +202,10 @@ public final class ClusterMember implements AutoCloseable {
         pollThread = newDaemonScheduler(config.nodeName() + "-peers");
         storageThread = newDaemonScheduler(config.nodeName() + "-storage");
         Runnable startLog = () -> startLog(raft, local);
-        LeaderlessTimer absence = new LeaderlessTimer(System::nanoTime);
+        LeaderlessTimer leaderlessTimer = new LeaderlessTimer(System::nanoTime);
         staleReadPolicy = new StaleReadPolicy(
                 id,
-                absence,
+                leaderlessTimer,
                 config.access().staleReads()
                         ? Optional.empty()
                         : Optional.of(config.access().leaderWait()),
@@ -215,20 +215,21 @@ public final class ClusterMember implements AutoCloseable {
                 opened.register("role thread", new SingleThreadRoleExecutor(config.nodeName()));
         if (replication.isEmpty()) {
             WitnessRole witness = new WitnessRole(
-                    new WitnessRole.Parts(id, log, startLog, archive, poller::statuses),
+                    new WitnessRole.Dependencies(id, log, startLog, archive, poller::statuses),
                     RoleSettings.defaults(),
                     thread,
                     staleReadPolicy);
             role = witness;
-            status = witness;
+            status = witness::status;
         } else {
-            RoleDependencies parts = parts(config, membership, id, replication.get(), startLog, peers, store, clients);
-            NodeRole nodeRole = new NodeRole(parts, RoleSettings.defaults(), thread);
+            RoleDependencies dependencies =
+                    roleDependencies(config, membership, id, replication.get(), startLog, peers, store, clients);
+            NodeRole nodeRole = new NodeRole(dependencies, RoleSettings.defaults(), thread);
             role = nodeRole;
-            status = new RoleStatus(nodeRole, parts, staleReadPolicy);
+            status = new RoleStatus(nodeRole, dependencies, staleReadPolicy)::status;
         }
         nodeHistory = openHistory(config, layout, provider.newDecoder());
-        role.addListener(absence);
+        role.addListener(leaderlessTimer);
         leadership.role = role;
         // The administrator of an external engine may need its replication log.
         boolean managed = engine.filter(EngineProcess::isManaged).isPresent();
@@ -238,13 +239,7 @@ public final class ClusterMember implements AutoCloseable {
                 new ProbedDisk(
                         layout.directory(), layout.diskProbe(), config.nodeName() + "-disk", () -> checkFiles(layout)));
         storage = new StorageManager(
-                config.nodeName(),
-                disk,
-                config.storage(),
-                retention,
-                status::status,
-                poller::statuses,
-                Clock.systemUTC());
+                config.nodeName(), disk, config.storage(), retention, status, poller::statuses, Clock.systemUTC());
     }
 
     private Optional<NodeHistory> openHistory(NodeConfig config, NodeLayout layout, Optional<ChangeDecoder> decoder)
@@ -261,7 +256,7 @@ public final class ClusterMember implements AutoCloseable {
                 config.access().historyStatements()));
     }
 
-    private RoleDependencies parts(
+    private RoleDependencies roleDependencies(
             NodeConfig config,
             Membership membership,
             NodeId id,
@@ -292,7 +287,7 @@ public final class ClusterMember implements AutoCloseable {
      */
     private void checkFiles(NodeLayout layout) {
         if (logStarted && logLock.isLost()) {
-            failed.accept(new IOException(layout.log() + " was deleted or replaced while the node was running"));
+            onFailure.accept(new IOException(layout.log() + " was deleted or replaced while the node was running"));
         }
         engine.flatMap(EngineProcess::data).ifPresent(DataDirectory::killIfDataIsLost);
     }
@@ -344,7 +339,8 @@ public final class ClusterMember implements AutoCloseable {
      * process exits so that it can be restarted.
      */
     private RuntimeException scheduleFailure(RuntimeException cause) {
-        var unused = pollThread.schedule(() -> failed.accept(cause), FAILURE_DELAY.toMillis(), TimeUnit.MILLISECONDS);
+        var unused =
+                pollThread.schedule(() -> onFailure.accept(cause), FAILURE_DELAY.toMillis(), TimeUnit.MILLISECONDS);
         return cause;
     }
 
@@ -449,7 +445,7 @@ public final class ClusterMember implements AutoCloseable {
         try {
             task.run();
         } catch (RuntimeException e) { // The log is closing, or a file is unreadable. The next run may succeed.
-            logger.warn("cannot clean up: {}", FailureText.of(e));
+            logger.warn("cannot check the disk or apply log retention: {}", FailureText.of(e));
         }
     }
 
@@ -512,7 +508,8 @@ public final class ClusterMember implements AutoCloseable {
         if (role.view().writable() && current - lastStepDownNanos > STEP_DOWN_INTERVAL.toNanos()) {
             lastStepDownNanos = current;
             role.transferLeadership(Optional.empty(), true)
-                    .whenComplete((leader, failure) -> logger.debug("{} leaves leadership: {}", localId, failure));
+                    .whenComplete(
+                            (leader, failure) -> logger.debug("{} tried to step down: failure={}", localId, failure));
         }
     }
 
@@ -595,7 +592,7 @@ public final class ClusterMember implements AutoCloseable {
      * read.
      */
     public NodeStatus roleStatus() {
-        return status.status();
+        return status.get();
     }
 
     /**

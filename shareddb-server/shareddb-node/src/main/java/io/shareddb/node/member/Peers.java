@@ -4,8 +4,6 @@ import io.shareddb.cluster.discovery.CachedDiscovery;
 import io.shareddb.cluster.discovery.CachedDiscovery.DnsDirectory;
 import io.shareddb.cluster.discovery.Discovery;
 import io.shareddb.cluster.discovery.FluxInstances;
-import io.shareddb.cluster.discovery.FluxPeers;
-import io.shareddb.cluster.discovery.StaticPeers;
 import io.shareddb.cluster.member.PeerAddress;
 import io.shareddb.node.config.ClusterConfig;
 import io.shareddb.node.config.DiscoveryConfig.Flux;
@@ -29,25 +27,25 @@ public final class Peers {
     private Peers() {}
 
     /** Returns a discovery that combines the static peer list with the configured DNS and Flux lookups. */
-    public static Discovery discovery(ClusterConfig config, Closer cleanup) {
-        List<Discovery> sources = new ArrayList<>(List.of(new StaticPeers(Set.copyOf(config.peers()))));
+    public static Discovery discovery(ClusterConfig config, Closer closer) {
+        List<Discovery> sources = new ArrayList<>();
+        sources.add(() -> Set.copyOf(config.peers()));
         Optional<PeerAddress> dns = config.discovery().dns();
         dns.ifPresent(name -> sources.add(new CachedDiscovery(
                 new DnsDirectory(name.host(), name.port(), InetAddress::getAllByName),
                 DNS_REFRESH_INTERVAL,
                 System::nanoTime)));
         Optional<Flux> flux = config.discovery().flux();
-        flux.ifPresent(nodes -> sources.add(new FluxPeers(
-                cleanup.register("nodes' application", instances(nodes.application(), NODE_REFRESH_INTERVAL)),
-                nodes.port())));
+        flux.ifPresent(nodes ->
+                sources.add(closer.register("Flux nodes", instances(nodes.application(), NODE_REFRESH_INTERVAL))
+                        .asDiscovery(nodes.port())));
         return () ->
                 sources.stream().flatMap(source -> source.addresses().stream()).collect(Collectors.toSet());
     }
 
     /** Returns a filter that accepts the addresses of the machines on which instances of {@code application} run. */
-    public static ClientAddresses clients(FluxApplication application, Closer cleanup) {
-        FluxInstances instances =
-                cleanup.register("clients' application", instances(application, CLIENT_REFRESH_INTERVAL));
+    public static ClientAddresses clients(FluxApplication application, Closer closer) {
+        FluxInstances instances = closer.register("Flux clients", instances(application, CLIENT_REFRESH_INTERVAL));
         return address -> instances.addresses().contains(address);
     }
 

@@ -166,14 +166,16 @@ public final class ProxyView implements ProxyHost {
     }
 
     @Override
-    public boolean isCommitted(TransactionId gtid) {
-        return member.get().filter(joined -> joined.archive().isCommitted(gtid)).isPresent();
+    public boolean isCommitted(TransactionId transaction) {
+        return member.get()
+                .filter(joined -> joined.archive().isCommitted(transaction))
+                .isPresent();
     }
 
     @Override
-    public CompletionStage<Boolean> whenCommitted(TransactionId gtid) {
+    public CompletionStage<Boolean> whenCommitted(TransactionId transaction) {
         return member.get()
-                .map(joined -> joined.archive().whenCommitted(gtid))
+                .map(joined -> joined.archive().whenCommitted(transaction))
                 .orElseGet(() -> CompletableFuture.completedFuture(false));
     }
 

@@ -1,4 +1,4 @@
-/** Gives the MySQL proxy its configuration and its view of the node. */
+/** Gives the proxy its configuration and its view of the node. */
 @NullMarked
 package io.shareddb.node.proxy;
 

@@ -27,7 +27,7 @@ import java.util.List;
  * @param key the unencrypted private key
  */
 public record CertificateFiles(Path certificate, Path key) {
-    /** Long, so that clients that pin a self-signed certificate rarely need to update it. */
+    /** The validity is long, so that clients that pin a self-signed certificate rarely need to update it. */
     private static final Duration VALIDITY = Duration.ofDays(3650);
 
     private static final Duration MAX_CLOCK_SKEW = Duration.ofDays(1);
@@ -108,7 +108,7 @@ public record CertificateFiles(Path certificate, Path key) {
             write(key, pem("PRIVATE KEY", keys.getPrivate().getEncoded()), "rw-------");
             write(certificate, pem("CERTIFICATE", generated.getEncoded()), "rw-r--r--");
         } catch (CertificateEncodingException e) {
-            throw new IllegalStateException("a certificate that was just made has its encoding", e);
+            throw new IllegalStateException("cannot encode the generated certificate", e);
         }
     }
 

@@ -80,7 +80,7 @@ public record NodeTrust(Optional<NodeTls> tls, List<ClusterSecret> secrets) {
                 secrets.stream().map(secret -> secret.key(purpose)).toList());
     }
 
-    private static NodeTls ofFiles(String node, TrustConfig.Files files) throws IOException {
+    private static NodeTls ofFiles(String node, TrustConfig.PemFiles files) throws IOException {
         NodeTls tls = NodeTls.ofFiles(files.certificate(), files.key(), files.authorities());
         if (tls.expiresAt().isBefore(Instant.now().plus(EXPIRY_WARNING_PERIOD))) {
             log.warn(

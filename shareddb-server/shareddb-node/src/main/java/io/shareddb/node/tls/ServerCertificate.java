@@ -94,7 +94,7 @@ public final class ServerCertificate implements AutoCloseable {
         try {
             hosts.add(InetAddress.getLocalHost().getHostName());
         } catch (UnknownHostException e) {
-            log.debug("this machine has no name: {}", e.getMessage());
+            log.debug("cannot resolve the local host name: {}", e.getMessage());
         }
         hosts.addAll(List.of("localhost", "127.0.0.1", "::1"));
         return List.copyOf(hosts);

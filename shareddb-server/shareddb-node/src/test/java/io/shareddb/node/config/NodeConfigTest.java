@@ -387,7 +387,7 @@ class NodeConfigTest {
         environment.put("CLUSTER_TLS_KEY", file.toString());
         environment.put("CLUSTER_TLS_CA", file.toString());
         assertThat(NodeConfig.read(environment, Map.of()).trust().files())
-                .contains(new TrustConfig.Files(file, file, file));
+                .contains(new TrustConfig.PemFiles(file, file, file));
     }
 
     private static List<String> problems(Map<String, String> environment) {
