@@ -3,7 +3,6 @@ package io.shareddb.proxy.mysql.admin;
 import com.mysql.cj.jdbc.Driver;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.shareddb.api.admin.monitor.NodeNames;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.DatabaseAccounts;
