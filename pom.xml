@@ -38,6 +38,7 @@
     <jackson.version>2.22.4</jackson.version> <!-- JSON of the HTTP APIs and of the node's state files -->
     <connector-j.version>9.7.0</connector-j.version> <!-- administers engines over SQL -->
     <hikari.version>7.1.0</hikari.version> <!-- pool of administrative engine connections -->
+    <caffeine.version>3.3.1</caffeine.version> <!-- bounded caches of the proxy -->
     <undertow.version>2.4.4.Final</undertow.version> <!-- HTTP servers on 7071 and 8008 -->
     <picocli.version>4.7.7</picocli.version> <!-- command line: help, options, exit codes -->
     <slf4j.version>2.0.20</slf4j.version> <!-- logging facade of all modules -->
@@ -222,6 +223,18 @@
         <groupId>org.mariadb.jdbc</groupId>
         <artifactId>mariadb-java-client</artifactId>
         <version>${mariadb-connector.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.ben-manes.caffeine</groupId>
+        <artifactId>caffeine</artifactId>
+        <version>${caffeine.version}</version>
+        <exclusions>
+          <exclusion>
+            <!-- Only annotations, which are not needed at run time. -->
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>com.zaxxer</groupId>

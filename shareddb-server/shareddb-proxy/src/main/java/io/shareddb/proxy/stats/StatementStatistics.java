@@ -1,5 +1,8 @@
 package io.shareddb.proxy.stats;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.shareddb.proxy.mysql.sql.StatementDigest;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -28,7 +31,8 @@ public final class StatementStatistics {
     private static final int LONG_INTERVALS = 7 * 24;
     private static final int MAX_SHORT_INTERVAL_DIGESTS = 200; // This is the number of digests per interval.
     private static final int MAX_LONG_INTERVAL_DIGESTS = 100;
-    private static final int MAX_CACHED_KEYS = 2_000;
+    private static final int MAX_CACHE_BYTES = 512 << 10;
+    private static final int CACHE_ENTRY_BYTES = 200;
     private static final int MAX_KEY_LENGTH = 1_000;
 
     private final int maxDigests;
@@ -36,7 +40,11 @@ public final class StatementStatistics {
     private final LongSupplier clock;
     private final Map<String, StatementCounter> counters = new ConcurrentHashMap<>();
     // The key is the normalized or the original SQL.
-    private final Map<String, StatementCounter> countersByKey = new ConcurrentHashMap<>();
+    private final Cache<String, StatementCounter> countersByKey = Caffeine.newBuilder()
+            .executor(Runnable::run)
+            .maximumWeight(MAX_CACHE_BYTES)
+            .weigher((String key, StatementCounter counter) -> CACHE_ENTRY_BYTES + key.length())
+            .build();
     private final StatementCounter others = new StatementCounter(OTHERS);
     private final StatementCounter leaderCounter = new StatementCounter("leader");
     private final StatementCounter followerCounter = new StatementCounter("follower");
@@ -91,7 +99,7 @@ public final class StatementStatistics {
      * @param sql the text, with one character per byte
      */
     public StatementCounter counter(String key, String sql, boolean backslashEscapes) {
-        StatementCounter found = countersByKey.get(key);
+        StatementCounter found = countersByKey.getIfPresent(key);
         if (found != null && !found.isRetired()) {
             return found;
         }
@@ -101,9 +109,7 @@ public final class StatementStatistics {
             counter = add(digest);
         }
         if (key.length() <= MAX_KEY_LENGTH) {
-            if (countersByKey.size() >= MAX_CACHED_KEYS) {
-                countersByKey.clear(); // Entries that are still in use will soon be added again.
-            }
+
             countersByKey.put(key, counter);
         }
         return counter;

@@ -1,5 +1,7 @@
 package io.shareddb.proxy.mysql.accounts;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.shareddb.engine.mysql.admin.AccountReader;
@@ -54,6 +56,8 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
     private static final int THREADS = 2;
     private static final int MAX_QUEUED_LOOKUPS = 1000;
     private static final int QUERY_TIMEOUT_SECONDS = 5;
+    private static final int MAX_PASSWORD_CACHE_BYTES = 4 << 20;
+    private static final int PASSWORD_ENTRY_BYTES = 400;
 
     /** The delay before another node is queried too. A healthy engine responds within a few milliseconds. */
     private static final int FALLBACK_DELAY_MILLIS = 500;
@@ -73,7 +77,18 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
     private final Predicate<String> userFilter;
     private final Supplier<Optional<Source>> engine;
     private final RemoteLookup remoteLookup;
-    private final PasswordCache passwordCache = new PasswordCache();
+
+    /**
+     * Verified passwords, so that the next login needs neither the slow hash nor the password on the wire. The key
+     * includes the stored hash, so a password change causes a cache miss.
+     */
+    private final Cache<StoredAccount, LoginSecret.Password> passwordCache = Caffeine.newBuilder()
+            .executor(Runnable::run)
+            .maximumWeight(MAX_PASSWORD_CACHE_BYTES)
+            .weigher((StoredAccount account, LoginSecret.Password password) ->
+                    PASSWORD_ENTRY_BYTES + password.text().length())
+            .build();
+
     private final ThreadPoolExecutor executor;
     private final ThreadPoolExecutor remoteExecutor;
 
@@ -370,8 +385,7 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
         }
         Account account =
                 new Account(user, Optional.of(stored.identity()), stored.host().isLocal());
-        Optional<Credential> credential = passwordCache
-                .find(stored)
+        Optional<Credential> credential = Optional.ofNullable(passwordCache.getIfPresent(stored))
                 .<Credential>map(password -> new Credential.PlainPassword(password.text()))
                 .or(stored::credential);
         return credential.map(found -> new Entry(account, found, presented -> cachePassword(stored, presented)));
@@ -380,7 +394,7 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
     private void cachePassword(StoredAccount stored, LoginSecret presented) {
         if (presented instanceof LoginSecret.Password password
                 && !password.text().isEmpty()) {
-            passwordCache.add(stored, password);
+            passwordCache.put(stored, password);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.shareddb.proxy.mysql.backend;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.netty.channel.EventLoop;
 import io.shareddb.protocol.capability.Capabilities;
 import io.shareddb.protocol.packet.ErrPacket;
@@ -40,7 +42,8 @@ import org.slf4j.LoggerFactory;
 public final class BackendPool implements Backend.Owner {
     private static final Logger log = LoggerFactory.getLogger(BackendPool.class);
     private static final int MAX_IDLE = 64;
-    private static final int MAX_LOGINS = 10_000;
+    private static final int MAX_LOGINS_BYTES = 2 << 20;
+    private static final int LOGIN_BYTES = 400;
     private static final Duration MAX_AGE = Duration.ofMinutes(1);
 
     private final Duration idleTimeout;
@@ -48,7 +51,12 @@ public final class BackendPool implements Backend.Owner {
     private final LongSupplier accountsSeq;
     private final Map<EventLoop, Map<Key, Deque<IdleBackend>>> idleByLoop = new ConcurrentHashMap<>();
     private final Map<Integer, String> setNamesByCollation = new ConcurrentHashMap<>();
-    private final Map<SessionLogin.Principal, Login> logins = new ConcurrentHashMap<>();
+    private final Cache<SessionLogin.Principal, Login> logins = Caffeine.newBuilder()
+            .executor(Runnable::run)
+            .maximumWeight(MAX_LOGINS_BYTES)
+            .weigher((SessionLogin.Principal principal, Login login) ->
+                    LOGIN_BYTES + principal.account().user().length())
+            .build();
     private final AtomicInteger idleCount = new AtomicInteger();
 
     /**
@@ -151,9 +159,7 @@ public final class BackendPool implements Backend.Owner {
      * Records that the engine accepted a login of {@code principal} when it had applied up to {@code seq}. Any thread.
      */
     public void recordLogin(SessionLogin.Principal principal, long seq) {
-        if (logins.size() >= MAX_LOGINS) {
-            logins.clear();
-        }
+
         logins.put(principal, new Login(System.nanoTime(), seq));
     }
 
@@ -162,7 +168,7 @@ public final class BackendPool implements Backend.Owner {
      * login would succeed. Any thread.
      */
     public boolean hasValidRecentLogin(SessionLogin.Principal principal) {
-        Login last = logins.get(principal);
+        Login last = logins.getIfPresent(principal);
         return last != null
                 && System.nanoTime() - last.sinceNanos() < MAX_AGE.toNanos()
                 && last.seq() >= accountsSeq.getAsLong();

@@ -1,9 +1,10 @@
 package io.shareddb.proxy.mysql.sql;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.shareddb.engine.mysql.sql.SqlTokens;
 import io.shareddb.proxy.mysql.sql.Statement.Kind;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Caches the classification of statements by their normalized SQL, which is the text without its numbers and
@@ -15,11 +16,16 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class ClassificationCache {
     private static final int MAX_LENGTH = 2_000; // The unit is characters.
-    private static final int MAX_ENTRIES = 1_000;
+    private static final int MAX_BYTES = 1 << 20;
+    private static final int ENTRY_BYTES = 200;
     private static final String NUMBER = "0";
     private static final String STRING = "''";
 
-    private final ConcurrentHashMap<String, Statement> cache = new ConcurrentHashMap<>();
+    private final Cache<String, Statement> cache = Caffeine.newBuilder()
+            .executor(Runnable::run)
+            .maximumWeight(MAX_BYTES)
+            .weigher((String sql, Statement statement) -> ENTRY_BYTES + sql.length())
+            .build();
 
     /** Returns the normalized form of {@code sql}, or empty if the text must be classified individually. */
     public static Optional<String> normalize(String sql) {
@@ -95,18 +101,14 @@ public final class ClassificationCache {
 
     /** Returns the cached classification for {@code normalizedSql}, if there is one. */
     public Optional<Statement> find(String normalizedSql) {
-        return Optional.ofNullable(cache.get(normalizedSql));
+        return Optional.ofNullable(cache.getIfPresent(normalizedSql));
     }
 
     /** Caches a classification, unless it could differ for another statement with the same normalized SQL. */
     public void put(String normalizedSql, Statement statement) {
         boolean plain = statement.kind() == Kind.READ || statement.kind() == Kind.DML;
-        if (!plain || statement.mayPin() || !statement.removesPins().isEmpty()) {
-            return;
+        if (plain && !statement.mayPin() && statement.removesPins().isEmpty()) {
+            cache.put(normalizedSql, statement);
         }
-        if (cache.size() >= MAX_ENTRIES) {
-            cache.clear(); // Entries that are still in use will soon be added again.
-        }
-        cache.put(normalizedSql, statement);
     }
 }

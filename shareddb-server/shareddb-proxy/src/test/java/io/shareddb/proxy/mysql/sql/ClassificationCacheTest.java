@@ -9,6 +9,7 @@ import io.shareddb.proxy.mysql.sql.Statement.Target;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -175,10 +176,12 @@ class ClassificationCacheTest {
     void cacheSizeIsBounded() {
         ClassificationCache shapes = new ClassificationCache();
         Statement read = Statement.of(Kind.READ, Target.ANY);
+        String prefix = "SELECT " + "a".repeat(1_000);
         for (int i = 0; i < 5_000; i++) {
-            shapes.put("SELECT a" + i, read);
+            shapes.put(prefix + i, read);
         }
-        assertThat(shapes.find("SELECT a4999")).contains(read);
-        assertThat(shapes.find("SELECT a1")).isEmpty();
+        assertThat(shapes.find(prefix + 4_999)).contains(read);
+        assertThat(IntStream.range(0, 5_000).filter(i -> shapes.find(prefix + i).isPresent()))
+                .hasSizeLessThan(1_000);
     }
 }
