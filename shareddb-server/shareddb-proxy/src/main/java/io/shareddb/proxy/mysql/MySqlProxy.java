@@ -251,7 +251,6 @@ public final class MySqlProxy implements ClientEndpoint {
 
     @Override
     public Clients clients() {
-
         return new Clients() {
             @Override
             public void beforeWrites(EngineProcess engine) {

@@ -109,7 +109,6 @@ public final class StatementStatistics {
             counter = add(digest);
         }
         if (key.length() <= MAX_KEY_LENGTH) {
-
             countersByKey.put(key, counter);
         }
         return counter;

@@ -159,7 +159,6 @@ public final class BackendPool implements Backend.Owner {
      * Records that the engine accepted a login of {@code principal} when it had applied up to {@code seq}. Any thread.
      */
     public void recordLogin(SessionLogin.Principal principal, long seq) {
-
         logins.put(principal, new Login(System.nanoTime(), seq));
     }
 

@@ -25,7 +25,6 @@ public final class ClientCommand implements Request {
 
     private final int command;
     private final Statement statement;
-
     private final @Nullable ResponseType responseType;
     private final boolean large;
     private final long receivedNanos;
@@ -53,7 +52,6 @@ public final class ClientCommand implements Request {
             int command, Statement statement, @Nullable ResponseType responseType, @Nullable ByteBuf packet) {
         this.command = command;
         this.statement = statement;
-
         this.responseType = responseType;
         this.packet = packet;
         this.large = packet == null;

@@ -181,7 +181,6 @@ public final class CommandExecutor implements Backend.Owner {
     private void endOfStream() {
         client.updateAutoRead();
         ResponseListener response = active.inFlight();
-
         Request request = active.current();
         if (response == null) {
             ErrPacket error = active.takeRefusal();

@@ -71,7 +71,6 @@ public final class LongStatement {
             int command,
             int textOffset,
             LongStatementCheck check) {
-
         OptionalInt bytes = session.client().commands().largeCommandBytes();
         this.session = session;
         this.checkExecutor = checkExecutor;

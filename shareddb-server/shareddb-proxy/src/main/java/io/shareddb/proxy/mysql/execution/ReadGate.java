@@ -166,7 +166,6 @@ final class ReadGate {
             return true;
         }
         long seq = requiredSeq(execution, state);
-
         if (seq <= state.position().appliedSeq() || watermark.isApplied(seq)) {
             return false;
         }

@@ -394,7 +394,6 @@ public abstract class ResponseListener implements ResponseStream.Listener {
         } else if (untouched && !request.statement().callsRoutine()) {
             session.state().pins().undoLastTablePins();
         }
-
         return true;
     }
 

@@ -57,7 +57,6 @@ final class SessionSync {
             selectDatabase(backend, execution, database, settings);
             return true;
         }
-
         PreparedStatement prepared = request.prepared();
         return prepared != null && startNextStep(backend, execution, prepared);
     }

@@ -89,7 +89,6 @@ public final class StatementRecorder {
         if (text == null) {
             return;
         }
-
         String database = database();
         statistics
                 .slow()

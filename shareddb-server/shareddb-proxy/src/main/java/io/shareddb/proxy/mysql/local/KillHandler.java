@@ -96,7 +96,6 @@ public final class KillHandler {
      */
     private CompletionStage<Optional<ErrPacket>> killOther(KillStatement kill) {
         long id = kill.connectionId();
-
         boolean isSessionId = SessionRegistry.isSessionId(id);
         Optional<SessionHandle> target = isSessionId ? sessions.find(id) : sessions.findByEngineId(id);
         CompletionStage<Optional<ErrPacket>> result = target.isPresent()

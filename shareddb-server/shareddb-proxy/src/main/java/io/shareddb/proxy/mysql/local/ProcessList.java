@@ -117,7 +117,6 @@ final class ProcessList {
 
     /** Returns the sessions of this node, including peer sessions. */
     CompletionStage<List<ProcessEntry>> localEntries() {
-
         String user = session.account().map(account -> account.user()).orElse("");
         return sessions.collect(SessionHandle::processEntry)
                 .thenCombine(engineStates(), (entries, states) -> entries.stream()
