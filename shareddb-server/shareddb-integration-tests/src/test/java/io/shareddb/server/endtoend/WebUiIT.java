@@ -24,16 +24,12 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 
 /** Tests the web UI in a browser, against three real nodes. */
 @OnFeatureCluster
 @Tag(Tags.BROWSER)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class) // The tests share a browser and a cluster.
 class WebUiIT {
     private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(3);
     /** Awkward or malicious values that applications and attackers may store. */
@@ -126,7 +122,6 @@ class WebUiIT {
     }
 
     @Test
-    @Order(6)
     void everyPageIsAccessibleInBothThemesAndFitsAPhone() throws IOException {
         List<String> problems = new ArrayList<>();
         for (String view : Browser.VIEWS) {
@@ -145,8 +140,9 @@ class WebUiIT {
     }
 
     @Test
-    @Order(4)
     void aMistakeAfterABackupIsPreviewedAndRolledBackOnAllNodes() throws Exception {
+        String longName = "W".repeat(60); // The preview lists it as a scope, and must still fit a phone.
+        execute("CREATE DATABASE " + longName);
         execute("CREATE TABLE prices (id INT PRIMARY KEY, cents INT)", "INSERT INTO prices VALUES (1, 700), (2, 80)");
         browser.open(pageUrl(0, "backups"));
         button("Create backup").click();
@@ -170,6 +166,10 @@ class WebUiIT {
         link("Restore to before it").click();
         awaitText("Nothing has changed yet");
         assertThat(browser.page().locator("ins").allTextContents()).containsExactlyInAnyOrder("700", "80", "9");
+        browser.page()
+                .getByLabel("Restore scope")
+                .filter(new Locator.FilterOptions().setHasText(longName))
+                .waitFor();
         assertAccessibleAndNotClipped();
         assertPricesOnAllEngines("0", "0", "0");
         button("Restore …").click();
@@ -181,6 +181,7 @@ class WebUiIT {
         button("Delete before-sale").click();
         typeNameAndConfirm("Delete");
         awaitText("before-sale was deleted");
+        execute("DROP DATABASE " + longName);
         assertThat(browser.problems()).isEmpty();
     }
 
@@ -222,7 +223,6 @@ class WebUiIT {
     }
 
     @Test
-    @Order(2)
     void clusterDiagramShowsAFailover() throws Exception {
         TestNode leader = cluster.leader();
         openHealthyOverview((leader.index() + 1) % cluster.nodes().size());
@@ -241,7 +241,6 @@ class WebUiIT {
     }
 
     @Test
-    @Order(5)
     void pageLinksToOtherNodesWhenItsNodeDies() throws Exception {
         TestNode node = cluster.follower();
         openHealthyOverview(node.index());
@@ -256,7 +255,6 @@ class WebUiIT {
     }
 
     @Test
-    @Order(13)
     void editedRowIsReplicatedToAllNodes() throws Exception {
         browser.open(pageUrl(cluster.follower().index(), "data/shop/customers"));
         cell("Lyon").dblclick();
@@ -278,7 +276,6 @@ class WebUiIT {
     }
 
     @Test
-    @Order(3)
     void theHistoryOfARowIsReachedFromItsTable() throws Exception {
         execute(
                 "CREATE TABLE shop.visits (id INT PRIMARY KEY, place TEXT)",
@@ -296,7 +293,6 @@ class WebUiIT {
     }
 
     @Test
-    @Order(15)
     void valuesAreExactAndNullEmptyAndBytesDiffer() {
         browser.open(pageUrl(0, "data/shop/customers"));
         for (String value :
@@ -306,7 +302,6 @@ class WebUiIT {
     }
 
     @Test
-    @Order(8)
     void aResultNamesItsNodeAndTransaction() {
         browser.open(pageUrl(0, "query"));
         browser.runQuery("SELECT ';'; SELECT 6 * 7 AS answer; -- the one at the cursor");
@@ -317,7 +312,6 @@ class WebUiIT {
     }
 
     @Test
-    @Order(14)
     void hostileValuesAreEscapedAndKeepTheLayout() throws Exception {
         try (Connection connection = cluster.node(0).connect("shop");
                 Statement statement = connection.createStatement();
@@ -341,7 +335,6 @@ class WebUiIT {
     }
 
     @Test
-    @Order(9)
     void hostileNamesErrorsAndStatementsAreEscapedAndKeepTheLayout() throws Exception {
         String name = "`" + HOSTILE_VALUES.get(0) + "\u202e?#" + "W".repeat(20) + "`";
         execute("CREATE DATABASE " + name, "CREATE TABLE " + name + "." + name + " (" + name + " INT PRIMARY KEY)");
@@ -366,7 +359,6 @@ class WebUiIT {
     }
 
     @Test
-    @Order(16)
     void aTableIsCreatedFilledAndEmptiedByClicking() {
         browser.open(pageUrl(0, "query"));
         browser.runQuery("CREATE TABLE shop.notes (id INT PRIMARY KEY AUTO_INCREMENT, note TEXT)");
@@ -387,7 +379,6 @@ class WebUiIT {
     }
 
     @Test
-    @Order(1)
     void filterSurvivesAReloadAndIsShownAsACommand() {
         browser.open(pageUrl(0, "data/shop/customers"));
         browser.field("Column").selectOption("name");
@@ -402,7 +393,6 @@ class WebUiIT {
     }
 
     @Test
-    @Order(12)
     void longValueIsFetchedInFullForEditing() throws SQLException {
         execute(
                 "CREATE TABLE letters (id BINARY(2) PRIMARY KEY, body TEXT)",
@@ -419,7 +409,6 @@ class WebUiIT {
     }
 
     @Test
-    @Order(7)
     void queryLinkCarriesSqlDatabaseAndParameters() {
         browser.open(pageUrl(0, "%E0%A")); // A truncated percent-encoding.
         awaitText("Page not found");
@@ -433,7 +422,6 @@ class WebUiIT {
     }
 
     @Test
-    @Order(11)
     void aFollowerBecomesLeaderAndIsDrainedAndResumedByClicking() {
         int follower = cluster.follower().index();
         String name = "node" + (follower + 1);
@@ -458,7 +446,6 @@ class WebUiIT {
     }
 
     @Test
-    @Order(10)
     void theFirstPageIsSmall() {
         browser.open(pageUrl(0, "overview"));
         browser.page().context().newCDPSession(browser.page()).send("Network.clearBrowserCache");

@@ -31,7 +31,7 @@ async function fetchPreview(request, signal, onProgress) {
 function ScopeChoice({ only }) {
   const { data } = useApi(endpoints.databases());
   const names = data?.items.flatMap((db) => [db.name, ...db.tables.map(({ name }) => `${db.name}.${name}`)]) ?? [];
-  return html`<select class="restore-scope" aria-label="Restore scope" value=${only}
+  return html`<select aria-label="Restore scope" value=${only}
       onChange=${(event) => setQuery({ only: event.target.value })}>
     ${[...new Set(['', ...names, only])].map((name) => html`<option key=${name} value=${name}>
       ${name ? `Only ${name}` : 'All databases'}
