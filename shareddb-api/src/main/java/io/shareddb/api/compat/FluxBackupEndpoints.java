@@ -2,7 +2,7 @@ package io.shareddb.api.compat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.shareddb.api.admin.JsonBytes;
+import io.shareddb.api.admin.Json;
 import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.EndpointGroup;
 import io.shareddb.api.http.endpoint.Request;
@@ -29,22 +29,16 @@ public record FluxBackupEndpoints(List<EndpointGroup> features) implements Endpo
     record BackupListItem(String fileName, long fileSize, String createdDateTime) {}
 
     @Override
-    public String openApiName() {
-        return "original-backups";
-    }
-
-    @Override
     public List<Endpoint> endpoints() {
         Endpoint list = EndpointGroup.find(features, "GET", BACKUPS_PATH);
         Endpoint file = EndpointGroup.find(features, "GET", BACKUP_PATH + "/file");
         Endpoint upload = postAlias("/upload-sql", "POST", BACKUPS_PATH + "/upload", request -> request);
         return List.of(
-                Endpoint.of(
-                        "GET",
+                Endpoint.get(
                         "/listbackups",
                         list.scope(),
                         request -> toFluxListing(list.handler().handle(request))),
-                Endpoint.of("GET", "/getbackupfile/{id}", file.scope(), file.handler()),
+                Endpoint.get("/getbackupfile/{id}", file.scope(), file.handler()),
                 upload.withHandler((Endpoint.UploadHandler) upload.handler()::handle),
                 postAlias("/generatebackup", "POST", BACKUPS_PATH, request -> request),
                 postAlias("/deletebackup", "DELETE", BACKUP_PATH, FluxBackupEndpoints::byFileName),
@@ -53,7 +47,7 @@ public record FluxBackupEndpoints(List<EndpointGroup> features) implements Endpo
                         "/rollback",
                         "POST",
                         "/v1/restore",
-                        request -> request.withBody(JsonBytes.of(
+                        request -> request.withBody(Json.toBytes(
                                 Map.of("toSeq", request.json().path("seqNo").asText())))));
     }
 

@@ -1,5 +1,7 @@
 package io.shareddb.api.compat;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.api.admin.cluster.ManagementService;
 import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.EndpointGroup;
@@ -14,10 +16,10 @@ import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.NodeId;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The endpoints of Flux Shared DB that still have a meaning in Shared DB. Thread-safe. */
@@ -62,24 +64,15 @@ public final class FluxEndpoints implements EndpointGroup {
     @Override
     public List<Endpoint> endpoints() {
         return List.of(
-                Endpoint.of("GET", "/status", Scope.READ, request -> Response.json(status())),
-                Endpoint.of("GET", "/nodelist", Scope.READ, request -> Response.json(nodes())),
-                Endpoint.of(
-                        "GET",
-                        "/getLogDateRange",
-                        Scope.READ,
-                        request -> Response.json(
-                                log.dateRange().<Object>map(dates -> dates).orElse(Map.of()))),
-                Endpoint.of("GET", "/getLogsByTime", Scope.READ, request -> Response.json(entries(request))),
-                Endpoint.of("GET", "/isloggedin", Scope.READ, request -> textResponse("OK")),
+                Endpoint.get("/status", Scope.READ, request -> Response.json(status())),
+                Endpoint.get("/nodelist", Scope.READ, request -> Response.json(nodes())),
+                Endpoint.get("/getLogDateRange", Scope.READ, request -> dateRange()),
+                Endpoint.get("/getLogsByTime", Scope.READ, request -> Response.json(entries(request))),
+                Endpoint.get("/isloggedin", Scope.READ, request -> Response.text("text/plain", "OK")),
                 alias("GET", "/logout", "DELETE", "/v1/login"),
                 secretEndpoint("GET", "GET"),
                 secretEndpoint("POST", "PUT"),
                 secretEndpoint("DELETE", "DELETE"));
-    }
-
-    private static Response.Buffered textResponse(String text) {
-        return new Response.Buffered(200, "text/plain", text.getBytes(StandardCharsets.UTF_8), Map.of());
     }
 
     private Endpoint alias(String method, String path, String targetMethod, String targetPath) {
@@ -98,19 +91,16 @@ public final class FluxEndpoints implements EndpointGroup {
                             request.query(),
                             request.accept(),
                             request.body()));
-            boolean hasValue = method.equals("GET") && response instanceof Response.Buffered;
-            return hasValue
-                    ? textResponse(ClusterJson.mapper()
-                            .readTree(((Response.Buffered) response).body())
-                            .path("value")
-                            .asText())
-                    : response;
+            if (method.equals("GET") && response instanceof Response.Buffered buffered) {
+                JsonNode secret = ClusterJson.mapper().readTree(buffered.body());
+                return Response.text("text/plain", secret.path("value").asText());
+            }
+            return response;
         });
     }
 
-    @Override
-    public String openApiName() {
-        return "original";
+    private Response dateRange() {
+        return log.dateRange().map(Response::json).orElseGet(() -> Response.json(Map.of()));
     }
 
     private Status status() {
@@ -172,5 +162,35 @@ public final class FluxEndpoints implements EndpointGroup {
             // Reported below.
         }
         throw new ProblemException(Problem.badRequest(name + ": " + text + " (expected: milliseconds)"));
+    }
+
+    /** The transaction history in this node's log. Thread-safe; methods read files. */
+    public interface LoggedTransactions {
+        /**
+         * The time range of the history, in milliseconds since the Unix epoch.
+         *
+         * @param first the time of the oldest transaction
+         * @param last the time of the newest transaction
+         */
+        record DateRange(
+                @JsonProperty("min_timestamp") long first,
+                @JsonProperty("max_timestamp") long last) {}
+
+        /**
+         * One transaction.
+         *
+         * @param query a summary of the statement types and tables; the log holds rows, not statements
+         * @param timestamp the commit time, in milliseconds since the Unix epoch
+         */
+        record Entry(long seq, String query, long timestamp) {}
+
+        /** Returns the time range of the history, or empty if the log holds no transactions. */
+        Optional<DateRange> dateRange();
+
+        /**
+         * Returns up to {@code limit} transactions in order, from {@code startMillis} (inclusive) to {@code endMillis}
+         * (exclusive).
+         */
+        List<Entry> between(long startMillis, long endMillis, int limit);
     }
 }

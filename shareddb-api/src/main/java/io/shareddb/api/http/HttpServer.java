@@ -198,4 +198,11 @@ public final class HttpServer implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
     }
+
+    /** Thrown if a server cannot bind its address. The message contains the address and the reason. */
+    public static final class HttpBindException extends RuntimeException {
+        public HttpBindException(String message, Throwable cause) {
+            super(message, cause);
+        }
+    }
 }

@@ -1,6 +1,6 @@
 package io.shareddb.api.http;
 
-import io.shareddb.api.admin.JsonBytes;
+import io.shareddb.api.admin.Json;
 import io.shareddb.engine.admin.Problem;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.Headers;
@@ -12,7 +12,7 @@ public final class JsonResponses {
 
     /** Sends {@code body} as JSON and completes the exchange. */
     public static void sendJson(HttpServerExchange exchange, int status, Object body) {
-        send(exchange, status, "application/json", JsonBytes.of(body));
+        send(exchange, status, "application/json", Json.toBytes(body));
     }
 
     /** Sends {@code problem} and completes the exchange. A browser receives a web page instead of JSON. */
@@ -20,7 +20,7 @@ public final class JsonResponses {
         if (ProblemPage.prefersHtml(exchange)) {
             send(exchange, problem.status(), ProblemPage.MEDIA_TYPE, ProblemPage.of(problem));
         } else {
-            send(exchange, problem.status(), Problem.MEDIA_TYPE, JsonBytes.of(problem));
+            send(exchange, problem.status(), Problem.MEDIA_TYPE, Json.toBytes(problem));
         }
     }
 

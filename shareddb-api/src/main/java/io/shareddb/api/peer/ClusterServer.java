@@ -1,13 +1,12 @@
 package io.shareddb.api.peer;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import io.shareddb.api.admin.JsonBytes;
+import io.shareddb.api.admin.Json;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.api.admin.remote.Futures;
 import io.shareddb.api.http.CrossSiteCheck;
 import io.shareddb.api.http.HttpServer;
-import io.shareddb.api.http.JsonRequests;
 import io.shareddb.api.http.JsonResponses;
 import io.shareddb.api.http.Routes;
 import io.shareddb.cluster.member.ClusterJson;
@@ -75,7 +74,7 @@ public final class ClusterServer implements AutoCloseable {
      * @param bind the address to listen on; port 0 selects a free port
      * @param nodeName the name of this node in log messages
      * @param tls authenticates nodes; if empty, any client that can reach the address is trusted as a node
-     * @throws io.shareddb.api.http.HttpBindException if the address cannot be bound
+     * @throws io.shareddb.api.http.HttpServer.HttpBindException if the address cannot be bound
      */
     public ClusterServer(InetSocketAddress bind, String nodeName, Optional<NodeTls> tls, ClusterService service) {
         this(bind, Optional.empty(), nodeName, tls, service);
@@ -150,7 +149,7 @@ public final class ClusterServer implements AutoCloseable {
             exchange.getConnection().close();
             return;
         }
-        JsonResponses.sendJson(exchange, 200, handleManagement(JsonRequests.read(body, ForwardedRequest.class)));
+        JsonResponses.sendJson(exchange, 200, handleManagement(Json.parseRequest(body, ForwardedRequest.class)));
     }
 
     /**
@@ -162,7 +161,7 @@ public final class ClusterServer implements AutoCloseable {
             return service.handleForwarded(request);
         } catch (ProblemException e) {
             Problem problem = e.problem();
-            return new ForwardedResponse(problem.status(), Problem.MEDIA_TYPE, JsonBytes.of(problem), Map.of());
+            return new ForwardedResponse(problem.status(), Problem.MEDIA_TYPE, Json.toBytes(problem), Map.of());
         }
     }
 
@@ -183,7 +182,7 @@ public final class ClusterServer implements AutoCloseable {
         return exchange -> {
             byte[] body = exchange.getInputStream().readAllBytes(); // The server limits the size.
             // The stage also captures an exception that the operation throws synchronously.
-            CompletionStage<Object> result = CompletableFuture.completedFuture(JsonRequests.read(body, type))
+            CompletionStage<Object> result = CompletableFuture.completedFuture(Json.parseRequest(body, type))
                     .thenCompose(request -> operation.apply(request).thenApply(response -> response));
             JsonResponses.sendJson(exchange, 200, Futures.await(result));
         };
@@ -239,7 +238,7 @@ public final class ClusterServer implements AutoCloseable {
         try {
             exchange.getConnection().close();
         } catch (IOException e) {
-            log.debug("closing a connection: {}", e.toString());
+            log.debug("cannot close the connection: {}", e.toString());
         }
     }
 

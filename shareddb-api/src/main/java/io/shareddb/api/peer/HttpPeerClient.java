@@ -2,7 +2,7 @@ package io.shareddb.api.peer;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.shareddb.api.admin.JsonBytes;
+import io.shareddb.api.admin.Json;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.cluster.member.ClusterJson;
@@ -87,48 +87,48 @@ public final class HttpPeerClient
 
     @Override
     public CompletionStage<Membership> propose(PeerAddress address, Membership plan) {
-        return send(address, "POST", "/v1/formation", JsonBytes.of(plan), RESPONSE_TIMEOUT, Membership.class);
+        return send(address, "POST", "/v1/formation", Json.toBytes(plan), RESPONSE_TIMEOUT, Membership.class);
     }
 
     @Override
     public CompletionStage<TransferResult> transfer(PeerAddress leader, TransferRequest request) {
-        return send(leader, "POST", "/v1/transfer", JsonBytes.of(request), OPERATION_TIMEOUT, TransferResult.class);
+        return send(leader, "POST", "/v1/transfer", Json.toBytes(request), OPERATION_TIMEOUT, TransferResult.class);
     }
 
     @Override
     public CompletionStage<DrainRequest> drain(PeerAddress address, DrainRequest request) {
-        return send(address, "POST", "/v1/drain", JsonBytes.of(request), RESPONSE_TIMEOUT, DrainRequest.class);
+        return send(address, "POST", "/v1/drain", Json.toBytes(request), RESPONSE_TIMEOUT, DrainRequest.class);
     }
 
     @Override
     public CompletionStage<RemoveRequest> remove(PeerAddress leader, RemoveRequest request) {
-        return send(leader, "POST", "/v1/remove", JsonBytes.of(request), OPERATION_TIMEOUT, RemoveRequest.class);
+        return send(leader, "POST", "/v1/remove", Json.toBytes(request), OPERATION_TIMEOUT, RemoveRequest.class);
     }
 
     @Override
     public CompletionStage<JoinResult> join(PeerAddress address, JoinRequest request) {
-        return send(address, "POST", "/v1/join", JsonBytes.of(request), OPERATION_TIMEOUT, JoinResult.class);
+        return send(address, "POST", "/v1/join", Json.toBytes(request), OPERATION_TIMEOUT, JoinResult.class);
     }
 
     @Override
     public CompletionStage<Member> announce(PeerAddress address, Member self) {
-        return send(address, "POST", "/v1/announce", JsonBytes.of(self), RESPONSE_TIMEOUT, Member.class);
+        return send(address, "POST", "/v1/announce", Json.toBytes(self), RESPONSE_TIMEOUT, Member.class);
     }
 
     @Override
     public CompletionStage<AccountResponse> fetchAccounts(PeerAddress address, AccountQuery query) {
-        return send(address, "POST", "/v1/accounts", JsonBytes.of(query), RESPONSE_TIMEOUT, AccountResponse.class);
+        return send(address, "POST", "/v1/accounts", Json.toBytes(query), RESPONSE_TIMEOUT, AccountResponse.class);
     }
 
     @Override
     public CompletionStage<PasswordResult> setPassword(PeerAddress leader, PasswordRequest request) {
-        return send(leader, "POST", "/v1/password", JsonBytes.of(request), OPERATION_TIMEOUT, PasswordResult.class);
+        return send(leader, "POST", "/v1/password", Json.toBytes(request), OPERATION_TIMEOUT, PasswordResult.class);
     }
 
     /** Forwards a management API request to the node at {@code address}. */
     public CompletionStage<ForwardedResponse> forward(PeerAddress address, ForwardedRequest request) {
         Duration timeout = request.method().equals("GET") ? RESPONSE_TIMEOUT : OPERATION_TIMEOUT;
-        return send(address, "POST", "/v1/management", JsonBytes.of(request), timeout, ForwardedResponse.class);
+        return send(address, "POST", "/v1/management", Json.toBytes(request), timeout, ForwardedResponse.class);
     }
 
     private <T> CompletionStage<T> send(

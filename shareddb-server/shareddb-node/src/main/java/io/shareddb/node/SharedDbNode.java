@@ -1,6 +1,6 @@
 package io.shareddb.node;
 
-import io.shareddb.api.http.HttpBindException;
+import io.shareddb.api.http.HttpServer.HttpBindException;
 import io.shareddb.api.peer.ClusterServer;
 import io.shareddb.api.peer.ClusterService;
 import io.shareddb.api.peer.HttpPeerClient;

@@ -9,8 +9,10 @@ import io.shareddb.log.io.Sha256;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -178,5 +180,29 @@ public final class ApiTokens {
 
     private static String hash(String token) {
         return Sha256.hex(token);
+    }
+
+    /**
+     * The metadata of an API token, without its secret value.
+     *
+     * @param scope {@code secrets}, {@code read}, {@code write}, {@code operate} or {@code admin}
+     * @param expiresAt the expiry time; null if the token never expires
+     * @param usedAt the time of the last use, accurate to several minutes; null if the token was never used
+     */
+    public record ApiToken(
+            String id,
+            String name,
+            String scope,
+            String createdBy,
+            String createdAt,
+            @Nullable String expiresAt,
+            @Nullable String usedAt) {
+        static @Nullable String formatTime(long millis) {
+            return millis == 0 ? null : Instant.ofEpochMilli(millis).toString();
+        }
+
+        public Scope grantedScope() {
+            return Scope.valueOf(scope.toUpperCase(Locale.ROOT));
+        }
     }
 }

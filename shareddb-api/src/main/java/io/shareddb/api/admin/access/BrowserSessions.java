@@ -1,8 +1,9 @@
 package io.shareddb.api.admin.access;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
+import io.shareddb.api.admin.Json;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.engine.admin.Caller;
+import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
 import io.shareddb.engine.metadata.LogoutRecords;
 import java.io.IOException;
@@ -10,7 +11,12 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Creates and validates browser sessions. Nodes do not store sessions: the entire state is in a cookie that only nodes
@@ -19,15 +25,20 @@ import java.util.Optional;
  */
 public final class BrowserSessions {
     public static final Duration LIFETIME = Duration.ofHours(12);
+    private static final Logger log = LoggerFactory.getLogger(BrowserSessions.class);
+    private static final long REFRESH_INTERVAL_NANOS = Duration.ofSeconds(10).toNanos();
     private static final String ASSOCIATED_DATA = "browser session";
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private final AeadCipher cipher;
     private final Clock clock;
-    private final RevokedSessions revokedSessions;
+    private final LogoutRecords logouts;
+    private final Map<String, Long> revoked = new ConcurrentHashMap<>(); // Maps a session's id to its expiry time.
+    private final AtomicLong refreshedNanos = new AtomicLong(System.nanoTime());
+    private volatile boolean logoutsLoaded;
 
-    public BrowserSessions(AeadCipher cipher, LogoutRecords records, Clock clock) {
-        this.revokedSessions = new RevokedSessions(records, clock);
+    public BrowserSessions(AeadCipher cipher, LogoutRecords logouts, Clock clock) {
+        this.logouts = logouts;
         this.cipher = cipher;
         this.clock = clock;
     }
@@ -44,13 +55,8 @@ public final class BrowserSessions {
     }
 
     public String toCookie(BrowserSession session) {
-        try {
-            return Base64.getUrlEncoder()
-                    .withoutPadding()
-                    .encodeToString(cipher.encrypt(ClusterJson.mapper().writeValueAsBytes(session), ASSOCIATED_DATA));
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("cannot serialize the login as JSON", e);
-        }
+        byte[] encrypted = cipher.encrypt(Json.toBytes(session), ASSOCIATED_DATA);
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(encrypted);
     }
 
     /**
@@ -65,15 +71,61 @@ public final class BrowserSessions {
             }
             BrowserSession session = ClusterJson.mapper().readValue(content.get(), BrowserSession.class);
             return Optional.of(session)
-                    .filter(candidate ->
-                            candidate.expiresMillis() > clock.millis() && !revokedSessions.contains(candidate));
+                    .filter(candidate -> candidate.expiresMillis() > clock.millis() && !isRevoked(candidate));
         } catch (IllegalArgumentException | IOException e) {
             return Optional.empty(); // The cookie is malformed or was written by another version.
         }
     }
 
-    /** Revokes {@code session}. This node rejects it immediately. */
+    /**
+     * Revokes {@code session} without blocking. This node rejects it immediately. The logout is also stored in the
+     * database, for nodes that are unreachable or start later.
+     */
     public void revoke(BrowserSession session) {
-        revokedSessions.add(session);
+        revoked.put(session.id(), session.expiresMillis());
+        logouts.add(session.id(), session.expiresMillis(), clock.millis());
+    }
+
+    /** Returns whether {@code session} was revoked. Queries the database at first, and then every ten seconds. */
+    private boolean isRevoked(BrowserSession session) {
+        long now = System.nanoTime();
+        long last = refreshedNanos.get();
+        if (!logoutsLoaded || (now - last > REFRESH_INTERVAL_NANOS && refreshedNanos.compareAndSet(last, now))) {
+            loadLogouts();
+        }
+        return revoked.containsKey(session.id());
+    }
+
+    private void loadLogouts() {
+        try {
+            revoked.putAll(logouts.readLocally());
+        } catch (ProblemException e) {
+            // Keep the old list: users need the web UI most while the database is unavailable.
+            log.debug("cannot read the list of logouts: {}", e.getMessage());
+        }
+        logoutsLoaded = true;
+        revoked.values().removeIf(expires -> expires < clock.millis());
+    }
+
+    /**
+     * The content of a logged-in user's session cookie.
+     *
+     * @param id a random identifier
+     * @param csrfToken a random value that every modifying request must include
+     * @param user the database account
+     * @param password the account's password
+     * @param scope the account's permissions at the time of the login
+     * @param expiresMillis the expiry time, in milliseconds since the Unix epoch
+     */
+    public record BrowserSession(
+            String id, String csrfToken, String user, String password, Scope scope, long expiresMillis) {
+        public Caller.Login login() {
+            return new Caller.Login(user, password);
+        }
+
+        @Override
+        public String toString() {
+            return "BrowserSession[" + user + "]";
+        }
     }
 }

@@ -32,7 +32,7 @@ public final class LocalClient {
             HttpClient http, HttpRequest request, HttpResponse.BodyHandler<T> bodyHandler)
             throws IOException, InterruptedException {
         if (request.bodyPublisher()
-                        .filter(file -> file.contentLength() > MAX_RETRYABLE_BODY_BYTES)
+                        .filter(body -> body.contentLength() > MAX_RETRYABLE_BODY_BYTES)
                         .isPresent()
                 && request.headers().firstValue("Authorization").isEmpty()) {
             HttpRequest probe = HttpRequest.newBuilder(request.uri().resolve("/v1/cluster"))

@@ -28,7 +28,7 @@ public final class AuditChain {
 
     private String lastHash = START_HASH;
     private long entries;
-    private long number;
+
     private @Nullable String problem;
 
     /**
@@ -64,15 +64,14 @@ public final class AuditChain {
      */
     boolean add(String hash, String entry) {
         long entryNumber = parseNumber(entry);
-        if (entryNumber != number + 1) {
+        if (entryNumber != entries + 1) {
             problem = entryNumber < 0
-                    ? "the line after entry " + number + " is not a valid entry"
-                    : "entry " + (number + 1) + " is missing: entry " + entryNumber + " follows entry " + number;
+                    ? "the line after entry " + entries + " is not a valid entry"
+                    : "entry " + (entries + 1) + " is missing: entry " + entryNumber + " follows entry " + entries;
         } else if (!hash(lastHash, entry).equals(hash)) {
             problem = "entry " + entryNumber + " was altered, or an earlier entry was replaced";
         } else {
             lastHash = hash;
-            number = entryNumber;
             entries++;
             return true;
         }

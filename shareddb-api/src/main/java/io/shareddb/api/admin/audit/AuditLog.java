@@ -2,6 +2,7 @@ package io.shareddb.api.admin.audit;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.api.admin.Json;
 import io.shareddb.api.admin.access.AeadCipher;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.engine.metadata.AuditRecords;
@@ -10,6 +11,7 @@ import io.shareddb.engine.metadata.AuditRecords.Entry;
 import io.shareddb.engine.metadata.AuditRecords.Head;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -48,20 +50,12 @@ public final class AuditLog {
             String hash = head.hash();
             for (AuditEntry entry : entries) {
                 number++;
-                String text = toJson(entry.withNumber(number));
+                String text = Json.toText(entry.withNumber(number));
                 hash = AuditChain.hash(hash, text);
                 chained.add(new Entry(number, hash, text));
             }
             return new Batch(chained, newHead(number, hash, head.number() == 0 || hasValidSeal(head)));
         });
-    }
-
-    private static String toJson(AuditEntry entry) {
-        try {
-            return ClusterJson.mapper().writeValueAsString(entry);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("cannot serialize an audit entry as JSON", e);
-        }
     }
 
     /**
@@ -89,7 +83,7 @@ public final class AuditLog {
 
     private boolean hasValidSeal(Head head) {
         return cipher.decrypt(head.seal(), ASSOCIATED_DATA)
-                .filter(text -> java.util.Arrays.equals(text, sealedText(head.number(), head.hash())))
+                .filter(text -> Arrays.equals(text, sealedText(head.number(), head.hash())))
                 .isPresent();
     }
 

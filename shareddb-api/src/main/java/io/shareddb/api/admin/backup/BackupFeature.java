@@ -7,23 +7,16 @@ import io.shareddb.api.admin.monitor.ClusterMonitor;
 import io.shareddb.api.admin.operation.OperationRegistry;
 import io.shareddb.api.admin.remote.NodeRequests;
 import io.shareddb.engine.EngineException;
-import io.shareddb.engine.admin.Caller;
-import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
-import io.shareddb.engine.admin.Scope;
 import io.shareddb.engine.sql.SqlConnections;
-import io.shareddb.engine.sql.SqlSession;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.io.RepeatedTask;
 import java.io.IOException;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,17 +48,14 @@ public final class BackupFeature implements AutoCloseable {
         deleteLeftovers(host, directory);
         jobs = new BackupJob.Runner(host.scratchDirectory(), host::reserveBytes);
         catalog = new BackupCatalog(directory, host.settings().bucket().map(S3Store::new), nodes, monitor::name);
-        resolver = new RestorePointResolver(
-                catalog, host::archive, host::startedEmpty, () -> monitor.view().id());
-        instances = new PointInTimeInstances(
-                resolver, host::scratchProgram, () -> host.settings().codec());
+        resolver = new RestorePointResolver(host, catalog, () -> monitor.view().id());
+        instances = new PointInTimeInstances(host, resolver);
         cache = new PointInTimeCache(instances);
         backups = new Backups(host, catalog, resolver, instances, monitor);
         restores = new Restores(host, resolver, cache, backups, monitor);
         branches = new Branches(instances, directory.name());
         starter = new BackupStarter(backups, jobs, monitor, nodes, operations);
-        BackupScheduler scheduler =
-                new BackupScheduler(() -> host.settings().schedule(), host::isLeader, catalog, monitor, starter);
+        BackupScheduler scheduler = new BackupScheduler(host, catalog, monitor, starter);
         RepeatedTask.schedule(executor, TICK_INTERVAL, "complete a restore", restores::recover);
         RepeatedTask.schedule(executor, TICK_INTERVAL, "run the backup schedule", () -> {
             branches.deleteExpired(Instant.now());
@@ -87,6 +77,11 @@ public final class BackupFeature implements AutoCloseable {
 
     public BackupSchedule schedule() {
         return host.settings().schedule();
+    }
+
+    /** Fails with status 501 if the engine's family has no restores. */
+    public void requireRestoreSupport() {
+        var unused = host.restoreEngine();
     }
 
     /** Fails with a {@link ProblemException} if this node cannot run scratch engines. */
@@ -122,47 +117,9 @@ public final class BackupFeature implements AutoCloseable {
         return starter;
     }
 
-    /**
-     * Returns a source of read-only sessions on the data as of a sequence number, a time or a backup. That data has no
-     * user accounts, so only administrators may connect.
-     */
+    /** Returns a source of read-only sessions on the data as of a sequence number, a time or a backup. */
     public SqlConnections connectionsAt(String pointInTime) {
-        return (caller, options) -> {
-            if (!caller.scope().includes(Scope.ADMIN)) {
-                throw new ProblemException(Problem.forbidden("a point-in-time query requires the scope admin"));
-            }
-            RestorePoint point = runJob(job -> resolver.resolve(pointInTime));
-            String seq = String.valueOf(point.seq().orElse(0));
-            PointInTimeCache.Lease lease = runJob(job -> cache.lease(point, job));
-            try {
-                Caller reader = new Caller(
-                        caller.name(),
-                        Scope.READ,
-                        caller.address(),
-                        new Caller.Login(lease.reader().user(), lease.reader().password()));
-                SqlSession session = host.connect(
-                        lease.instance().engine().address(),
-                        reader,
-                        new SqlConnections.Options(options.database(), false, "", options.limit()));
-                return new PointInTimeSession(
-                        session,
-                        new SqlSession.Origin(monitor.localMember().name(), "branch", seq),
-                        lease,
-                        new AtomicBoolean());
-            } catch (SQLException | RuntimeException e) {
-                lease.close();
-                throw e;
-            }
-        };
-    }
-
-    private <T> T runJob(BackupJob.Body<T> work) {
-        try {
-            return jobs.run(Optional.empty(), work);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new ProblemException(Problem.unavailable("this node is shutting down"));
-        }
+        return new PointInTimeConnections(pointInTime, monitor.localMember().name(), host, jobs, resolver, cache);
     }
 
     @Override

@@ -1,16 +1,16 @@
 package io.shareddb.api.admin.backup;
 
+import io.shareddb.api.admin.backup.store.BackupCodec;
+import io.shareddb.api.admin.backup.store.S3Store;
 import io.shareddb.engine.EngineProcess;
-import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.backup.BackupEngine;
 import io.shareddb.engine.backup.RestoreEngine;
 import io.shareddb.engine.sql.SqlConnections;
-import io.shareddb.engine.sql.SqlSession;
 import io.shareddb.log.archive.LogArchive;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.sql.SQLException;
+import java.util.Optional;
 
 /**
  * The backup feature's view of its node. Methods fail with a {@code ProblemException} if the node is not in the
@@ -58,6 +58,15 @@ public interface BackupHost {
     /** Stops and deletes the scratch engines that a killed process has left. */
     void deleteScratchLeftovers() throws IOException, InterruptedException;
 
-    /** Opens a session for API queries on a server outside the cluster. */
-    SqlSession connect(InetSocketAddress server, Caller caller, SqlConnections.Options options) throws SQLException;
+    /** Returns the source of sessions for API queries on a server outside the cluster. */
+    SqlConnections connectionsTo(InetSocketAddress server);
+
+    /**
+     * The backup settings of a node.
+     *
+     * @param directory the directory that holds the node's backups
+     * @param codec the codec, which holds the encryption key
+     */
+    record BackupSettings(
+            Path directory, BackupCodec codec, Optional<S3Store.Bucket> bucket, BackupSchedule schedule) {}
 }

@@ -1,7 +1,7 @@
 package io.shareddb.api.admin.backup;
 
+import io.shareddb.api.admin.operation.OperationRegistry.Task;
 import io.shareddb.api.admin.operation.Progress;
-import io.shareddb.api.admin.operation.Task;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;

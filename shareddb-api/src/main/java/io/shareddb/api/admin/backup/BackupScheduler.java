@@ -10,9 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,8 +22,7 @@ final class BackupScheduler {
     private static final Duration POLL_INTERVAL = Duration.ofMinutes(1);
     private static final Duration RETRY_DELAY = Duration.ofMinutes(30);
 
-    private final Supplier<BackupSchedule> currentSchedule;
-    private final BooleanSupplier isLeader;
+    private final BackupHost host;
     private final BackupCatalog catalog;
     private final ClusterMonitor monitor;
     private final BackupStarter starter;
@@ -34,21 +31,15 @@ final class BackupScheduler {
     private Instant lastCompleted = Instant.MIN;
     private Instant lastAttempt = Instant.MIN;
 
-    BackupScheduler(
-            Supplier<BackupSchedule> currentSchedule,
-            BooleanSupplier isLeader,
-            BackupCatalog catalog,
-            ClusterMonitor monitor,
-            BackupStarter starter) {
-        this.currentSchedule = currentSchedule;
-        this.isLeader = isLeader;
+    BackupScheduler(BackupHost host, BackupCatalog catalog, ClusterMonitor monitor, BackupStarter starter) {
+        this.host = host;
         this.catalog = catalog;
         this.monitor = monitor;
         this.starter = starter;
     }
 
     void tick(Instant now) throws IOException {
-        BackupSchedule schedule = currentSchedule.get();
+        BackupSchedule schedule = host.settings().schedule();
         Optional<Instant> due = schedule.previous(now);
         if (due.isEmpty()) {
             return;
@@ -72,7 +63,7 @@ final class BackupScheduler {
         if (scheduled.stream().anyMatch(item -> !item.backup().time().isBefore(due.get()))) {
             lastCompleted = due.get();
         }
-        if (!isLeader.getAsBoolean()) {
+        if (!host.isLeader()) {
             return;
         }
         if (lastCompleted.isBefore(due.get())

@@ -1,13 +1,15 @@
 package io.shareddb.api.admin.backup;
 
-import io.shareddb.api.admin.JsonBytes;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.shareddb.api.admin.Json;
 import io.shareddb.api.admin.backup.store.Backup;
 import io.shareddb.api.admin.monitor.ClusterMonitor;
 import io.shareddb.api.admin.monitor.NodeView;
 import io.shareddb.api.admin.operation.OperationRegistry;
-import io.shareddb.api.admin.operation.Task;
+import io.shareddb.api.admin.operation.OperationRegistry.Task;
 import io.shareddb.api.admin.remote.ForwardedRequest;
-import io.shareddb.api.admin.remote.Futures;
+import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.api.admin.remote.NodeRequests;
 import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.Problem;
@@ -68,8 +70,8 @@ public final class BackupStarter {
 
     /** Starts a scheduled backup. Blocks until the donor has responded, but not until the backup is complete. */
     void startScheduled(boolean verify) {
-        NodeId donor = new NodeId(selectDonor("").memberId());
-        if (donor.equals(nodes.localId())) {
+        NodeView donor = selectDonor("");
+        if (isLocal(donor)) {
             Backups.BackupRequest request = new Backups.BackupRequest(
                     Backup.Kind.scheduled.name(), Backup.Kind.scheduled, SCHEDULER_CALLER.name());
             operations.start(
@@ -82,9 +84,20 @@ public final class BackupStarter {
                             null),
                     task(request, verify));
         } else {
-            byte[] body = JsonBytes.of(Map.of("scheduled", true, "verify", verify, "node", donor.value()));
-            Futures.await(
-                    nodes.send(donor, new ForwardedRequest("POST", "/v1/backups", Map.of(), SCHEDULER_CALLER, body)));
+            ObjectNode body =
+                    JsonNodeFactory.instance.objectNode().put("scheduled", true).put("verify", verify);
+            forward(donor, body, Map.of(), SCHEDULER_CALLER);
         }
+    }
+
+    public boolean isLocal(NodeView donor) {
+        return donor.memberId().equals(nodes.localId().value());
+    }
+
+    /** Sends the {@code body} of a backup request to {@code donor}, and waits for its response. */
+    public ForwardedResponse forward(NodeView donor, ObjectNode body, Map<String, String> query, Caller caller) {
+        byte[] json = Json.toBytes(body.deepCopy().put("node", donor.memberId()));
+        return nodes.call(
+                new NodeId(donor.memberId()), new ForwardedRequest("POST", "/v1/backups", query, caller, json));
     }
 }

@@ -1,5 +1,6 @@
 package io.shareddb.api.admin.backup;
 
+import io.shareddb.api.admin.backup.PointInTimeInstances.PointInTimeInstance;
 import io.shareddb.api.admin.backup.store.Backup;
 import io.shareddb.api.admin.backup.store.BackupCatalog;
 import io.shareddb.api.admin.backup.store.BackupCodec;
@@ -63,7 +64,7 @@ public final class Backups {
     }
 
     /** Fails with a {@link ProblemException} if the engine's family has no backups. */
-    void requireSupport() {
+    public void requireSupport() {
         var unused = host.backupEngine();
     }
 

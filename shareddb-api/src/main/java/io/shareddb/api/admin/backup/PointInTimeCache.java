@@ -1,5 +1,6 @@
 package io.shareddb.api.admin.backup;
 
+import io.shareddb.api.admin.backup.PointInTimeInstances.PointInTimeInstance;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.EngineException;
 import java.io.IOException;

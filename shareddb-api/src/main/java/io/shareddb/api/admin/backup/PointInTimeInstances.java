@@ -1,7 +1,6 @@
 package io.shareddb.api.admin.backup;
 
 import io.shareddb.api.admin.backup.store.Backup;
-import io.shareddb.api.admin.backup.store.BackupCodec;
 import io.shareddb.api.admin.backup.store.StoredBackup;
 import io.shareddb.engine.backup.BackupEngine.ScratchProgram;
 import io.shareddb.engine.backup.DumpException;
@@ -22,7 +21,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,16 +32,14 @@ final class PointInTimeInstances implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PointInTimeInstances.class);
 
     private final RestorePointResolver resolver;
-    private final Supplier<ScratchProgram> program;
-    private final Supplier<BackupCodec> codec;
+    private final BackupHost host;
     private final Semaphore permits = new Semaphore(MAX_ENGINES);
     private final Set<ScratchInstance> running = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
-    PointInTimeInstances(RestorePointResolver resolver, Supplier<ScratchProgram> program, Supplier<BackupCodec> codec) {
+    PointInTimeInstances(BackupHost host, RestorePointResolver resolver) {
         this.resolver = resolver;
-        this.program = program;
-        this.codec = codec;
+        this.host = host;
     }
 
     /** Builds a writable instance that the caller owns. Falls back to an older backup if a backup cannot be loaded. */
@@ -93,7 +89,7 @@ final class PointInTimeInstances implements AutoCloseable {
         MessageDigest digest = Sha256.newDigest();
         InputStream file = stored.open(0, backup.bytes(), offset -> job.percent(100.0 * offset / backup.bytes()));
         Optional<String> warning;
-        try (InputStream dump = codec.get().decode(new DigestInputStream(file, digest))) {
+        try (InputStream dump = host.settings().codec().decode(new DigestInputStream(file, digest))) {
             warning = engine.load(dump, createdByCluster, backup.database(), job.taskContext());
         } catch (DumpException e) {
             throw new DumpException((createdByCluster ? backup.file() : backup.name()) + ": " + e.getMessage(), e);
@@ -115,7 +111,7 @@ final class PointInTimeInstances implements AutoCloseable {
     }
 
     private ScratchInstance start(Path directory) throws IOException, InterruptedException {
-        ScratchProgram scratchProgram = program.get();
+        ScratchProgram scratchProgram = host.scratchProgram();
         if (!permits.tryAcquire()) {
             throw new IOException(
                     "this node already runs " + MAX_ENGINES + " scratch engines; delete a branch or retry later");
@@ -146,6 +142,22 @@ final class PointInTimeInstances implements AutoCloseable {
             boolean unused = permits.tryAcquire(MAX_ENGINES, 10, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /**
+     * A scratch engine that holds the data of a {@link RestorePoint}.
+     *
+     * @param tables the table checksums right after the dump was loaded
+     * @param warning a warning about statements of the dump that were skipped
+     * @param release the action that closes the instance; called once
+     */
+    record PointInTimeInstance(
+            ScratchInstance engine, List<TableChecksum> tables, Optional<String> warning, Runnable release)
+            implements AutoCloseable {
+        @Override
+        public void close() {
+            release.run();
         }
     }
 }

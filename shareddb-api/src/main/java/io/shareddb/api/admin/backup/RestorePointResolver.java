@@ -22,7 +22,6 @@ import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -36,21 +35,15 @@ public final class RestorePointResolver {
     private static final Pattern SEQ_PATTERN = Pattern.compile("\\d{1,18}");
 
     private final BackupCatalog catalog;
-    private final Supplier<LogArchive> archive;
-    private final BooleanSupplier startedEmpty;
+    private final BackupHost host;
     private final Supplier<@Nullable String> clusterId;
 
     /** The earliest restorable point. Every transaction from this point on can be restored. */
     public record Coverage(String from, String fromSeq) {}
 
-    RestorePointResolver(
-            BackupCatalog catalog,
-            Supplier<LogArchive> archive,
-            BooleanSupplier startedEmpty,
-            Supplier<@Nullable String> clusterId) {
+    RestorePointResolver(BackupHost host, BackupCatalog catalog, Supplier<@Nullable String> clusterId) {
         this.catalog = catalog;
-        this.archive = archive;
-        this.startedEmpty = startedEmpty;
+        this.host = host;
         this.clusterId = clusterId;
     }
 
@@ -63,7 +56,7 @@ public final class RestorePointResolver {
     }
 
     public RestorePoint latest() throws InterruptedException {
-        return atSeq(archive.get().committed().seq());
+        return atSeq(host.archive().committed().seq());
     }
 
     public RestorePoint ofBackup(StoredBackup stored) {
@@ -87,15 +80,15 @@ public final class RestorePointResolver {
             throw new ProblemException(Problem.badRequest("time: " + text + " (expected: a time in the past)"));
         }
         long seq = readOnSeparateThread(
-                () -> TransactionHistory.firstSeqSince(archive.get(), time.toEpochMilli() + 1) - 1);
-        if (seq < archive.get().firstSeq()) {
+                () -> TransactionHistory.firstSeqSince(host.archive(), time.toEpochMilli() + 1) - 1);
+        if (seq < host.archive().firstSeq()) {
             throw notCovered("the transaction history starts after " + text);
         }
         return atSeq(seq);
     }
 
     public RestorePoint atSeq(String text) throws InterruptedException {
-        long last = archive.get().committed().seq();
+        long last = host.archive().committed().seq();
         if (!SEQ_PATTERN.matcher(text).matches() || Long.parseLong(text) < 1 || Long.parseLong(text) > last) {
             throw new ProblemException(
                     Problem.badRequest("sequence number: " + text + " (expected: 1 to " + last + ")"));
@@ -124,33 +117,33 @@ public final class RestorePointResolver {
             if (!backup.time().isBefore(baseBefore)) {
                 continue;
             }
-            if (seqOf(backup) == seq && seq < archive.get().firstSeq()) {
+            if (seqOf(backup) == seq && seq < host.archive().firstSeq()) {
                 return ofBackup(base);
             }
             if (seqOf(backup) <= seq && historyContinuesFrom(positionOf(backup), seqOf(backup))) {
                 return withReplay(Optional.of(base), positionOf(backup), seq);
             }
         }
-        if (startedEmpty.getAsBoolean() && historyContinuesFrom("", 0)) {
+        if (host.startedEmpty() && historyContinuesFrom("", 0)) {
             return withReplay(Optional.empty(), "", seq);
         }
-        if (seq + 1 >= archive.get().firstSeq()) {
+        if (seq + 1 >= host.archive().firstSeq()) {
             return new RestorePoint(Optional.empty(), Optional.empty(), OptionalLong.of(seq), timeOf(seq));
         }
         throw notCovered(("the transaction history starts at transaction "
-                        + archive.get().firstSeq() + ", and no backup exists between that transaction and " + seq
+                        + host.archive().firstSeq() + ", and no backup exists between that transaction and " + seq
                         + ". " + String.join(" ", listing.warnings()))
                 .strip());
     }
 
     private RestorePoint withReplay(Optional<StoredBackup> base, String from, long seq) throws InterruptedException {
-        LogArchive history = archive.get();
+        LogArchive history = host.archive();
         HistoryRange replay = new HistoryRange(history, from, readOnSeparateThread(() -> history.positionAt(seq)), seq);
         return new RestorePoint(base, Optional.of(replay), OptionalLong.of(seq), timeOf(seq));
     }
 
     public Optional<Coverage> coverage(BackupCatalog.Listing listing) throws InterruptedException {
-        if (startedEmpty.getAsBoolean() && historyContinuesFrom("", 0)) {
+        if (host.startedEmpty() && historyContinuesFrom("", 0)) {
             return Optional.of(new Coverage(timeOf(1).toString(), "1"));
         }
         List<StoredBackup> bases = usableBackups(listing);
@@ -170,7 +163,8 @@ public final class RestorePointResolver {
 
     /** Returns the sequence number of the last transaction that an engine at {@code position} has applied. */
     long seqAt(EnginePosition position) throws InterruptedException {
-        PositionResolution resolution = readOnSeparateThread(() -> archive.get().resolve(position));
+        PositionResolution resolution =
+                readOnSeparateThread(() -> host.archive().resolve(position));
         if (resolution.diverged() || resolution.dropped()) {
             throw new EngineException(
                     "the engine's position " + position.text() + " is not in the transaction history");
@@ -190,14 +184,14 @@ public final class RestorePointResolver {
      * same test before it receives transactions.
      */
     private boolean historyContinuesFrom(String position, long seq) throws InterruptedException {
-        LogArchive history = archive.get();
+        LogArchive history = host.archive();
         return seq + 1 >= history.firstSeq()
                 && readOnSeparateThread(() -> history.parsePosition(position).map(history::resolve))
                         .equals(Optional.of(new PositionResolution(seq + 1, false, false)));
     }
 
     private Instant timeOf(long seq) throws InterruptedException {
-        return readOnSeparateThread(() -> TransactionHistory.find(archive.get(), seq, READ_TIMEOUT))
+        return readOnSeparateThread(() -> TransactionHistory.find(host.archive(), seq, READ_TIMEOUT))
                 .map(found -> Instant.ofEpochMilli(found.timestampMillis()))
                 .orElseGet(Instant::now);
     }

@@ -81,11 +81,6 @@ public final class Restores {
         this.monitor = monitor;
     }
 
-    /** Fails with a {@link ProblemException} if the engine's family has no restores. */
-    public void requireSupport() {
-        var unused = host.restoreEngine();
-    }
-
     /**
      * Restores a state that {@link RestorePointResolver} has resolved.
      *
@@ -106,7 +101,7 @@ public final class Restores {
             }
             recover(); // The attempted rollback may have made changes that must be undone.
             RestoreResult result;
-            try (PointInTimeCache.Lease source = cache.lease(point, job)) { // Materializes the earlier state.
+            try (PointInTimeCache.Lease source = cache.lease(point, job)) { // Builds the earlier state.
                 RestoreEngine.Plan plan = planRestore(point, source, selection, job);
                 result = plan.apply(job::beginUncancellable);
             }

@@ -1,7 +1,7 @@
 package io.shareddb.api.admin.check;
 
 import com.fasterxml.jackson.core.type.TypeReference;
-import io.shareddb.api.admin.JsonBytes;
+import io.shareddb.api.admin.Json;
 import io.shareddb.api.admin.monitor.NodeView;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.ForwardedResponse;
@@ -137,7 +137,7 @@ public final class CheckCoordinator implements AutoCloseable {
     }
 
     private static ForwardedRequest request(CheckParticipant.Call call) {
-        return new ForwardedRequest("POST", "/v1/check/steps", Map.of(), COORDINATOR, JsonBytes.of(call));
+        return new ForwardedRequest("POST", "/v1/check/steps", Map.of(), COORDINATOR, Json.toBytes(call));
     }
 
     private Future<ForwardedResponse> handleLocally(CheckParticipant.Call call) throws InterruptedException {

@@ -1,6 +1,6 @@
 package io.shareddb.api.admin.check;
 
-import io.shareddb.api.admin.JsonBytes;
+import io.shareddb.api.admin.Json;
 import io.shareddb.api.admin.cluster.ManagementService;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
@@ -51,7 +51,7 @@ public final class CheckParticipant implements AutoCloseable {
         try {
             return running.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(JsonBytes.of(running.get().get(1, TimeUnit.SECONDS)));
+                    : Optional.of(Json.toBytes(running.get().get(1, TimeUnit.SECONDS)));
         } catch (TimeoutException e) {
             return Optional.empty();
         } catch (ExecutionException e) {

@@ -32,7 +32,7 @@ final class CheckSession implements AutoCloseable {
     private final @Nullable NodeId leader;
     private final ExecutorService worker;
     private volatile long lastRequestNanos = System.nanoTime();
-    private volatile @Nullable ConsistentRead view;
+    private volatile @Nullable ConsistentRead consistentRead;
     private int lastStepNumber; // Guarded by this.
     private Future<Object> result = new CompletableFuture<>(); // Guarded by this.
 
@@ -53,8 +53,8 @@ final class CheckSession implements AutoCloseable {
         return engine;
     }
 
-    ConsistentRead view() {
-        ConsistentRead connected = view;
+    ConsistentRead consistentRead() {
+        ConsistentRead connected = consistentRead;
         if (connected == null) {
             throw new OperationException("the node has lost its part of this self-check, possibly by a restart");
         }
@@ -63,7 +63,7 @@ final class CheckSession implements AutoCloseable {
 
     ConsistentRead connect() throws IOException {
         ConsistentRead opened = engine.checksummer().connect();
-        view = opened;
+        consistentRead = opened;
         if (worker.isShutdown()) {
             opened.close();
         }
@@ -86,7 +86,7 @@ final class CheckSession implements AutoCloseable {
     /** Returns false if the coordinator has timed out, or if the node's role or leader has changed during the read. */
     boolean isValid() {
         return System.nanoTime() - lastRequestNanos < IDLE_TIMEOUT.toNanos()
-                && (view == null
+                && (consistentRead == null
                         || (isServing()
                                 && Objects.equals(leader, service.status().leader())));
     }
@@ -103,7 +103,7 @@ final class CheckSession implements AutoCloseable {
     }
 
     void yieldToWaiters() {
-        Optional.ofNullable(view).ifPresent(ConsistentRead::yieldToWaiters);
+        Optional.ofNullable(consistentRead).ifPresent(ConsistentRead::yieldToWaiters);
     }
 
     /**
@@ -133,6 +133,6 @@ final class CheckSession implements AutoCloseable {
     public void close() {
         worker.shutdown(); // Do not interrupt the worker: it may be reading the Raft log.
         engine.checksummer().resume();
-        Optional.ofNullable(view).ifPresent(ConsistentRead::close);
+        Optional.ofNullable(consistentRead).ifPresent(ConsistentRead::close);
     }
 }

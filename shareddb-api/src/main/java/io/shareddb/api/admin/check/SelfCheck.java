@@ -29,6 +29,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -94,17 +95,17 @@ public final class SelfCheck {
             throw new ProblemException(Problem.notSupported("the self-check"));
         }
         Preview.Builder checks = new Preview.Builder();
-        long serving = Comparison.dataNodes(monitor.view()).stream()
+        long healthy = Comparison.dataNodes(monitor.view()).stream()
                 .filter(NodeView::healthy)
                 .count();
         if (lock.isHeld()) {
             return checks.error("A self-check is already running.").build();
         }
-        if (serving < 2) {
+        if (healthy < 2) {
             return checks.error("A self-check requires at least two healthy nodes with data.")
                     .build();
         }
-        checks.ok(serving + " nodes will read all their tables. Writes continue.");
+        checks.ok(healthy + " nodes will read all their tables. Writes continue.");
         return (repair ? checks.warn("Nodes that differ from the majority will be reseeded.") : checks).build();
     }
 
@@ -258,6 +259,50 @@ public final class SelfCheck {
         } catch (IOException | StateException e) {
             log.warn("cannot read the self-check report: {}", FailureText.of(e));
             return Optional.empty();
+        }
+    }
+
+    /** Allows only one self-check at a time. A requested check preempts a background check. Thread-safe. */
+    private static final class CheckLock {
+        private boolean held; // Guarded by this.
+        private @Nullable Thread backgroundThread; // Guarded by this.
+
+        synchronized boolean isHeld() {
+            return held;
+        }
+
+        /**
+         * Acquires the lock, or returns false if another check holds it. First interrupts any background check and
+         * waits for it to finish.
+         */
+        synchronized boolean tryAcquire() throws InterruptedException {
+            while (backgroundThread != null) {
+                backgroundThread.interrupt();
+                wait();
+            }
+            boolean acquired = !held;
+            held = true;
+            return acquired;
+        }
+
+        synchronized void release() {
+            held = false;
+        }
+
+        /**
+         * Registers the calling thread as a background check. The thread may be interrupted until it calls
+         * {@link #leaveBackground}, so it must not read the Raft log.
+         */
+        synchronized void enterBackground() throws InterruptedException {
+            if (held) {
+                throw new InterruptedException("another self-check is running");
+            }
+            backgroundThread = Thread.currentThread();
+        }
+
+        synchronized void leaveBackground() {
+            backgroundThread = null;
+            notifyAll();
         }
     }
 }

@@ -55,7 +55,7 @@ sealed interface Step {
         public Object run(CheckSession session) throws IOException, InterruptedException {
             session.requireLeader();
             session.engine().checksummer().resume();
-            return session.view().beginOnLeader(minSeq);
+            return session.consistentRead().beginOnLeader(minSeq);
         }
     }
 
@@ -63,7 +63,7 @@ sealed interface Step {
     record BeginOnFollower(long seq) implements Step {
         @Override
         public Object run(CheckSession session) throws IOException, InterruptedException {
-            session.view().beginOnFollower(seq);
+            session.consistentRead().beginOnFollower(seq);
             return seq;
         }
     }
@@ -72,7 +72,7 @@ sealed interface Step {
     record ListObjects() implements Step {
         @Override
         public Object run(CheckSession session) throws IOException {
-            return session.view().objects();
+            return session.consistentRead().objects();
         }
     }
 
@@ -82,7 +82,7 @@ sealed interface Step {
         public Object run(CheckSession session) throws IOException {
             List<Fingerprint> all = new ArrayList<>();
             for (DatabaseObject object : objects) {
-                all.add(session.view().fingerprint(object, withRows.contains(object)));
+                all.add(session.consistentRead().fingerprint(object, withRows.contains(object)));
             }
             return all;
         }
@@ -100,7 +100,7 @@ sealed interface Step {
     record Checksums(DatabaseObject table, Buckets part, int bits) implements Step {
         @Override
         public Object run(CheckSession session) throws IOException {
-            return session.view().checksums(table, part, bits);
+            return session.consistentRead().checksums(table, part, bits);
         }
     }
 
@@ -108,7 +108,7 @@ sealed interface Step {
     record Samples(DatabaseObject table, Buckets part) implements Step {
         @Override
         public Object run(CheckSession session) throws IOException {
-            return session.view().samples(table, part);
+            return session.consistentRead().samples(table, part);
         }
     }
 

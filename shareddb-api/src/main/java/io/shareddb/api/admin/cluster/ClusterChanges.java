@@ -113,7 +113,7 @@ public final class ClusterChanges {
                     "not-drained",
                     node.id() + " is not drained yet",
                     monitor.findNode(node.id())
-                            .map(now -> now.state() + ": " + now.reason())
+                            .map(status -> status.state() + ": " + status.reason())
                             .orElse("the node is no longer a member"),
                     "The node hands over leadership as soon as another node can lead. Resume the node to"
                             + " cancel the drain."));
@@ -129,7 +129,7 @@ public final class ClusterChanges {
 
     private boolean hasState(NodeView node, NodeState state) {
         return monitor.findNode(node.memberId())
-                .filter(now -> now.state().equals(state.name()))
+                .filter(status -> status.state().equals(state.name()))
                 .isPresent();
     }
 
@@ -142,29 +142,30 @@ public final class ClusterChanges {
         progress.cancellable(false);
         await(service.reseed(reason));
         while (true) { // The node retries on its own until it has a snapshot.
-            NodeStatus now = service.status();
+            NodeStatus status = service.status();
             // A node that was failing before the reseed keeps reporting FAILED until it follows the leader again.
-            if (now.state() == NodeState.FAILED
+            if (status.state() == NodeState.FAILED
                     && !node.serves()
                     && awaitCondition(TAKEOVER_TIMEOUT, () -> service.status().state() != NodeState.FAILED)) {
                 continue;
             }
-            boolean stopping = now.state() == NodeState.DRAINING && now.reason().startsWith(NodeStatus.STOPPING);
-            if (stopping || now.state() == NodeState.STOPPED || now.state() == NodeState.FAILED) {
+            boolean stopping =
+                    status.state() == NodeState.DRAINING && status.reason().startsWith(NodeStatus.STOPPING);
+            if (stopping || status.state() == NodeState.STOPPED || status.state() == NodeState.FAILED) {
                 throw new ProblemException(new Problem(
                         500,
                         "reseed-failed",
                         node.id() + " was not reseeded",
-                        "the node is " + now.state() + ": " + now.reason(),
+                        "the node is " + status.state() + ": " + status.reason(),
                         "See the node's log."));
             }
             if (Set.of(NodeState.FOLLOWING, NodeState.LEADING, NodeState.DRAINING)
-                    .contains(now.state())) {
+                    .contains(status.state())) {
                 return Map.of("node", node.id());
             }
-            progress.phase(now.reason());
-            if (now.copyPercent() != null) {
-                progress.percent(now.copyPercent());
+            progress.phase(status.reason());
+            if (status.copyPercent() != null) {
+                progress.percent(status.copyPercent());
             }
             TimeUnit.MILLISECONDS.sleep(10 * POLL_MILLIS);
         }

@@ -32,12 +32,6 @@ public record NodeDetails(List<Stage> stages, Map<String, String> variables) {
      */
     public record Stage(String name, double p50, double p99) {}
 
-    /** Supplies the details of a node. May block for a few seconds. */
-    @FunctionalInterface
-    public interface Source {
-        NodeDetails details();
-    }
-
     /**
      * Creates the details from a node's measurements.
      *

@@ -1,5 +1,7 @@
 package io.shareddb.api.admin.monitor;
 
+import io.shareddb.api.admin.monitor.NodeReport.LeadershipNote;
+import io.shareddb.api.admin.monitor.NodeReport.NodeStatistics;
 import io.shareddb.api.admin.monitor.NodeView.ReportedStats;
 import io.shareddb.api.admin.operation.Operation;
 import io.shareddb.api.admin.operation.OperationRegistry;
@@ -67,7 +69,7 @@ public final class ClusterMonitor implements AutoCloseable {
     private final ScheduledExecutorService executor;
     private final Map<NodeId, ReceivedReport> peers = new ConcurrentHashMap<>();
     private final Set<NodeId> pendingPolls = ConcurrentHashMap.newKeySet();
-    private volatile @Nullable NodeStatistics own;
+    private volatile @Nullable NodeStatistics localStats;
     private volatile Map<String, Double> rates = Map.of();
     private long previousReads; // This field and those below are confined to the monitor thread.
     private Histogram previousCommits = new Histogram(2);
@@ -123,8 +125,8 @@ public final class ClusterMonitor implements AutoCloseable {
 
         this.executor = Executors.newSingleThreadScheduledExecutor(
                 DaemonThreads.factory(state.member().name() + "-monitor"));
-        events.addListener(event -> publish(StreamMessage.of("event", event, event.id(), false)));
-        operations.addListener(operation -> publish(StreamMessage.of("operation", operation, null, false)));
+        events.addListener(event -> publish(StreamMessage.of(event)));
+        operations.addListener(operation -> publish(StreamMessage.of(operation)));
     }
 
     public void start() {
@@ -148,7 +150,7 @@ public final class ClusterMonitor implements AutoCloseable {
     private void poll() {
         try {
             NodeStatistics stats = sampleStats();
-            own = stats;
+            localStats = stats;
             requestReports();
             peers.keySet().retainAll(nodes.peerIds());
             ClusterView now = view();
@@ -226,7 +228,7 @@ public final class ClusterMonitor implements AutoCloseable {
         all.put("reads", reads);
         Stream.concat(Stream.of(stats), peers.values().stream().map(peer -> peer.report()
                         .figures()))
-                .filter(previous -> previous != null && previous.commitP50Millis() != null)
+                .filter(node -> node != null && node.commitP50Millis() != null)
                 .findFirst()
                 .ifPresent(leader -> {
                     all.put("p50", leader.commitP50Millis());
@@ -239,10 +241,10 @@ public final class ClusterMonitor implements AutoCloseable {
 
     /** Polls all peers immediately, in addition to the regular schedule. */
     public void requestReports() {
-        nodes.peerIds().forEach(this::requestReports);
+        nodes.peerIds().forEach(this::requestReport);
     }
 
-    private void requestReports(NodeId node) {
+    private void requestReport(NodeId node) {
         if (!pendingPolls.add(node)) {
             return; // The previous request is still pending.
         }
@@ -279,7 +281,7 @@ public final class ClusterMonitor implements AutoCloseable {
             peers.put(node, new ReceivedReport(report, Math.round(millis * 10) / 10.0, lastEventId, System.nanoTime()));
             report.operations().stream()
                     .filter(operation -> !previous.contains(operation))
-                    .forEach(operation -> publish(StreamMessage.of("operation", operation, null, false)));
+                    .forEach(operation -> publish(StreamMessage.of(operation)));
         } catch (IOException | RuntimeException e) {
             log.debug("{} sent a report that this version cannot parse: {}", node, e.toString());
         }
@@ -289,7 +291,7 @@ public final class ClusterMonitor implements AutoCloseable {
     public NodeReport report(String afterEventId) {
         Instant since = clock.instant().minus(FINISHED_OPERATION_WINDOW);
         return new NodeReport(
-                own,
+                localStats,
                 leadership.lastChange().map(LeadershipWatch.Change::note).orElse(null),
                 settings.changed(),
                 events.after(afterEventId),
@@ -305,7 +307,7 @@ public final class ClusterMonitor implements AutoCloseable {
         Map<NodeId, ReportedStats> reports = new HashMap<>();
         peers.forEach((node, peer) ->
                 reports.put(node, new ReportedStats(peer.report().figures(), peer.roundTripMillis())));
-        return ClusterView.of(state, own, reports, leaderSince(), version, hasDataDiverged());
+        return ClusterView.of(state, localStats, reports, leaderSince(), version, hasDataDiverged());
     }
 
     /** Returns whether the last conclusive self-check found differences. */
@@ -397,9 +399,16 @@ public final class ClusterMonitor implements AutoCloseable {
      */
     public void subscribe(@Nullable String lastEventId, Consumer<StreamMessage> subscriber) {
         // Registering inside the replay ensures that no event is published between the two.
-        sendInitialState(lastEventId, message -> {
-            subscriber.accept(message);
+        events.read(lastEventId == null ? "" : lastEventId, missed -> {
+            subscriber.accept(statusMessage(view()));
             subscribers.addIfAbsent(subscriber);
+            operations().stream()
+                    .filter(Operation::running)
+                    .map(StreamMessage::of)
+                    .forEach(subscriber);
+            if (lastEventId != null) {
+                missed.stream().map(StreamMessage::of).forEach(subscriber);
+            }
         });
     }
 
@@ -421,18 +430,6 @@ public final class ClusterMonitor implements AutoCloseable {
 
     public Clock clock() {
         return clock;
-    }
-
-    private void sendInitialState(@Nullable String lastEventId, Consumer<StreamMessage> subscriber) {
-        events.read(lastEventId == null ? "" : lastEventId, missed -> {
-            subscriber.accept(statusMessage(view()));
-            operations().stream()
-                    .filter(Operation::running)
-                    .forEach(operation -> subscriber.accept(StreamMessage.of("operation", operation, null, false)));
-            if (lastEventId != null) {
-                missed.forEach(event -> subscriber.accept(StreamMessage.of("event", event, event.id(), false)));
-            }
-        });
     }
 
     private StreamMessage statusMessage(ClusterView now) {

@@ -1,5 +1,6 @@
 package io.shareddb.api.admin.monitor;
 
+import io.shareddb.api.admin.monitor.NodeReport.NodeStatistics;
 import io.shareddb.api.admin.monitor.NodeView.ReportedStats;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.PeerStatus;

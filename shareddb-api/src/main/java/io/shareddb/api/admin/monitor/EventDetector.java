@@ -1,6 +1,7 @@
 package io.shareddb.api.admin.monitor;
 
 import io.shareddb.api.admin.monitor.ClusterEvent.Vote;
+import io.shareddb.api.admin.monitor.NodeReport.LeadershipNote;
 import io.shareddb.api.admin.operation.Operation;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.NodeStatus.DiskLevel;
@@ -36,7 +37,7 @@ final class EventDetector {
     private final Map<String, Phase> phases = new HashMap<>(); // Keyed by node ID.
     private Set<String> unreachableNodes = new HashSet<>(); // The nodes that the leader has reported as unreachable.
     private @Nullable Set<String> members; // The members at the last poll; null while another node leads.
-    private @Nullable String disk;
+    private @Nullable String diskLevel;
     private long reportedEpoch = -1;
     private boolean started;
 
@@ -92,7 +93,7 @@ final class EventDetector {
         NodeView localNode = now.findNode(now.answeredBy()).orElseThrow();
         if (!started && localNode.serves()) {
             started = true;
-            recordEvent("node", "info", localNode.id(), localNode.id() + " started with version " + now.version(), "");
+            recordNodeEvent("info", localNode.id(), "started with version " + now.version(), "");
         }
         detectStateChange(localNode);
         detectDiskChange(localNode);
@@ -102,6 +103,11 @@ final class EventDetector {
         } else {
             members = null;
         }
+    }
+
+    /** Records an event whose text is the node's name followed by {@code predicate}. */
+    private void recordNodeEvent(String level, String node, String predicate, String detail) {
+        recordEvent("node", level, node, node + " " + predicate, detail);
     }
 
     private void detectStateChange(NodeView node) {
@@ -124,13 +130,13 @@ final class EventDetector {
     /** Records an event for the node's state if the state is noteworthy. Returns whether an event was recorded. */
     private boolean reportState(NodeView node) {
         switch (node.state()) {
-            case "DRAINING" -> recordEvent("node", "info", node.id(), node.id() + " is drained", node.reason());
-            case "FAILED" -> recordEvent("node", "error", node.id(), node.id() + " has failed", node.reason());
+            case "DRAINING" -> recordNodeEvent("info", node.id(), "is drained", node.reason());
+            case "FAILED" -> recordNodeEvent("error", node.id(), "has failed", node.reason());
             case "STARTING" -> {
                 if (!started || node.reason().isEmpty()) {
                     return false;
                 }
-                recordEvent("node", "warn", node.id(), node.id() + " is not replicating", node.reason());
+                recordNodeEvent("warn", node.id(), "is not replicating", node.reason());
             }
             default -> {
                 return false;
@@ -141,16 +147,10 @@ final class EventDetector {
 
     private void reportRecovery(NodeView node, Phase before, Instant timestamp) {
         String duration = formatDuration(Duration.between(before.since(), timestamp));
-        switch (before.state()) {
-            case "DRAINING" ->
-                recordEvent(
-                        "node",
-                        "info",
-                        node.id(),
-                        node.id() + " is back in service",
-                        "The node was drained for " + duration + ".");
-            default ->
-                recordEvent("node", "info", node.id(), node.id() + " recovered", "Recovery took " + duration + ".");
+        if (before.state().equals("DRAINING")) {
+            recordNodeEvent("info", node.id(), "is back in service", "The node was drained for " + duration + ".");
+        } else {
+            recordNodeEvent("info", node.id(), "recovered", "Recovery took " + duration + ".");
         }
     }
 
@@ -159,41 +159,25 @@ final class EventDetector {
     }
 
     private void detectDiskChange(NodeView localNode) {
-        var now = localNode.disk();
+        NodeView.Disk now = localNode.disk();
         String level = now == null ? null : now.level();
-        if (now == null || level == null || level.equals(disk)) {
+        if (now == null || level == null || level.equals(diskLevel)) {
             return;
         }
-        String before = disk;
-        disk = level;
+        String before = diskLevel;
+        diskLevel = level;
         String free = now.freeBytes() / 1_000_000 + " MB are free.";
+        String node = localNode.id();
+        String subject = "The disk of " + node;
         switch (DiskLevel.valueOf(level)) {
             case OK -> {
                 if (before != null) {
-                    recordEvent(
-                            "disk",
-                            "info",
-                            localNode.id(),
-                            "The disk of " + localNode.id() + " has enough free space again",
-                            free);
+                    recordEvent("disk", "info", node, subject + " has enough free space again", free);
                 }
             }
-            case WARN ->
-                recordEvent("disk", "warn", localNode.id(), "The disk of " + localNode.id() + " is nearly full", free);
-            case REFUSE ->
-                recordEvent(
-                        "disk",
-                        "error",
-                        localNode.id(),
-                        "The disk of " + localNode.id() + " is full, so the node refuses writes",
-                        free);
-            case FAILED ->
-                recordEvent(
-                        "disk",
-                        "error",
-                        localNode.id(),
-                        "The disk of " + localNode.id() + " is not writable",
-                        localNode.reason());
+            case WARN -> recordEvent("disk", "warn", node, subject + " is nearly full", free);
+            case REFUSE -> recordEvent("disk", "error", node, subject + " is full, so the node refuses writes", free);
+            case FAILED -> recordEvent("disk", "error", node, subject + " is not writable", localNode.reason());
         }
     }
 
@@ -308,22 +292,22 @@ final class EventDetector {
             currentMembers.add(node.id());
             boolean unreachable = node.state().equals(NodeView.UNREACHABLE);
             if (unreachable && node.ageSeconds() > GRACE_PERIOD.toSeconds() && unreachableNodes.add(node.id())) {
-                recordEvent("node", "error", node.id(), node.id() + " " + UNREACHABLE_TEXT, node.reason());
+                recordNodeEvent("error", node.id(), UNREACHABLE_TEXT, node.reason());
             } else if (!unreachable && unreachableNodes.remove(node.id())) {
-                recordEvent("node", "info", node.id(), node.id() + " is reachable again", "");
+                recordNodeEvent("info", node.id(), "is reachable again", "");
             }
         }
         Set<String> before = members;
         if (before != null) {
             for (String node : currentMembers) {
                 if (!before.contains(node)) {
-                    recordEvent("node", "info", node, node + " joined the cluster", "");
+                    recordNodeEvent("info", node, "joined the cluster", "");
                 }
             }
             for (String node : before) {
                 if (!currentMembers.contains(node)) {
                     unreachableNodes.remove(node);
-                    recordEvent("node", "info", node, node + " left the cluster", "");
+                    recordNodeEvent("info", node, "left the cluster", "");
                 }
             }
         }

@@ -1,6 +1,7 @@
 package io.shareddb.api.admin.monitor;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import io.shareddb.api.admin.Json;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.log.io.DurableFiles;
 import io.shareddb.log.io.FailureText;
@@ -121,10 +122,12 @@ final class EventLog {
             if (fileLineCount >= 2 * MAX_EVENTS) {
                 DurableFiles.write(
                         path,
-                        events.stream().map(retained -> toJson(retained) + "\n").collect(Collectors.joining()));
+                        events.stream()
+                                .map(retained -> Json.toText(retained) + "\n")
+                                .collect(Collectors.joining()));
                 fileLineCount = events.size();
             } else {
-                String line = (mayEndInPartialLine ? "\n" : "") + toJson(event);
+                String line = (mayEndInPartialLine ? "\n" : "") + Json.toText(event);
                 Files.write(path, List.of(line), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
                 fileLineCount++;
             }
@@ -136,14 +139,6 @@ final class EventLog {
             }
             writable = false;
             mayEndInPartialLine = true;
-        }
-    }
-
-    private static String toJson(ClusterEvent event) {
-        try {
-            return ClusterJson.mapper().writeValueAsString(event);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("cannot write " + event.id() + " as JSON", e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.shareddb.api.admin.monitor;
 
+import io.shareddb.api.admin.monitor.NodeReport.LeadershipNote;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.engine.role.RoleView;
@@ -44,10 +45,8 @@ final class LeadershipWatch implements Consumer<RoleView> {
         this.clock = clock;
     }
 
-    Optional<Change> lastChange() {
-        synchronized (this) {
-            return Optional.ofNullable(lastChange);
-        }
+    synchronized Optional<Change> lastChange() {
+        return Optional.ofNullable(lastChange);
     }
 
     @Override

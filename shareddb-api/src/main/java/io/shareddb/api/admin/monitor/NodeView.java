@@ -1,5 +1,6 @@
 package io.shareddb.api.admin.monitor;
 
+import io.shareddb.api.admin.monitor.NodeReport.NodeStatistics;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.peer.NodeStatus;
@@ -123,36 +124,22 @@ public record NodeView(
     /** Builds node views from the cluster-wide data that they share. */
     record Context(NodeNames names, Optional<Members> members, long committedSeq) {
         NodeView localView(Member member, NodeStatus status, @Nullable NodeStatistics figures) {
-            return view(
-                    member,
-                    status,
-                    status.state().name(),
-                    role(member, status),
-                    status.reason(),
-                    0,
-                    new ReportedStats(figures, 0.0));
+            return reachableView(member, status, 0, new ReportedStats(figures, 0.0));
         }
 
         NodeView peerView(PeerStatus peer, ReportedStats reported) {
             double ageSeconds = peer.age().toMillis() / 1000.0;
             NodeStatus status = peer.lastKnown();
-            return peer.reachable() && status != null
-                    ? view(
-                            peer.member(),
-                            status,
-                            status.state().name(),
-                            role(peer.member(), status),
-                            status.reason(),
-                            ageSeconds,
-                            reported)
-                    : view(
-                            peer.member(),
-                            status,
-                            UNREACHABLE,
-                            "none",
-                            unreachableReason(peer),
-                            ageSeconds,
-                            reported.asUnreachable());
+            if (peer.reachable() && status != null) {
+                return reachableView(peer.member(), status, ageSeconds, reported);
+            }
+            String reason = unreachableReason(peer);
+            return view(peer.member(), status, UNREACHABLE, "none", reason, ageSeconds, reported.asUnreachable());
+        }
+
+        private NodeView reachableView(Member member, NodeStatus status, double ageSeconds, ReportedStats reported) {
+            String state = status.state().name();
+            return view(member, status, state, role(member, status), status.reason(), ageSeconds, reported);
         }
 
         private static String unreachableReason(PeerStatus peer) {

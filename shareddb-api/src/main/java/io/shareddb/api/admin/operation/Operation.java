@@ -50,6 +50,11 @@ public record Operation(
 
     /** Returns a copy with the given phase and no estimate of the remaining time. */
     public Operation withPhase(String newPhase) {
+        return withProgress(newPhase, percent, null, cancellable);
+    }
+
+    Operation withProgress(
+            String newPhase, @Nullable Integer newPercent, @Nullable Integer newSecondsLeft, boolean newCancellable) {
         return new Operation(
                 id,
                 kind,
@@ -62,9 +67,9 @@ public record Operation(
                 endedAt,
                 state,
                 newPhase,
-                percent,
-                null,
-                cancellable,
+                newPercent,
+                newSecondsLeft,
+                newCancellable,
                 result,
                 problem);
     }

@@ -21,11 +21,13 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -89,11 +91,11 @@ public final class OperationRegistry implements AutoCloseable {
     public Operation start(OperationRequest request, Task task) {
         Run run;
         synchronized (this) {
-            Optional<Run> before = runs.values().stream()
+            Optional<Run> existing = runs.values().stream()
                     .filter(other -> request.key().isPresent() && other.request.equals(request))
                     .findFirst();
-            if (before.isPresent()) {
-                return before.get().snapshot();
+            if (existing.isPresent()) {
+                return existing.get().snapshot();
             }
             byte[] id = new byte[6];
             random.nextBytes(id);
@@ -159,7 +161,7 @@ public final class OperationRegistry implements AutoCloseable {
         private final OperationRequest request;
         private final Task task;
         private final Instant startedAt;
-        private java.util.concurrent.@Nullable Future<?> future; // guarded by the registry until the task has started
+        private @Nullable Future<?> future; // guarded by the registry until the task has started
         private Operation snapshot; // guarded by this
 
         Run(String id, OperationRequest request, Task task, Instant startedAt) {
@@ -247,28 +249,10 @@ public final class OperationRegistry implements AutoCloseable {
 
         private void updateProgress(
                 String phase, @Nullable Integer percent, @Nullable Integer secondsLeft, boolean cancellable) {
-            update(before -> before.running()
-                    ? new Operation(
-                            id,
-                            before.kind(),
-                            before.title(),
-                            before.node(),
-                            before.by(),
-                            before.key(),
-                            before.requestHash(),
-                            before.startedAt(),
-                            null,
-                            before.state(),
-                            phase,
-                            percent,
-                            secondsLeft,
-                            cancellable,
-                            null,
-                            null)
-                    : before);
+            update(before -> before.running() ? before.withProgress(phase, percent, secondsLeft, cancellable) : before);
         }
 
-        private void update(java.util.function.UnaryOperator<Operation> transition) {
+        private void update(UnaryOperator<Operation> transition) {
             Operation before;
             Operation after;
             synchronized (this) {
@@ -311,7 +295,7 @@ public final class OperationRegistry implements AutoCloseable {
          * already interrupted or never will be.
          */
         void cancel() {
-            java.util.concurrent.Future<?> taskFuture;
+            Future<?> taskFuture;
             synchronized (OperationRegistry.this) {
                 taskFuture = future;
             }
@@ -329,5 +313,18 @@ public final class OperationRegistry implements AutoCloseable {
             }
             finish(Operation.CANCELLED, null, null);
         }
+    }
+
+    /** The work of an operation. */
+    @FunctionalInterface
+    public interface Task {
+        /**
+         * Performs the work on a dedicated thread, which is interrupted if the operation is cancelled.
+         *
+         * @return the result, which is serialized as JSON; null if there is none
+         * @throws io.shareddb.engine.admin.ProblemException to report the cause of a failure
+         */
+        @Nullable
+        Object run(Progress progress) throws Exception;
     }
 }

@@ -3,7 +3,7 @@ package io.shareddb.api.admin.query;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import io.shareddb.api.admin.JsonBytes;
+import io.shareddb.api.admin.Json;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
@@ -110,7 +110,7 @@ public record RowOrder(TableStructure table, List<Field> columns, boolean descen
             }
             values.add(text);
         }
-        return Optional.of(Base64.getUrlEncoder().withoutPadding().encodeToString(JsonBytes.of(values)));
+        return Optional.of(Base64.getUrlEncoder().withoutPadding().encodeToString(Json.toBytes(values)));
     }
 
     /**

@@ -17,6 +17,9 @@ public record ForwardedRequest(String method, String path, Map<String, String> q
     /** The query parameter that carries the {@code Range} header. */
     public static final String RANGE = "Range";
 
+    /** The query parameter that restricts a request to the receiving node's own data. */
+    public static final String LOCAL_ONLY = "here";
+
     public ForwardedRequest {
         query = Map.copyOf(query);
     }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Forwards requests to other nodes over the cluster port. Thread-safe and non-blocking. */
+/** Forwards requests to other nodes over the cluster port. Thread-safe; only {@link #call} blocks. */
 public interface NodeRequests {
     /** Returns the ID of this node. */
     NodeId localId();
@@ -26,4 +26,13 @@ public interface NodeRequests {
      *     within a few seconds
      */
     CompletionStage<ForwardedResponse> send(NodeId node, ForwardedRequest request);
+
+    /**
+     * Sends {@code request} to {@code node}, and blocks until the response arrives.
+     *
+     * @throws io.shareddb.engine.admin.ProblemException if the node does not respond
+     */
+    default ForwardedResponse call(NodeId node, ForwardedRequest request) {
+        return Futures.await(send(node, request));
+    }
 }

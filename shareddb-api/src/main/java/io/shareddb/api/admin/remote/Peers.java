@@ -1,5 +1,6 @@
 package io.shareddb.api.admin.remote;
 
+import com.fasterxml.jackson.databind.JavaType;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.log.NodeId;
 import java.io.IOException;
@@ -80,6 +81,11 @@ public final class Peers {
      * @throws IOException if a body is not a {@code type}
      */
     public <T> List<T> collect(Class<T> type, Consumer<NodeId> missing) throws IOException {
+        return collect(ClusterJson.mapper().constructType(type), missing);
+    }
+
+    /** Works like {@link #collect(Class, Consumer)}, for a generic type. */
+    public <T> List<T> collect(JavaType type, Consumer<NodeId> missing) throws IOException {
         List<T> bodies = new ArrayList<>();
         for (Map.Entry<NodeId, Optional<ForwardedResponse>> entry : awaitAll().entrySet()) {
             Optional<ForwardedResponse> success = entry.getValue().filter(response -> response.status() == 200);

@@ -1,16 +1,16 @@
 package io.shareddb.api.http.auth;
 
 import io.shareddb.api.admin.access.AeadCipher;
-import io.shareddb.api.admin.access.ApiToken;
 import io.shareddb.api.admin.access.ApiTokens;
-import io.shareddb.api.admin.access.BrowserSession;
+import io.shareddb.api.admin.access.ApiTokens.ApiToken;
 import io.shareddb.api.admin.access.BrowserSessions;
-import io.shareddb.engine.admin.DatabaseAccounts;
+import io.shareddb.api.admin.access.BrowserSessions.BrowserSession;
 import io.shareddb.api.admin.access.LocalToken;
 import io.shareddb.api.admin.access.LoginCache;
 import io.shareddb.api.http.endpoint.Authenticator;
 import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.engine.admin.Caller;
+import io.shareddb.engine.admin.DatabaseAccounts;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
@@ -29,6 +29,7 @@ import java.time.Clock;
 import java.util.Base64;
 import java.util.Locale;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Authenticates requests to the management API with the first of the following credentials that is present.
@@ -85,7 +86,7 @@ public final class AccessControl implements Authenticator {
         return exchange.getSourceAddress().getAddress();
     }
 
-    private static Caller caller(String name, Scope scope, HttpServerExchange exchange, Caller.Login login) {
+    private static Caller caller(String name, Scope scope, HttpServerExchange exchange, Caller.@Nullable Login login) {
         return new Caller(name, scope, clientAddress(exchange).getHostAddress(), login);
     }
 
@@ -95,7 +96,7 @@ public final class AccessControl implements Authenticator {
         if (authorization != null) {
             return authenticateHeader(exchange, String.join(", ", authorization));
         }
-        Caller anonymous = new Caller("", Scope.NONE, clientAddress(exchange).getHostAddress(), null);
+        Caller anonymous = caller("", Scope.NONE, exchange, null);
         Optional<BrowserSession> session = session(exchange);
         if (session.isEmpty()) {
             return anonymous;
@@ -118,8 +119,8 @@ public final class AccessControl implements Authenticator {
             Scope scope = logins.authenticate(
                     login, clientAddress(exchange), session.get().scope());
             return caller(login.user(), scope, exchange, login);
-            // The password may have changed. Treat the user as anonymous so that a new login is possible.
         } catch (ProblemException e) {
+            // The password may have changed. Treat the user as anonymous so that a new login is possible.
             exchange.putAttachment(REJECTION, e.problem());
             return anonymous;
         }
@@ -156,15 +157,11 @@ public final class AccessControl implements Authenticator {
 
     private Caller authenticateBearer(HttpServerExchange exchange, String token) {
         if (clientAddress(exchange).isLoopbackAddress() && localToken.matches(token)) {
-            return new Caller("local", Scope.ADMIN, clientAddress(exchange).getHostAddress(), null);
+            return caller("local", Scope.ADMIN, exchange, null);
         }
         Optional<ApiToken> found = tokens.find(token);
         if (found.isPresent()) {
-            return new Caller(
-                    found.get().name(),
-                    found.get().grantedScope(),
-                    clientAddress(exchange).getHostAddress(),
-                    null);
+            return caller(found.get().name(), found.get().grantedScope(), exchange, null);
         }
         throw new ProblemException(new Problem(
                 401,
@@ -208,9 +205,9 @@ public final class AccessControl implements Authenticator {
      */
     @Override
     public Problem challenge(HttpServerExchange exchange, Endpoint endpoint) {
-        Problem found = exchange.getAttachment(REJECTION);
-        if (found != null) {
-            return found;
+        Problem rejection = exchange.getAttachment(REJECTION);
+        if (rejection != null) {
+            return rejection;
         }
         exchange.getResponseHeaders().add(Headers.WWW_AUTHENTICATE, "Bearer realm=\"Shared DB\"");
         String remedy = "log in with a database account, or send an API token";

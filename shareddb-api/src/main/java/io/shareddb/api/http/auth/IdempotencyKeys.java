@@ -1,6 +1,6 @@
 package io.shareddb.api.http.auth;
 
-import io.shareddb.api.admin.JsonBytes;
+import io.shareddb.api.admin.Json;
 import io.shareddb.api.admin.access.AeadCipher;
 import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.api.http.endpoint.Endpoint;
@@ -98,19 +98,11 @@ public final class IdempotencyKeys {
             }
             // Other errors are stored, because a failed procedure may have committed part of its work.
             response = new Response.Buffered(
-                    e.problem().status(), Problem.MEDIA_TYPE, JsonBytes.of(e.problem()), Map.of());
+                    e.problem().status(), Problem.MEDIA_TYPE, Json.toBytes(e.problem()), Map.of());
         }
         if (response instanceof Response.Buffered bufferedResponse
                 && bufferedResponse.body().length <= MAX_RESPONSE_BYTES) {
-            byte[] attempt = encrypt(
-                    id,
-                    new Attempt(
-                            fingerprint,
-                            new ForwardedResponse(
-                                    bufferedResponse.status(),
-                                    bufferedResponse.mediaType(),
-                                    bufferedResponse.body(),
-                                    bufferedResponse.headers())));
+            byte[] attempt = encrypt(id, new Attempt(fingerprint, bufferedResponse.toForwarded()));
             try {
                 records.update(id, attempt);
             } catch (ProblemException e) {
@@ -136,7 +128,7 @@ public final class IdempotencyKeys {
     }
 
     private byte[] encrypt(String id, Attempt attempt) {
-        return cipher.encrypt(JsonBytes.of(attempt), associatedData(id));
+        return cipher.encrypt(Json.toBytes(attempt), associatedData(id));
     }
 
     private static String associatedData(String id) {
@@ -144,6 +136,6 @@ public final class IdempotencyKeys {
     }
 
     private static String hash(Object... parts) {
-        return Sha256.hex(JsonBytes.of(parts));
+        return Sha256.hex(Json.toBytes(parts));
     }
 }

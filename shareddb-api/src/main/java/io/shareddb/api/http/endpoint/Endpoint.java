@@ -28,6 +28,21 @@ public record Endpoint(String method, String path, Scope scope, Routing routing,
         return new Endpoint(method, path, scope, Routing.LOCAL, handler);
     }
 
+    /** Creates a {@code GET} endpoint that is handled by the node that receives the request. */
+    public static Endpoint get(String path, Scope scope, Handler handler) {
+        return of("GET", path, scope, handler);
+    }
+
+    /** Creates a {@code POST} endpoint that is handled by the node that receives the request. */
+    public static Endpoint post(String path, Scope scope, Handler handler) {
+        return of("POST", path, scope, handler);
+    }
+
+    /** Creates a {@code DELETE} endpoint that is handled by the node that receives the request. */
+    public static Endpoint delete(String path, Scope scope, Handler handler) {
+        return of("DELETE", path, scope, handler);
+    }
+
     /** Returns a copy of this endpoint with the given routing. */
     public Endpoint routedTo(Routing newRouting) {
         return new Endpoint(method, path, scope, newRouting, handler);
@@ -46,5 +61,20 @@ public record Endpoint(String method, String path, Scope scope, Routing routing,
     /** Returns a copy of this endpoint with the given handler. */
     public Endpoint withHandler(Handler newHandler) {
         return new Endpoint(method, path, scope, routing, newHandler);
+    }
+
+    /** Selects the node that handles a request. {@link EndpointHandler} forwards the request to that node. */
+    public enum Routing {
+        /** The node that receives the request. */
+        LOCAL,
+        /** The leader. */
+        LEADER,
+        /** The node whose id or name is in the path parameter {@code {node}}. */
+        NODE,
+        /**
+         * The node that receives the request from another node. The admin port and the OpenAPI document omit the
+         * endpoint.
+         */
+        INTERNAL
     }
 }

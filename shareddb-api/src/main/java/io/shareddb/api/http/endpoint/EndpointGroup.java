@@ -2,16 +2,12 @@ package io.shareddb.api.http.endpoint;
 
 import java.util.List;
 
-/** The endpoints of one feature of the management API. */
+/**
+ * The endpoints of one feature of the management API. The class name determines the group's part of the
+ * {@link OpenApiDocument}: {@code FluxBackupEndpoints} is described by {@code openapi/flux-backup.yaml}.
+ */
 public interface EndpointGroup {
     List<Endpoint> endpoints();
-
-    /**
-     * Returns the name of this group's part of the OpenAPI document. The part is the resource
-     * {@code openapi/NAME.yaml}, relative to {@link OpenApiDocument}, and contains {@code paths} and
-     * {@code components}.
-     */
-    String openApiName();
 
     /**
      * Returns the endpoint in {@code groups} that has the given method and path template.

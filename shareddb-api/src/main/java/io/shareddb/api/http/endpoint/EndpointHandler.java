@@ -2,11 +2,11 @@ package io.shareddb.api.http.endpoint;
 
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.ForwardedResponse;
-import io.shareddb.api.admin.remote.Futures;
 import io.shareddb.api.admin.remote.NodeRequests;
 import io.shareddb.api.http.AnonymousConnections;
 import io.shareddb.api.http.DisconnectDetector;
 import io.shareddb.api.http.ErrorHandler;
+import io.shareddb.api.http.endpoint.Endpoint.Routing;
 import io.shareddb.api.http.endpoint.EndpointTable.Match;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.engine.admin.Caller;
@@ -41,8 +41,6 @@ import org.slf4j.LoggerFactory;
 public final class EndpointHandler implements HttpHandler {
     private static final Logger log = LoggerFactory.getLogger(EndpointHandler.class);
 
-    private static final Duration BODY_TIMEOUT = Duration.ofSeconds(20);
-
     private final EndpointTable endpoints;
     private final EndpointTable internalEndpoints;
     private final Authenticator authenticator;
@@ -56,22 +54,9 @@ public final class EndpointHandler implements HttpHandler {
      *
      * @param listener is notified of requests to these endpoints
      * @param fallback handles paths that match no endpoint
-     */
-    public EndpointHandler(
-            List<Endpoint> endpoints,
-            Authenticator authenticator,
-            NodeRequests nodes,
-            RequestListener listener,
-            HttpHandler fallback) {
-        this(endpoints, authenticator, nodes, listener, fallback, BODY_TIMEOUT);
-    }
-
-    /**
-     * Creates a handler with a custom timeout.
-     *
      * @param bodyTimeout the time within which a request body must arrive
      */
-    EndpointHandler(
+    public EndpointHandler(
             List<Endpoint> endpoints,
             Authenticator authenticator,
             NodeRequests nodes,
@@ -125,7 +110,7 @@ public final class EndpointHandler implements HttpHandler {
             }
             response = respond(exchange, match, caller, body);
         } catch (ProblemException e) {
-            // This problem explains how to log in.
+            // Replace the problem with one that explains how to log in.
             if (e.problem().code().equals("unauthorized") && caller.scope() == Scope.NONE) {
                 throw new ProblemException(authenticator.challenge(exchange, match.endpoint()));
             }
@@ -230,9 +215,9 @@ public final class EndpointHandler implements HttpHandler {
      */
     private static void checkMediaType(HttpServerExchange exchange) {
         String mediaType = exchange.getRequestHeaders().getFirst(Headers.CONTENT_TYPE);
-        boolean body = exchange.getRequestContentLength() > 0
+        boolean hasBody = exchange.getRequestContentLength() > 0
                 || exchange.getRequestHeaders().contains(Headers.TRANSFER_ENCODING);
-        if (body
+        if (hasBody
                 && !exchange.getRequestMethod().toString().equals("GET")
                 && (mediaType == null || mediaType.startsWith("text/") || mediaType.contains("form"))) {
             throw new ProblemException(
@@ -266,9 +251,9 @@ public final class EndpointHandler implements HttpHandler {
 
     private Response forward(
             NodeId node, HttpServerExchange exchange, Map<String, String> query, Caller caller, byte[] body) {
-        return Response.of(Futures.await(nodes.send(
+        return Response.of(nodes.call(
                 node,
-                new ForwardedRequest(exchange.getRequestMethod().toString(), rawPath(exchange), query, caller, body))));
+                new ForwardedRequest(exchange.getRequestMethod().toString(), rawPath(exchange), query, caller, body)));
     }
 
     /**
@@ -294,7 +279,7 @@ public final class EndpointHandler implements HttpHandler {
                         request.query(),
                         new ByteArrayInputStream(request.body())));
         if (response instanceof Response.Buffered buffered) {
-            return new ForwardedResponse(buffered.status(), buffered.mediaType(), buffered.body(), buffered.headers());
+            return buffered.toForwarded();
         }
         throw new IllegalStateException(request.path() + " cannot be forwarded");
     }
@@ -367,5 +352,28 @@ public final class EndpointHandler implements HttpHandler {
             log.info("the response to {} was aborted: {}", exchange.getRequestPath(), FailureText.of(e));
             exchange.getConnection().close();
         }
+    }
+
+    /**
+     * Observes each request from an admitted caller, and each request with invalid credentials. Thread-safe; may block
+     * briefly.
+     */
+    @FunctionalInterface
+    public interface RequestListener {
+        /**
+         * Reports that a request was executed or rejected. This method runs before the response is sent.
+         *
+         * @param client the display name of the client program
+         * @param request the method and path
+         * @param body the request body; empty if there is none
+         * @param problem the reason why the request failed, or null if it succeeded
+         */
+        void onRequestHandled(
+                Caller caller,
+                String client,
+                Endpoint endpoint,
+                String request,
+                byte[] body,
+                @Nullable Problem problem);
     }
 }

@@ -35,14 +35,15 @@ public final class OpenApiDocument {
     public static ObjectNode of(List<EndpointGroup> groups) {
         ObjectNode merged = read("api");
         for (EndpointGroup group : groups) {
-            ObjectNode part = read(group.openApiName());
+            String name = partName(group);
+            ObjectNode part = read(name);
             checkMatchesEndpoints(group, part.path("paths"));
-            merge(merged.withObjectProperty("paths"), part.path("paths"), group.openApiName());
+            merge(merged.withObjectProperty("paths"), part.path("paths"), name);
             for (String kind : COMPONENTS) {
                 merge(
                         merged.withObjectProperty("components").withObjectProperty(kind),
                         part.path("components").path(kind),
-                        group.openApiName());
+                        name);
             }
         }
         merged.path("paths").forEach(path -> path.forEachEntry(OpenApiDocument::addErrorResponse));
@@ -72,6 +73,11 @@ public final class OpenApiDocument {
         }
     }
 
+    private static String partName(EndpointGroup group) {
+        String feature = group.getClass().getSimpleName().replace("Endpoints", "");
+        return feature.replaceAll("([a-z])([A-Z])", "$1-$2").toLowerCase(Locale.ROOT);
+    }
+
     private static void checkMatchesEndpoints(EndpointGroup group, JsonNode paths) {
         Set<String> described = new TreeSet<>();
         paths.forEachEntry((path, methods) -> methods.forEachEntry((method, operation) -> {
@@ -87,7 +93,7 @@ public final class OpenApiDocument {
                 .collect(Collectors.toCollection(TreeSet::new));
         if (!described.equals(actual)) {
             throw new IllegalArgumentException(
-                    group.openApiName() + ".yaml describes " + described + " (expected: " + actual + ")");
+                    partName(group) + ".yaml describes " + described + " (expected: " + actual + ")");
         }
     }
 

@@ -1,9 +1,8 @@
 package io.shareddb.api.http.endpoint;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.shareddb.api.admin.JsonBytes;
+import io.shareddb.api.admin.Json;
 import io.shareddb.api.admin.remote.ForwardedRequest;
-import io.shareddb.api.http.JsonRequests;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.Problem;
@@ -165,13 +164,13 @@ public record Request(
      * @throws ProblemException if the body cannot be parsed
      */
     public <T> T body(Class<T> type) {
-        return JsonRequests.read(readBody(), type);
+        return Json.parseRequest(readBody(), type);
     }
 
     /** Parses the body as JSON. Returns an empty object if there is no body. */
     public JsonNode json() {
         byte[] bytes = readBody();
-        return bytes.length == 0 ? ClusterJson.mapper().createObjectNode() : JsonRequests.read(bytes, JsonNode.class);
+        return bytes.length == 0 ? ClusterJson.mapper().createObjectNode() : Json.parseRequest(bytes, JsonNode.class);
     }
 
     /** Returns a copy of this request with {@code bytes} as its unread body. */
@@ -185,7 +184,7 @@ public record Request(
      */
     public String fingerprint() {
         byte[] content = body instanceof BufferedBody buffered ? buffered.content() : new byte[0];
-        return Sha256.hex(JsonBytes.of(List.of(new TreeMap<>(path), new TreeMap<>(query), content)));
+        return Sha256.hex(Json.toBytes(List.of(new TreeMap<>(path), new TreeMap<>(query), content)));
     }
 
     private static final class BufferedBody extends ByteArrayInputStream {

@@ -58,10 +58,10 @@ final class RequestBodyReader {
                             timer.remove();
                             next.handle(current, body);
                         },
-                        (same, failure) -> {
+                        (current, failure) -> {
                             timer.remove();
                             JsonResponses.sendProblem(
-                                    same.setPersistent(false),
+                                    current.setPersistent(false),
                                     failure instanceof RequestTooBigException
                                             ? tooLarge()
                                             : Problem.badRequest(

@@ -1,21 +1,28 @@
 package io.shareddb.api.http.endpoint;
 
-import io.shareddb.api.admin.JsonBytes;
+import io.shareddb.api.admin.Json;
 import io.shareddb.api.admin.Preview;
 import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.undertow.server.HttpHandler;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
-/** The result of a handler. Immutable. */
+/** The response that a handler returns. Immutable. */
 public sealed interface Response {
     /** A response whose complete body is in memory. */
     @SuppressWarnings("ArrayRecordComponent") // Instances are never compared or retained.
     record Buffered(int status, String mediaType, byte[] body, Map<String, String> headers) implements Response {
         public Buffered {
             headers = Map.copyOf(headers);
+        }
+
+        /** Returns this response in the form that is sent to another node. */
+        public ForwardedResponse toForwarded() {
+            return new ForwardedResponse(status, mediaType, body, headers);
         }
 
         /** Returns a copy of this response with the given header set. */
@@ -53,7 +60,17 @@ public sealed interface Response {
     }
 
     static Buffered json(int status, Object value) {
-        return new Buffered(status, "application/json", JsonBytes.of(value), Map.of());
+        return new Buffered(status, "application/json", Json.toBytes(value), Map.of());
+    }
+
+    /** Returns a 200 response with a JSON object whose only field is {@code items}. */
+    static Buffered items(List<?> items) {
+        return json(Map.of("items", items));
+    }
+
+    /** Returns a 200 response with {@code text} in UTF-8. */
+    static Buffered text(String mediaType, String text) {
+        return new Buffered(200, mediaType, text.getBytes(StandardCharsets.UTF_8), Map.of());
     }
 
     /** Returns the response that another node sent. */

@@ -5,7 +5,7 @@ import io.shareddb.api.admin.audit.AuditEntry;
 import io.shareddb.api.admin.audit.AuditWriter;
 import io.shareddb.api.http.endpoint.BodyFields;
 import io.shareddb.api.http.endpoint.Endpoint;
-import io.shareddb.api.http.endpoint.RequestListener;
+import io.shareddb.api.http.endpoint.EndpointHandler.RequestListener;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.Problem;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /** Records requests in the audit log. Thread-safe; blocks on local disk I/O. */
 public final class AuditTrail implements RequestListener {
     private static final String VERIFY = "POST /v1/audit/verify";
-    private static final Set<String> READ_SECRET = Set.of(
+    private static final Set<String> SENSITIVE_READS = Set.of(
             "GET /v1/secrets/{name}", "GET /secret/{key}", "GET /v1/backups/{id}/file", "GET /getbackupfile/{id}");
     private static final String SETTINGS = "PATCH /v1/settings";
     private static final Set<String> LOGOUT = Set.of("DELETE /v1/login", "GET /logout");
@@ -129,7 +129,7 @@ public final class AuditTrail implements RequestListener {
         if (problem != null && problem.code().equals("scope")) {
             return !operation.startsWith("GET ") && isFirstInInterval(callerKey + operation, REPEAT_INTERVAL, now);
         }
-        if (READ_SECRET.contains(operation)) {
+        if (SENSITIVE_READS.contains(operation)) {
             return problem == null
                     ? isFirstInInterval(callerKey + request, SECRET_READ_INTERVAL, now)
                     : isFirstInInterval(callerKey + operation, REPEAT_INTERVAL, now);

@@ -1,9 +1,7 @@
 package io.shareddb.api.http.server;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.shareddb.api.admin.JsonBytes;
 import io.shareddb.api.admin.cluster.ManagementService;
-import io.shareddb.api.admin.cluster.StageView;
 import io.shareddb.api.admin.cluster.TimingsSource;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.ForwardedResponse;
@@ -16,9 +14,9 @@ import io.shareddb.api.http.Routes;
 import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.EndpointGroup;
 import io.shareddb.api.http.endpoint.EndpointHandler;
+import io.shareddb.api.http.endpoint.EndpointHandler.RequestListener;
 import io.shareddb.api.http.endpoint.OpenApiDocument;
 import io.shareddb.api.http.endpoint.OperationContract;
-import io.shareddb.api.http.endpoint.RequestListener;
 import io.shareddb.api.http.endpoint.Response;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.NodeKind;
@@ -31,14 +29,14 @@ import io.shareddb.engine.role.NodeState;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -58,6 +56,7 @@ public final class ManagementServer implements AutoCloseable {
     /** The read-only health checks. They are open to remote clients because load balancers run on other machines. */
     private static final Set<String> PROBES = Set.of("/livez", "/readyz", "/primary");
 
+    private static final Duration BODY_TIMEOUT = Duration.ofSeconds(20);
     private static final String METRICS_MEDIA_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
     private final ManagementService service;
@@ -83,7 +82,7 @@ public final class ManagementServer implements AutoCloseable {
      * @param uiClassLoader the class loader that provides the files of the web UI
      * @param nodes forwards requests that another node must handle
      * @param groups the endpoints to serve
-     * @throws io.shareddb.api.http.HttpBindException if the address cannot be bound
+     * @throws io.shareddb.api.http.HttpServer.HttpBindException if the address cannot be bound
      */
     public ManagementServer(
             InetSocketAddress bind,
@@ -97,43 +96,19 @@ public final class ManagementServer implements AutoCloseable {
         this.service = service;
         this.timings = timings;
         ObjectNode openApi = OpenApiDocument.of(groups);
-        byte[] document = JsonBytes.of(openApi);
-        List<Endpoint> allEndpoints = Stream.concat(
-                        Stream.of(
-                                Endpoint.of(
-                                        "GET",
-                                        "/v1/openapi.json",
-                                        Scope.NONE,
-                                        request -> new Response.Buffered(200, "application/json", document, Map.of())),
-                                Endpoint.of("GET", "/v1/timings", Scope.READ, request -> Response.json(stages())),
-                                Endpoint.of(
-                                        "GET",
-                                        "/metrics",
-                                        access.openMetrics() ? Scope.NONE : Scope.READ,
-                                        request -> new Response.Buffered(
-                                                200,
-                                                METRICS_MEDIA_TYPE,
-                                                metrics.get().getBytes(StandardCharsets.UTF_8),
-                                                Map.of()))),
-                        groups.stream().flatMap(group -> group.endpoints().stream()))
-                .map(endpoint -> withGuards(endpoint, openApi, access))
-                .toList();
+        Response document = Response.json(openApi);
+        List<Endpoint> allEndpoints = new ArrayList<>();
+        allEndpoints.add(Endpoint.get("/v1/openapi.json", Scope.NONE, request -> document));
+        allEndpoints.add(Endpoint.get("/v1/timings", Scope.READ, request -> Response.json(stages())));
+        Scope metricsScope = access.openMetrics() ? Scope.NONE : Scope.READ;
+        allEndpoints.add(
+                Endpoint.get("/metrics", metricsScope, request -> Response.text(METRICS_MEDIA_TYPE, metrics.get())));
+        groups.forEach(group -> allEndpoints.addAll(group.endpoints()));
+        allEndpoints.replaceAll(endpoint -> withGuards(endpoint, openApi, access));
         HttpHandler fallback = new Routes()
-                .get(
-                        "/livez",
-                        exchange -> sendProbeResult(exchange, service.status().state() != NodeState.STOPPED))
-                .get(
-                        "/readyz",
-                        exchange -> sendProbeResult(
-                                exchange,
-                                isReady(service.member(), service.status())
-                                        && !isLockedOut()
-                                        && !isInitializing()
-                                        && !awaitsPromotion()))
-                .get(
-                        "/primary",
-                        exchange -> sendProbeResult(
-                                exchange, service.status().writable() && !isLockedOut() && !isInitializing()))
+                .get("/livez", exchange -> sendProbeResult(exchange, isLive()))
+                .get("/readyz", exchange -> sendProbeResult(exchange, isReady()))
+                .get("/primary", exchange -> sendProbeResult(exchange, isPrimary()))
                 .fallback(new StaticFileHandler(uiClassLoader))
                 .handler();
         this.endpoints = new EndpointHandler(
@@ -142,8 +117,9 @@ public final class ManagementServer implements AutoCloseable {
                 nodes,
                 access.audit()
                         .<RequestListener>map(writer -> new AuditTrail(writer, openApi))
-                        .orElse((caller, client, endpoint, request, body, refusal) -> {}),
-                fallback);
+                        .orElse((caller, client, endpoint, request, body, problem) -> {}),
+                fallback,
+                BODY_TIMEOUT);
         CrossSiteCheck crossSite = new CrossSiteCheck(() -> service.member().host());
         Set<String> publicPaths = new HashSet<>(PROBES);
         if (access.openMetrics()) {
@@ -185,6 +161,18 @@ public final class ManagementServer implements AutoCloseable {
         return endpoints.handle(request);
     }
 
+    private boolean isLive() {
+        return service.status().state() != NodeState.STOPPED;
+    }
+
+    private boolean isReady() {
+        return canServeReads(service.member(), service.status()) && acceptsLogins() && !awaitsPromotion();
+    }
+
+    private boolean isPrimary() {
+        return service.status().writable() && acceptsLogins();
+    }
+
     private Map<String, StageView> stages() {
         Map<String, StageView> stages = new LinkedHashMap<>();
         for (Map.Entry<String, Histogram> stage : timings.timings().entrySet()) {
@@ -197,7 +185,7 @@ public final class ManagementServer implements AutoCloseable {
      * Returns whether the node can serve reads. A witness forwards all statements, including reads, so it needs a
      * leader.
      */
-    private static boolean isReady(Member member, NodeStatus status) {
+    private static boolean canServeReads(Member member, NodeStatus status) {
         boolean servesReads = member.kind() == NodeKind.WITNESS ? status.leader() != null : status.readable();
         DiskStatus disk = status.disk();
         return servesReads
@@ -205,12 +193,10 @@ public final class ManagementServer implements AutoCloseable {
                 && (status.state() == NodeState.FOLLOWING || status.state() == NodeState.LEADING);
     }
 
-    private boolean isInitializing() {
-        return service.status().reason().contains(NodeStatus.INITIALIZING);
-    }
-
-    private boolean isLockedOut() {
-        return service.status().reason().contains(NodeStatus.LOCKED_OUT);
+    /** Returns false while the database is being initialized, or while no client can log in. */
+    private boolean acceptsLogins() {
+        String reason = service.status().reason();
+        return !reason.contains(NodeStatus.LOCKED_OUT) && !reason.contains(NodeStatus.INITIALIZING);
     }
 
     private void sendProbeResult(HttpServerExchange exchange, boolean ok) {
@@ -225,11 +211,6 @@ public final class ManagementServer implements AutoCloseable {
         }
     }
 
-    @Override
-    public void close() {
-        server.close();
-    }
-
     /**
      * Returns whether this node is still waiting to become a voter. A rolling update must not stop the next voter
      * before this node counts toward the quorum.
@@ -240,5 +221,27 @@ public final class ManagementServer implements AutoCloseable {
                 && service.logMembers()
                         .filter(members -> !members.isVoter(self.id()))
                         .isPresent();
+    }
+
+    @Override
+    public void close() {
+        server.close();
+    }
+
+    /**
+     * One commit stage in {@code GET /v1/timings}. Durations are in microseconds and cover the time since the node
+     * started.
+     *
+     * @param count the number of measurements
+     */
+    record StageView(long count, long p50, long p90, long p99, long max) {
+        static StageView of(Histogram histogram) {
+            return new StageView(
+                    histogram.getTotalCount(),
+                    histogram.getValueAtPercentile(50),
+                    histogram.getValueAtPercentile(90),
+                    histogram.getValueAtPercentile(99),
+                    histogram.getMaxValue());
+        }
     }
 }

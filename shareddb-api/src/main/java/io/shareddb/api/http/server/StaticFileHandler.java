@@ -3,6 +3,7 @@ package io.shareddb.api.http.server;
 import io.shareddb.api.http.JsonResponses;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.log.io.Sha256;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.ETag;
@@ -10,6 +11,7 @@ import io.undertow.util.ETagUtils;
 import io.undertow.util.Headers;
 import io.undertow.util.HttpString;
 import io.undertow.util.Methods;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -17,6 +19,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the static files of the web UI from the class path. Each file is read and compressed once. Thread-safe. */
@@ -106,6 +109,30 @@ final class StaticFileHandler implements HttpHandler {
             exchange.getResponseSender().send(ByteBuffer.wrap(file.gzip()));
         } else {
             exchange.getResponseSender().send(ByteBuffer.wrap(file.plain()));
+        }
+    }
+
+    /**
+     * A static file of the web UI, ready to be sent. Immutable.
+     *
+     * @param plain the uncompressed content
+     * @param gzip the compressed content
+     * @param etag the entity tag, which is a hash of the content
+     */
+    @SuppressWarnings("ArrayRecordComponent") // The arrays are never compared or modified.
+    private record StaticFile(String mediaType, byte[] plain, byte[] gzip, String etag) {
+        private static final int TAG_BYTES = 12;
+
+        static StaticFile of(String mediaType, byte[] content) throws IOException {
+            ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+            try (GZIPOutputStream gzip = new GZIPOutputStream(compressed)) {
+                gzip.write(content);
+            }
+            return new StaticFile(mediaType, content, compressed.toByteArray(), etag(content));
+        }
+
+        private static String etag(byte[] content) {
+            return Sha256.hex(content).substring(0, 2 * TAG_BYTES);
         }
     }
 }

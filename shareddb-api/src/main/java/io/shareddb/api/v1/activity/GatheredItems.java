@@ -1,8 +1,10 @@
 package io.shareddb.api.v1.activity;
 
+import com.fasterxml.jackson.databind.JavaType;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.NodeRequests;
 import io.shareddb.api.admin.remote.Peers;
+import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.engine.admin.Caller;
 import io.shareddb.log.NodeId;
 import java.io.IOException;
@@ -22,30 +24,30 @@ import java.util.function.Supplier;
 record GatheredItems<T>(List<T> items, List<String> missing) {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
+    /** The response of one node. */
+    record Part<T>(List<T> items) {}
+
     /**
      * Requests {@code /v1/nodes/NODE} followed by {@code pathSuffix} from all peers, and reads the local items while
      * the requests are in flight.
-     *
-     * @param type the type of a peer's response
-     * @param itemsOf extracts the items from a response
      */
-    static <T, P> GatheredItems<T> gather(
+    static <T> GatheredItems<T> gather(
             NodeRequests nodes,
             Function<NodeId, String> nodeNames,
             Caller caller,
             String pathSuffix,
             Map<String, String> query,
             Supplier<List<T>> localItems,
-            Class<P> type,
-            Function<P, List<T>> itemsOf)
+            Class<T> itemType)
             throws IOException {
         Peers peers = Peers.broadcast(
                         nodes, node -> ForwardedRequest.get("/v1/nodes/" + node.value() + pathSuffix, query, caller))
                 .within(TIMEOUT);
         List<T> items = new ArrayList<>(localItems.get());
         List<String> missing = new ArrayList<>();
-        for (P part : peers.collect(type, node -> missing.add(nodeNames.apply(node)))) {
-            items.addAll(itemsOf.apply(part));
+        JavaType type = ClusterJson.mapper().getTypeFactory().constructParametricType(Part.class, itemType);
+        for (Part<T> part : peers.<Part<T>>collect(type, node -> missing.add(nodeNames.apply(node)))) {
+            items.addAll(part.items());
         }
         return new GatheredItems<>(items, missing);
     }

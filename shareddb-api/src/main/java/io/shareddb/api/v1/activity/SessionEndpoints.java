@@ -1,18 +1,18 @@
 package io.shareddb.api.v1.activity;
 
 import io.shareddb.api.admin.Preview;
-import io.shareddb.api.admin.activity.NodeSession;
 import io.shareddb.api.admin.activity.SessionSource;
-import io.shareddb.api.admin.activity.SessionView;
+import io.shareddb.api.admin.activity.SessionSource.NodeSession;
+import io.shareddb.api.admin.activity.SessionSource.SessionView;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.api.admin.remote.NodeRequests;
 import io.shareddb.api.admin.remote.Peers;
 import io.shareddb.api.http.endpoint.Endpoint;
+import io.shareddb.api.http.endpoint.Endpoint.Routing;
 import io.shareddb.api.http.endpoint.EndpointGroup;
 import io.shareddb.api.http.endpoint.Request;
 import io.shareddb.api.http.endpoint.Response;
-import io.shareddb.api.http.endpoint.Routing;
 import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
@@ -51,44 +51,26 @@ public final class SessionEndpoints implements EndpointGroup {
     @Override
     public List<Endpoint> endpoints() {
         return List.of(
-                Endpoint.of("GET", "/v1/sessions", Scope.READ, request -> Response.json(listAll(request.caller()))),
-                Endpoint.of("DELETE", "/v1/sessions/{id}", Scope.READ, request -> kill(request, "")),
-                Endpoint.of("DELETE", "/v1/sessions/{id}/query", Scope.READ, request -> kill(request, "/query")),
-                Endpoint.of(
-                                "GET",
+                Endpoint.get("/v1/sessions", Scope.READ, request -> Response.json(listAll(request.caller()))),
+                Endpoint.delete("/v1/sessions/{id}", Scope.READ, request -> kill(request, "")),
+                Endpoint.delete("/v1/sessions/{id}/query", Scope.READ, request -> kill(request, "/query")),
+                Endpoint.get(
                                 "/v1/nodes/{node}/sessions",
                                 Scope.READ,
-                                request -> Response.json(new SessionList.Part(source.sessions(request.caller()))))
+                                request -> Response.items(source.sessions(request.caller())))
                         .routedTo(Routing.INTERNAL),
-                Endpoint.of(
-                                "DELETE",
-                                "/v1/nodes/{node}/sessions/{id}",
-                                Scope.READ,
-                                request -> killLocally(request, false))
+                Endpoint.delete("/v1/nodes/{node}/sessions/{id}", Scope.READ, request -> killLocally(request, false))
                         .routedTo(Routing.INTERNAL),
-                Endpoint.of(
-                                "DELETE",
+                Endpoint.delete(
                                 "/v1/nodes/{node}/sessions/{id}/query",
                                 Scope.READ,
                                 request -> killLocally(request, true))
                         .routedTo(Routing.INTERNAL));
     }
 
-    @Override
-    public String openApiName() {
-        return "sessions";
-    }
-
     private SessionList listAll(Caller caller) throws IOException {
         GatheredItems<NodeSession> gathered = GatheredItems.gather(
-                nodes,
-                nodeNames,
-                caller,
-                "/sessions",
-                Map.of(),
-                () -> source.sessions(caller),
-                SessionList.Part.class,
-                SessionList.Part::items);
+                nodes, nodeNames, caller, "/sessions", Map.of(), () -> source.sessions(caller), NodeSession.class);
         return SessionList.merge(gathered.items(), gathered.missing());
     }
 
@@ -140,7 +122,7 @@ public final class SessionEndpoints implements EndpointGroup {
     private Problem notFoundProblem(long id, Map<NodeId, Optional<ForwardedResponse>> responses) {
         List<String> missing = responses.entrySet().stream()
                 .filter(response -> response.getValue().isEmpty())
-                .map(answer -> nodeNames.apply(answer.getKey()))
+                .map(response -> nodeNames.apply(response.getKey()))
                 .toList();
         return missing.isEmpty()
                 ? noSuchSession(id)

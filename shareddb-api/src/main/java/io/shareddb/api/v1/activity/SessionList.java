@@ -1,7 +1,7 @@
 package io.shareddb.api.v1.activity;
 
-import io.shareddb.api.admin.activity.NodeSession;
-import io.shareddb.api.admin.activity.SessionView;
+import io.shareddb.api.admin.activity.SessionSource.NodeSession;
+import io.shareddb.api.admin.activity.SessionSource.SessionView;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -16,18 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param total the number of sessions
  * @param missing the names of the nodes that did not respond in time
  */
-public record SessionList(List<SessionView> items, int total, List<String> missing) {
-    public SessionList {
-        items = List.copyOf(items);
-        missing = List.copyOf(missing);
-    }
-
-    /** The sessions that one node reports to another. */
-    record Part(List<NodeSession> items) {
-        Part {
-            items = List.copyOf(items);
-        }
-    }
+record SessionList(List<SessionView> items, int total, List<String> missing) {
 
     /**
      * Merges the sessions of all nodes. A statement that a client sent to a follower may be blocked in the leader's

@@ -1,7 +1,7 @@
 package io.shareddb.api.v1.activity;
 
-import io.shareddb.api.admin.activity.NodeSlowStatement;
-import io.shareddb.api.admin.activity.SlowStatementView;
+import io.shareddb.api.admin.activity.StatementSource.NodeSlowStatement;
+import io.shareddb.api.admin.activity.StatementSource.SlowStatementView;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -15,23 +15,11 @@ import org.jspecify.annotations.Nullable;
  * @param items the statements, newest first
  * @param missing the names of the nodes that did not respond in time
  */
-public record SlowStatementList(List<SlowStatementView> items, List<String> missing) {
+record SlowStatementList(List<SlowStatementView> items, List<String> missing) {
     private static final int MAX_ITEMS = 200;
 
     /** The tolerance for matching two reports of one statement, because the clocks of nodes differ. */
     private static final long MAX_CLOCK_SKEW_MILLIS = 5_000;
-
-    public SlowStatementList {
-        items = List.copyOf(items);
-        missing = List.copyOf(missing);
-    }
-
-    /** The slow statements that one node reports to another. */
-    record Part(List<NodeSlowStatement> items) {
-        Part {
-            items = List.copyOf(items);
-        }
-    }
 
     /**
      * Merges the reports of all nodes and keeps the slowest statements. For a forwarded statement, only the leader that
@@ -64,8 +52,8 @@ public record SlowStatementList(List<SlowStatementView> items, List<String> miss
                         .orElse(null);
     }
 
-    private static long distanceMillis(NodeSlowStatement first, NodeSlowStatement other) {
-        return Math.abs(first.endedMillis() - other.endedMillis());
+    private static long distanceMillis(NodeSlowStatement first, NodeSlowStatement second) {
+        return Math.abs(first.endedMillis() - second.endedMillis());
     }
 
     private static SlowStatementView explain(NodeSlowStatement report, @Nullable NodeSlowStatement executed) {

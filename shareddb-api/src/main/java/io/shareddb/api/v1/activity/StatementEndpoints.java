@@ -1,14 +1,14 @@
 package io.shareddb.api.v1.activity;
 
-import io.shareddb.api.admin.activity.DigestTotals;
-import io.shareddb.api.admin.activity.NodeSlowStatement;
 import io.shareddb.api.admin.activity.StatementSource;
+import io.shareddb.api.admin.activity.StatementSource.DigestTotals;
+import io.shareddb.api.admin.activity.StatementSource.NodeSlowStatement;
 import io.shareddb.api.admin.remote.NodeRequests;
 import io.shareddb.api.http.endpoint.Endpoint;
+import io.shareddb.api.http.endpoint.Endpoint.Routing;
 import io.shareddb.api.http.endpoint.EndpointGroup;
 import io.shareddb.api.http.endpoint.Request;
 import io.shareddb.api.http.endpoint.Response;
-import io.shareddb.api.http.endpoint.Routing;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
@@ -45,28 +45,18 @@ public final class StatementEndpoints implements EndpointGroup {
     @Override
     public List<Endpoint> endpoints() {
         return List.of(
-                Endpoint.of("GET", "/v1/statements", Scope.READ, request -> Response.json(statements(request))),
-                Endpoint.of(
-                        "GET", "/v1/statements/slow", Scope.READ, request -> Response.json(slowStatements(request))),
-                Endpoint.of(
-                                "GET",
+                Endpoint.get("/v1/statements", Scope.READ, request -> Response.json(statements(request))),
+                Endpoint.get("/v1/statements/slow", Scope.READ, request -> Response.json(slowStatements(request))),
+                Endpoint.get(
                                 "/v1/nodes/{node}/statements",
                                 Scope.READ,
-                                request -> Response.json(new StatementList.Part(
-                                        source.statements(request.caller(), parseRange(request)))))
+                                request -> Response.items(source.statements(request.caller(), parseRange(request))))
                         .routedTo(Routing.INTERNAL),
-                Endpoint.of(
-                                "GET",
+                Endpoint.get(
                                 "/v1/nodes/{node}/statements/slow",
                                 Scope.READ,
-                                request -> Response.json(new SlowStatementList.Part(
-                                        source.slowStatements(request.caller(), parseRange(request)))))
+                                request -> Response.items(source.slowStatements(request.caller(), parseRange(request))))
                         .routedTo(Routing.INTERNAL));
-    }
-
-    @Override
-    public String openApiName() {
-        return "statements";
     }
 
     private StatementList statements(Request request) throws IOException {
@@ -78,8 +68,7 @@ public final class StatementEndpoints implements EndpointGroup {
                 "/statements",
                 rangeQuery(request),
                 () -> source.statements(request.caller(), range),
-                StatementList.Part.class,
-                StatementList.Part::items);
+                DigestTotals.class);
         return StatementList.merge(gathered.items(), gathered.missing());
     }
 
@@ -92,8 +81,7 @@ public final class StatementEndpoints implements EndpointGroup {
                 "/statements/slow",
                 rangeQuery(request),
                 () -> source.slowStatements(request.caller(), range),
-                SlowStatementList.Part.class,
-                SlowStatementList.Part::items);
+                NodeSlowStatement.class);
         return SlowStatementList.merge(gathered.items(), gathered.missing());
     }
 

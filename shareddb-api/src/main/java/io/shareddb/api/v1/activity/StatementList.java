@@ -1,6 +1,6 @@
 package io.shareddb.api.v1.activity;
 
-import io.shareddb.api.admin.activity.DigestTotals;
+import io.shareddb.api.admin.activity.StatementSource.DigestTotals;
 import io.shareddb.log.io.Sha256;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -18,21 +18,9 @@ import org.jspecify.annotations.Nullable;
  * @param items the statements, sorted by descending total time
  * @param missing the names of the nodes that did not respond in time
  */
-public record StatementList(List<StatementView> items, List<String> missing) {
+record StatementList(List<StatementView> items, List<String> missing) {
     private static final int MAX_ITEMS = 200;
     private static final double SLOW_SCAN_MILLIS = 5;
-
-    public StatementList {
-        items = List.copyOf(items);
-        missing = List.copyOf(missing);
-    }
-
-    /** The totals that one node reports to another. */
-    record Part(List<DigestTotals> items) {
-        Part {
-            items = List.copyOf(items);
-        }
-    }
 
     /** Sums the totals of all nodes by statement text. */
     static StatementList merge(List<DigestTotals> all, List<String> missing) {
@@ -108,4 +96,34 @@ public record StatementList(List<StatementView> items, List<String> missing) {
     private static String digest(String text) {
         return Sha256.hex(text).substring(0, 16);
     }
+
+    /**
+     * The statistics of one statement digest in {@code GET /v1/statements}. Percentiles are in milliseconds.
+     *
+     * @param digest the hash of the text, which is the same on every node
+     * @param text the statement with question marks in place of its values
+     * @param database the default database of the sessions; null if they had none or different ones
+     * @param rowsSent the average per execution
+     * @param rowsChanged the average per execution
+     * @param leaderShare the fraction of executions that ran on the leader, 0 to 1
+     * @param fullScanShare the fraction of executions that used no index, 0 to 1
+     * @param advice a tuning hint, or null if there is none
+     * @param trend the execution time in seconds for each twelfth of the requested period
+     */
+    record StatementView(
+            String digest,
+            String text,
+            @Nullable String database,
+            long count,
+            long errors,
+            double totalSeconds,
+            double p50,
+            double p95,
+            double p99,
+            double rowsSent,
+            double rowsChanged,
+            double leaderShare,
+            double fullScanShare,
+            @Nullable String advice,
+            List<Double> trend) {}
 }

@@ -1,31 +1,29 @@
 package io.shareddb.api.v1.backup;
 
-import static io.shareddb.api.v1.backup.PeerBackupHandlers.dispatch;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.shareddb.api.admin.JsonBytes;
+import io.shareddb.api.admin.Json;
 import io.shareddb.api.admin.backup.BackupFeature;
 import io.shareddb.api.admin.backup.BackupSchedule;
+import io.shareddb.api.admin.backup.BackupStarter;
 import io.shareddb.api.admin.backup.Backups;
 import io.shareddb.api.admin.backup.RestorePointResolver;
 import io.shareddb.api.admin.backup.store.Backup;
 import io.shareddb.api.admin.backup.store.BackupCatalog;
+import io.shareddb.api.admin.backup.store.DirectoryStore;
 import io.shareddb.api.admin.backup.store.PeerStore;
 import io.shareddb.api.admin.backup.store.StoredBackup;
 import io.shareddb.api.admin.monitor.NodeView;
 import io.shareddb.api.admin.remote.ForwardedRequest;
-import io.shareddb.api.admin.remote.Futures;
 import io.shareddb.api.http.endpoint.Endpoint;
+import io.shareddb.api.http.endpoint.Endpoint.Routing;
 import io.shareddb.api.http.endpoint.EndpointGroup;
 import io.shareddb.api.http.endpoint.Request;
 import io.shareddb.api.http.endpoint.Response;
-import io.shareddb.api.http.endpoint.Routing;
 import io.shareddb.api.v1.cluster.OperationEndpoints;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
-import io.shareddb.log.NodeId;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.NoSuchFileException;
@@ -35,6 +33,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * The endpoints for backups. Most require the admin scope, because a backup file contains all data and the password
  * hashes.
  */
-final class BackupEndpoints implements EndpointGroup {
+public final class BackupEndpoints implements EndpointGroup {
     private static final String BACKUPS_PATH = "/v1/backups";
     private static final String BACKUP_PATH = BACKUPS_PATH + "/{id}";
 
@@ -66,7 +65,12 @@ final class BackupEndpoints implements EndpointGroup {
             RestorePointResolver.@Nullable Coverage coverage,
             List<String> warnings) {}
 
-    BackupEndpoints(BackupFeature feature, OperationEndpoints operations, Endpoint changeSettings) {
+    /**
+     * Creates the endpoints.
+     *
+     * @param changeSettings the endpoint {@code PATCH /v1/settings}, which stores a changed schedule
+     */
+    public BackupEndpoints(BackupFeature feature, OperationEndpoints operations, Endpoint changeSettings) {
         this.feature = feature;
         this.catalog = feature.catalog();
         this.operations = operations;
@@ -74,32 +78,26 @@ final class BackupEndpoints implements EndpointGroup {
     }
 
     @Override
-    public String openApiName() {
-        return "backups";
-    }
-
-    @Override
     public List<Endpoint> endpoints() {
         PeerBackupHandlers peer = new PeerBackupHandlers(catalog.directory());
         return List.of(
-                Endpoint.of("GET", BACKUPS_PATH, Scope.READ, dispatch(peer::list, this::list)),
-                Endpoint.of("POST", BACKUPS_PATH, Scope.OPERATE, this::create),
+                Endpoint.get(BACKUPS_PATH, Scope.READ, dispatch(peer::list, this::list)),
+                Endpoint.post(BACKUPS_PATH, Scope.OPERATE, this::create),
                 Endpoint.of("PUT", BACKUPS_PATH + "/schedule", Scope.ADMIN, this::updateSchedule)
                         .routedTo(Routing.LEADER),
-                Endpoint.of("POST", BACKUPS_PATH + "/upload", Scope.ADMIN, (Endpoint.UploadHandler) this::upload),
-                Endpoint.of(
-                        "GET",
-                        BACKUP_PATH,
-                        Scope.ADMIN,
-                        translateStoreErrors(dispatch(peer::manifest, this::manifest))),
-                Endpoint.of(
-                        "DELETE", BACKUP_PATH, Scope.ADMIN, translateStoreErrors(dispatch(peer::delete, this::delete))),
-                Endpoint.of(
-                        "GET",
-                        BACKUP_PATH + "/file",
-                        Scope.ADMIN,
-                        translateStoreErrors(dispatch(peer::read, this::download))),
-                Endpoint.of("POST", BACKUP_PATH + "/verify", Scope.OPERATE, this::verify));
+                Endpoint.post(BACKUPS_PATH + "/upload", Scope.ADMIN, (Endpoint.UploadHandler) this::upload),
+                Endpoint.get(BACKUP_PATH, Scope.ADMIN, translateStoreErrors(dispatch(peer::manifest, this::manifest))),
+                Endpoint.delete(BACKUP_PATH, Scope.ADMIN, translateStoreErrors(dispatch(peer::delete, this::delete))),
+                Endpoint.get(
+                        BACKUP_PATH + "/file", Scope.ADMIN, translateStoreErrors(dispatch(peer::read, this::download))),
+                Endpoint.post(BACKUP_PATH + "/verify", Scope.OPERATE, this::verify));
+    }
+
+    /**
+     * Returns a handler that passes requests for this node's directory to {@code local}, and others to {@code cluster}.
+     */
+    private static Endpoint.Handler dispatch(Endpoint.Handler local, Endpoint.Handler cluster) {
+        return request -> (request.flag(ForwardedRequest.LOCAL_ONLY) ? local : cluster).handle(request);
     }
 
     private static Endpoint.Handler translateStoreErrors(Endpoint.Handler handler) {
@@ -146,36 +144,29 @@ final class BackupEndpoints implements EndpointGroup {
                 validatedName(body.path("name").asText(""), kind.name()),
                 kind,
                 request.caller().name());
-        NodeView node = feature.starter().selectDonor(body.path("node").asText(""));
+        boolean verify = body.path("verify").asBoolean();
+        BackupStarter starter = feature.starter();
+        NodeView donor = starter.selectDonor(body.path("node").asText(""));
         if (request.dryRun()) {
-            return Response.preview(node.name() + " will create and store the backup. Writes continue.");
+            if (starter.isLocal(donor)) {
+                feature.backups().requireSupport();
+            }
+            return Response.preview(donor.name() + " will create and store the backup. Writes continue.");
         }
-        NodeId id = new NodeId(node.memberId());
-        Request canonical = request.withBody(JsonBytes.of(
-                // Forwarding changes the body, so the fingerprint uses a canonical form.
-                List.of(backupRequest.name(), kind, body.path("verify").asBoolean())));
+        // Forwarding changes the body, so the fingerprint uses a canonical form.
+        Request canonical = request.withBody(Json.toBytes(List.of(backupRequest.name(), kind, verify)));
+        String title = "Backup " + backupRequest.name();
         return operations
                 .findRetried(canonical, "backup", null)
-                .orElseGet(() -> id.equals(catalog.nodes().localId())
-                        ? operations.start(
-                                canonical,
-                                "backup",
-                                "Backup " + backupRequest.name(),
-                                null,
-                                feature.starter()
-                                        .task(backupRequest, body.path("verify").asBoolean()))
-                        : forward(id, BACKUPS_PATH, request, JsonBytes.of(body.put("node", id.value()))));
-    }
-
-    private Response forward(NodeId node, String path, Request request, byte[] body) {
-        return Response.of(Futures.await(catalog.nodes()
-                .send(node, new ForwardedRequest("POST", path, request.query(), request.caller(), body))));
+                .orElseGet(() -> starter.isLocal(donor)
+                        ? operations.start(canonical, "backup", title, null, starter.task(backupRequest, verify))
+                        : Response.of(starter.forward(donor, body, request.query(), request.caller())));
     }
 
     private Response updateSchedule(Request request) throws Exception {
         Map<String, JsonNode> settings = new HashMap<>();
         request.json().forEachEntry((field, value) -> settings.put("BACKUP_" + field.toUpperCase(Locale.ROOT), value));
-        return changeSettings.handler().handle(request.withBody(JsonBytes.of(settings)));
+        return changeSettings.handler().handle(request.withBody(Json.toBytes(settings)));
     }
 
     private Response upload(Request request) throws IOException, InterruptedException {
@@ -193,7 +184,7 @@ final class BackupEndpoints implements EndpointGroup {
         StoredBackup received = feature.jobs()
                 .run(Optional.empty(), job -> feature.backups().receive(backupRequest, database, request.body(), job));
         try {
-            Request canonical = request.withBody(JsonBytes.of(received.backup().bytes()));
+            Request canonical = request.withBody(Json.toBytes(received.backup().bytes()));
             Optional<Response> repeated = operations.findRetried(canonical, "upload", null);
             if (repeated.isPresent()) {
                 received.delete();
@@ -253,8 +244,7 @@ final class BackupEndpoints implements EndpointGroup {
     private Response verify(Request request) {
         StoredBackup stored = catalog.find(request.path("id"));
         if (stored.stores().get(0) instanceof PeerStore peerStore) {
-            return forward(
-                    peerStore.node(), BACKUPS_PATH + "/" + stored.backup().id() + "/verify", request, new byte[0]);
+            return Response.of(peerStore.verify(stored.backup(), request.query(), request.caller()));
         }
         feature.requireScratchProgram();
         if (request.dryRun()) {
@@ -267,5 +257,68 @@ final class BackupEndpoints implements EndpointGroup {
                 "Verify " + stored.backup().name(),
                 null,
                 feature.jobs().task(job -> feature.backups().verify(stored, job).view()));
+    }
+
+    /** Serves this node's backup directory to the {@link PeerStore} of other nodes. Thread-safe. */
+    private record PeerBackupHandlers(DirectoryStore directory) {
+
+        static final String FILE_MEDIA_TYPE = "application/octet-stream";
+        static final String DELETE_PREVIEW = "The backup will be deleted from all locations.";
+
+        Response list(Request request) throws IOException {
+            return Response.json(directory.list());
+        }
+
+        Response manifest(Request request) throws IOException {
+            return Response.json(directory.manifest(request.path("id")));
+        }
+
+        /** Returns one chunk of a backup's file, from the start of the requested range. */
+        Response read(Request request) throws IOException {
+            Backup backup = directory.manifest(request.path("id"));
+            long offset =
+                    ByteRange.of(request, backup.bytes()).map(ByteRange::from).orElse(0L);
+            return new Response.Buffered(200, FILE_MEDIA_TYPE, directory.read(backup, offset), Map.of());
+        }
+
+        Response delete(Request request) throws IOException {
+            if (request.dryRun()) {
+                return Response.preview(DELETE_PREVIEW);
+            }
+            for (Backup backup : directory.list()) {
+                if (backup.id().equals(request.path("id"))) {
+                    directory.delete(backup);
+                }
+            }
+            return Response.noContent();
+        }
+    }
+
+    /**
+     * The byte range that a {@code Range} header requests. A header that is malformed or has several ranges is ignored,
+     * and the entire file is sent.
+     *
+     * @param from the offset of the first byte
+     * @param to the offset after the last byte
+     * @see <a href="https://www.rfc-editor.org/rfc/rfc9110#section-14">RFC 9110, section 14</a>
+     */
+    private record ByteRange(long from, long to) {
+        private static final Pattern SYNTAX = Pattern.compile("bytes=(?:(\\d{1,18})-(\\d{1,18})?|-(\\d{1,18}))");
+
+        static Optional<ByteRange> of(Request request, long size) {
+            Matcher range = SYNTAX.matcher(request.query(Request.RANGE).orElse(""));
+            if (!range.matches()) {
+                return Optional.empty();
+            }
+            long from = range.group(3) == null
+                    ? Long.parseLong(range.group(1))
+                    : Math.max(0, size - Long.parseLong(range.group(3)));
+            long to = range.group(2) == null ? size : Math.min(size, Long.parseLong(range.group(2)) + 1);
+            if (from >= to) {
+                throw new ProblemException(
+                        new Problem(416, "bad-range", "Range not satisfiable", "the file has " + size + " bytes"));
+            }
+            return Optional.of(new ByteRange(from, to));
+        }
     }
 }

@@ -4,11 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.api.admin.backup.BackupFeature;
 import io.shareddb.api.admin.backup.RestorePoint;
 import io.shareddb.api.admin.backup.Restores;
+import io.shareddb.api.admin.operation.OperationRegistry.Task;
 import io.shareddb.api.http.endpoint.Endpoint;
+import io.shareddb.api.http.endpoint.Endpoint.Routing;
 import io.shareddb.api.http.endpoint.EndpointGroup;
 import io.shareddb.api.http.endpoint.Request;
 import io.shareddb.api.http.endpoint.Response;
-import io.shareddb.api.http.endpoint.Routing;
 import io.shareddb.api.v1.cluster.OperationEndpoints;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
@@ -24,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** The endpoints for restores and branches. Thread-safe. */
-record RestoreEndpoints(BackupFeature feature, OperationEndpoints operations) implements EndpointGroup {
+public record RestoreEndpoints(BackupFeature feature, OperationEndpoints operations) implements EndpointGroup {
     /** The time to wait for a preview. It is shorter than the timeout of a forwarded request. */
     private static final int PREVIEW_TIMEOUT_SECONDS = 10;
 
@@ -32,27 +33,19 @@ record RestoreEndpoints(BackupFeature feature, OperationEndpoints operations) im
     private static final long MAX_BRANCH_SECONDS = Duration.ofDays(30).toSeconds();
 
     @Override
-    public String openApiName() {
-        return "restores";
-    }
-
-    @Override
     public List<Endpoint> endpoints() {
         return List.of(
-                Endpoint.of("POST", "/v1/restore", Scope.ADMIN, this::restoreToPoint)
+                Endpoint.post("/v1/restore", Scope.ADMIN, this::restoreToPoint).routedTo(Routing.LEADER),
+                Endpoint.post("/v1/backups/{id}/restore", Scope.ADMIN, this::restoreBackup)
                         .routedTo(Routing.LEADER),
-                Endpoint.of("POST", "/v1/backups/{id}/restore", Scope.ADMIN, this::restoreBackup)
+                Endpoint.get("/v1/previews/{id}", Scope.ADMIN, this::findPreview)
                         .routedTo(Routing.LEADER),
-                Endpoint.of("GET", "/v1/previews/{id}", Scope.ADMIN, this::findPreview)
-                        .routedTo(Routing.LEADER),
-                Endpoint.of(
-                        "GET",
+                Endpoint.get(
                         "/v1/branches",
                         Scope.ADMIN,
-                        request ->
-                                Response.json(Map.of("items", feature.branches().list()))),
-                Endpoint.of("POST", "/v1/branches", Scope.ADMIN, this::createBranch),
-                Endpoint.of("DELETE", "/v1/branches/{id}", Scope.ADMIN, this::deleteBranch));
+                        request -> Response.items(feature.branches().list())),
+                Endpoint.post("/v1/branches", Scope.ADMIN, this::createBranch),
+                Endpoint.delete("/v1/branches/{id}", Scope.ADMIN, this::deleteBranch));
     }
 
     private Response restoreToPoint(Request request) throws InterruptedException {
@@ -60,6 +53,7 @@ record RestoreEndpoints(BackupFeature feature, OperationEndpoints operations) im
         if (body.hasNonNull("toSeq") == body.hasNonNull("toTime")) {
             throw new ProblemException(Problem.badRequest("the request body must contain either toSeq or toTime"));
         }
+        feature.requireRestoreSupport();
         RestorePoint point = body.hasNonNull("toSeq")
                 ? feature.resolver().atSeq(body.path("toSeq").asText())
                 : feature.resolver().atTime(body.path("toTime").asText());
@@ -67,28 +61,21 @@ record RestoreEndpoints(BackupFeature feature, OperationEndpoints operations) im
     }
 
     private Response restoreBackup(Request request) throws InterruptedException {
-        return restore(
-                request,
-                feature.resolver().ofBackup(feature.catalog().find(request.path("id"))),
-                request.json().path("only"));
+        feature.requireRestoreSupport();
+        RestorePoint point = feature.resolver().ofBackup(feature.catalog().find(request.path("id")));
+        return restore(request, point, request.json().path("only"));
     }
 
     private Response restore(Request request, RestorePoint point, JsonNode names) throws InterruptedException {
-        feature.restores().requireSupport();
+
         List<String> only = names.valueStream().map(JsonNode::asText).toList();
 
         if (request.dryRun()) {
             return preview(request, point, only);
         }
-        return operations
-                .findRetried(request, "restore", null)
-                .orElseGet(() -> operations.start(
-                        request,
-                        "restore",
-                        "Restore " + point.label(),
-                        null,
-                        feature.jobs().task(job -> feature.restores()
-                                .restore(point, only, request.caller().name(), job))));
+        String user = request.caller().name();
+        Task task = feature.jobs().task(job -> feature.restores().restore(point, only, user, job));
+        return operations.startOnce(request, "restore", "Restore " + point.label(), task);
     }
 
     /**
@@ -138,6 +125,7 @@ record RestoreEndpoints(BackupFeature feature, OperationEndpoints operations) im
             throw new ProblemException(
                     Problem.badRequest("seconds: " + seconds + " (expected: 1 to " + MAX_BRANCH_SECONDS + ")"));
         }
+        feature.backups().requireSupport();
         RestorePoint point = body.hasNonNull("at")
                 ? feature.resolver().resolve(body.path("at").asText())
                 : feature.resolver().latest();
@@ -145,16 +133,9 @@ record RestoreEndpoints(BackupFeature feature, OperationEndpoints operations) im
         if (request.dryRun()) {
             return Response.preview("A scratch engine will be loaded with the state of " + point.label() + ".");
         }
-        return operations
-                .findRetried(request, "branch", null)
-                .orElseGet(() -> operations.start(
-                        request,
-                        "branch",
-                        "Branch at " + point.label(),
-                        null,
-                        feature.jobs()
-                                .task(job -> Map.of(
-                                        "id", feature.branches().create(point, Duration.ofSeconds(seconds), job)))));
+        Duration lifetime = Duration.ofSeconds(seconds);
+        Task task = feature.jobs().task(job -> Map.of("id", feature.branches().create(point, lifetime, job)));
+        return operations.startOnce(request, "branch", "Branch at " + point.label(), task);
     }
 
     private Response deleteBranch(Request request) {

@@ -1,6 +1,5 @@
 package io.shareddb.api.v1.cluster;
 
-import io.shareddb.api.admin.Preview;
 import io.shareddb.api.admin.check.CheckCoordinator;
 import io.shareddb.api.admin.check.CheckParticipant;
 import io.shareddb.api.admin.check.CheckReport;
@@ -9,10 +8,10 @@ import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.NodeRequests;
 import io.shareddb.api.admin.remote.Peers;
 import io.shareddb.api.http.endpoint.Endpoint;
+import io.shareddb.api.http.endpoint.Endpoint.Routing;
 import io.shareddb.api.http.endpoint.EndpointGroup;
 import io.shareddb.api.http.endpoint.Request;
 import io.shareddb.api.http.endpoint.Response;
-import io.shareddb.api.http.endpoint.Routing;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
@@ -42,28 +41,16 @@ public final class CheckEndpoints implements EndpointGroup {
     @Override
     public List<Endpoint> endpoints() {
         return List.of(
-                Endpoint.of("POST", PATH, Scope.OPERATE, this::start).routedTo(Routing.LEADER),
-                Endpoint.of("GET", PATH, Scope.ADMIN, this::latestReport),
-                Endpoint.of("POST", PATH + "/steps", Scope.ADMIN, this::executeStep)
-                        .routedTo(Routing.INTERNAL));
-    }
-
-    @Override
-    public String openApiName() {
-        return "check";
+                Endpoint.post(PATH, Scope.OPERATE, this::start).routedTo(Routing.LEADER),
+                Endpoint.get(PATH, Scope.ADMIN, this::latestReport),
+                Endpoint.post(PATH + "/steps", Scope.ADMIN, this::executeStep).routedTo(Routing.INTERNAL));
     }
 
     private Response start(Request request) {
         boolean repair = request.json().path("repair").asBoolean();
-        Preview preview = check.preview(repair);
-        if (request.dryRun()) {
-            return Response.json(preview);
-        }
-        return operations.findRetried(request, SelfCheck.KIND, null).orElseGet(() -> {
-            preview.requireAllowed();
-            String title = repair ? "Self-check with repair" : "Self-check";
-            return operations.start(request, SelfCheck.KIND, title, null, progress -> check.run(repair, progress));
-        });
+        String title = repair ? "Self-check with repair" : "Self-check";
+        return operations.previewOrStart(
+                request, check.preview(repair), SelfCheck.KIND, title, null, progress -> check.run(repair, progress));
     }
 
     /** Returns the newest report of all reachable nodes. */

@@ -1,25 +1,29 @@
 package io.shareddb.api.v1.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.shareddb.api.admin.Preview;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.shareddb.api.admin.cluster.ClusterChanges;
 import io.shareddb.api.admin.cluster.ManagementService;
+import io.shareddb.api.admin.cluster.NodeDetails;
 import io.shareddb.api.admin.cluster.Previews;
 import io.shareddb.api.admin.monitor.ClusterMonitor;
 import io.shareddb.api.admin.monitor.NodeView;
-import io.shareddb.api.admin.operation.Task;
 import io.shareddb.api.http.endpoint.Endpoint;
+import io.shareddb.api.http.endpoint.Endpoint.Routing;
 import io.shareddb.api.http.endpoint.EndpointGroup;
 import io.shareddb.api.http.endpoint.Request;
 import io.shareddb.api.http.endpoint.Response;
-import io.shareddb.api.http.endpoint.Routing;
+import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.cluster.peer.PeerReport;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The endpoints that show and change the cluster and its nodes. Thread-safe. */
@@ -27,14 +31,24 @@ public final class ClusterEndpoints implements EndpointGroup {
     private final ClusterMonitor monitor;
     private final OperationEndpoints operations;
     private final ClusterChanges changes;
-    private final NodeComparison nodeComparison;
+    private final Supplier<NodeDetails> localDetails;
+    private final NodeBroadcaster peers;
+
+    /**
+     * A variable of the node's engine.
+     *
+     * @param others a human-readable list of the differing values on other nodes; null if all nodes agree
+     */
+    record Variable(String name, String value, @Nullable String others) {}
 
     public ClusterEndpoints(
             ManagementService service,
             ClusterMonitor monitor,
             OperationEndpoints operations,
-            NodeComparison nodeComparison) {
-        this.nodeComparison = nodeComparison;
+            Supplier<NodeDetails> localDetails,
+            NodeBroadcaster peers) {
+        this.localDetails = localDetails;
+        this.peers = peers;
         this.monitor = monitor;
         this.operations = operations;
         this.changes = new ClusterChanges(service, monitor);
@@ -43,83 +57,47 @@ public final class ClusterEndpoints implements EndpointGroup {
     @Override
     public List<Endpoint> endpoints() {
         return List.of(
-                Endpoint.of("GET", "/v1/cluster", Scope.READ, request -> Response.json(monitor.view())),
-                Endpoint.of("POST", "/v1/cluster/switchover", Scope.OPERATE, this::switchover),
-                Endpoint.of(
-                        "GET",
+                Endpoint.get("/v1/cluster", Scope.READ, request -> Response.json(monitor.view())),
+                Endpoint.post("/v1/cluster/switchover", Scope.OPERATE, this::switchover),
+                Endpoint.get(
                         "/v1/nodes",
                         Scope.READ,
-                        request -> Response.json(Map.of("items", monitor.view().nodes()))),
-                Endpoint.of("POST", "/v1/nodes", Scope.ADMIN, this::add),
-                Endpoint.of("GET", "/v1/nodes/{node}", Scope.READ, nodeComparison::describeNode),
-                Endpoint.of(
-                                "GET",
-                                "/v1/nodes/{node}/details",
-                                Scope.READ,
-                                request -> Response.json(nodeComparison.localDetails()))
+                        request -> Response.items(monitor.view().nodes())),
+                Endpoint.post("/v1/nodes", Scope.ADMIN, this::add),
+                Endpoint.get("/v1/nodes/{node}", Scope.READ, this::describeNode),
+                Endpoint.get("/v1/nodes/{node}/details", Scope.READ, request -> Response.json(localDetails.get()))
                         .routedTo(Routing.INTERNAL),
-                Endpoint.of("DELETE", "/v1/nodes/{node}", Scope.ADMIN, this::remove),
-                Endpoint.of("POST", "/v1/nodes/{node}/drain", Scope.OPERATE, this::drain),
-                Endpoint.of("POST", "/v1/nodes/{node}/resume", Scope.OPERATE, this::resume),
-                Endpoint.of("POST", "/v1/nodes/{node}/reseed", Scope.OPERATE, this::reseed)
+                Endpoint.delete("/v1/nodes/{node}", Scope.ADMIN, this::remove),
+                Endpoint.post("/v1/nodes/{node}/drain", Scope.OPERATE, this::drain),
+                Endpoint.post("/v1/nodes/{node}/resume", Scope.OPERATE, this::resume),
+                Endpoint.post("/v1/nodes/{node}/reseed", Scope.OPERATE, this::reseed)
                         .routedTo(Routing.NODE));
-    }
-
-    @Override
-    public String openApiName() {
-        return "cluster";
     }
 
     private NodeView node(Request request) {
         return requireNode(request.path("node"));
     }
 
+    /** Returns the node with the given id or member id, or fails with status 404. */
     private NodeView requireNode(String node) {
-        return requireNode(monitor, node);
-    }
-
-    /**
-     * Returns the node with the given id or member id.
-     *
-     * @throws ProblemException if there is no such node
-     */
-    static NodeView requireNode(ClusterMonitor monitor, String node) {
-        return monitor.findNode(node)
-                .orElseThrow(() -> new ProblemException(new Problem(
-                        404,
-                        "no-such-node",
-                        "Node " + node + " does not exist",
-                        "node: " + node + " (expected: one of "
-                                + String.join(
-                                        ", ",
-                                        monitor.view().nodes().stream()
-                                                .map(NodeView::id)
-                                                .toList())
-                                + ")")));
-    }
-
-    private Response previewOrStart(
-            Request request, Preview preview, String kind, String title, @Nullable NodeView node, Task task) {
-        if (request.dryRun()) {
-            return Response.json(preview);
-        }
-        String nodeId = node == null ? null : node.id();
-        return operations.findRetried(request, kind, nodeId).orElseGet(() -> {
-            preview.requireAllowed();
-            return operations.start(request, kind, title, nodeId, task);
+        return monitor.findNode(node).orElseThrow(() -> {
+            List<String> known =
+                    monitor.view().nodes().stream().map(NodeView::id).toList();
+            String detail = "node: " + node + " (expected: one of " + String.join(", ", known) + ")";
+            return new ProblemException(new Problem(404, "no-such-node", "Node " + node + " does not exist", detail));
         });
     }
 
     private Response switchover(Request request) {
         JsonNode body = request.json();
         Optional<NodeView> target = textField(body, "to").map(this::requireNode);
-        boolean force = booleanField(body, "force");
-        return previewOrStart(
+        boolean force = body.path("force").asBoolean();
+        return operations.previewOrStart(
                 request,
                 Previews.switchover(monitor.view(), target.orElse(null)),
                 "switchover",
                 target.map(node -> "Switch over to " + node.id()).orElse("Switch over"),
-                target.orElse(null),
+                target.map(NodeView::id).orElse(null),
                 progress -> changes.switchover(target.orElse(null), force, progress));
     }
 
@@ -128,7 +106,7 @@ public final class ClusterEndpoints implements EndpointGroup {
                 .orElseThrow(() -> new ProblemException(Problem.badRequest(
                         "address: missing (expected: the node's host, or host:port with its cluster port)")));
         PeerReport report = changes.probe(address);
-        return previewOrStart(
+        return operations.previewOrStart(
                 request,
                 Previews.add(monitor.view(), report),
                 "add",
@@ -139,12 +117,12 @@ public final class ClusterEndpoints implements EndpointGroup {
 
     private Response drain(Request request) {
         NodeView node = node(request);
-        return previewOrStart(
+        return operations.previewOrStart(
                 request,
                 Previews.drain(monitor.view(), node),
                 "drain",
                 "Drain " + node.id(),
-                node,
+                node.id(),
                 progress -> changes.drain(node, progress));
     }
 
@@ -160,12 +138,12 @@ public final class ClusterEndpoints implements EndpointGroup {
     private Response reseed(Request request) {
         NodeView node = node(request);
         String reason = request.caller().name() + " requested the reseed";
-        return previewOrStart(
+        return operations.previewOrStart(
                 request,
                 Previews.reseed(monitor.view(), node),
                 "reseed",
                 "Reseed " + node.id(),
-                node,
+                node.id(),
                 progress -> changes.reseed(node, reason, progress));
     }
 
@@ -179,28 +157,49 @@ public final class ClusterEndpoints implements EndpointGroup {
         }
         NodeView node = node(request);
         boolean force = request.flag("force");
-        return previewOrStart(
+        return operations.previewOrStart(
                 request,
                 Previews.remove(monitor.view(), node, force),
                 "remove",
                 "Remove " + node.id(),
-                node,
+                node.id(),
                 progress -> changes.remove(node, force, progress));
     }
 
-    static Optional<String> textField(JsonNode body, String field) {
-        JsonNode value = body.path(field);
-        if (!value.isMissingNode() && !value.isNull() && !value.isTextual()) {
-            throw new ProblemException(Problem.badRequest(field + ": " + value + " (expected: a string)"));
-        }
-        return Optional.ofNullable(value.textValue()).filter(text -> !text.isEmpty());
+    /** Returns a string field, or empty if it is absent or empty. The OpenAPI contract has verified its type. */
+    private static Optional<String> textField(JsonNode body, String field) {
+        return Optional.ofNullable(body.path(field).textValue()).filter(text -> !text.isEmpty());
     }
 
-    static boolean booleanField(JsonNode body, String field) {
-        JsonNode value = body.path(field);
-        if (!value.isMissingNode() && !value.isNull() && !value.isBoolean()) {
-            throw new ProblemException(Problem.badRequest(field + ": " + value + " (expected: true or false)"));
-        }
-        return value.asBoolean();
+    /** Describes one node, and compares its engine variables with those of the other nodes. */
+    private Response describeNode(Request request) throws InterruptedException {
+        NodeView node = node(request);
+        NodeBroadcaster.Responses responses = peers.broadcast(other -> "/v1/nodes/" + other + "/details", request);
+        Map<String, NodeDetails> details = new TreeMap<>();
+        responses.bodies().forEach((name, body) -> details.put(name, NodeDetails.fromJson(body)));
+        details.put(monitor.name(monitor.localMember().id()), localDetails.get());
+        NodeDetails target = details.remove(node.id());
+        ObjectNode result = ClusterJson.mapper().valueToTree(node);
+        result.set("stages", ClusterJson.mapper().valueToTree(target == null ? List.of() : target.stages()));
+        result.set(
+                "settings",
+                ClusterJson.mapper().valueToTree(target == null ? List.of() : compareVariables(target, details)));
+        result.set("missing", ClusterJson.mapper().valueToTree(responses.missing()));
+        return Response.json(result);
+    }
+
+    private static List<Variable> compareVariables(NodeDetails target, Map<String, NodeDetails> others) {
+        List<Variable> variables = new ArrayList<>();
+        target.variables().forEach((name, value) -> {
+            List<String> different = new ArrayList<>();
+            others.forEach((node, details) -> {
+                String other = details.variables().get(name);
+                if (other != null && !other.equals(value)) {
+                    different.add(other + " on " + node);
+                }
+            });
+            variables.add(new Variable(name, value, different.isEmpty() ? null : String.join(", ", different)));
+        });
+        return variables;
     }
 }

@@ -1,9 +1,9 @@
 package io.shareddb.api.v1.cluster;
 
 import io.shareddb.api.http.endpoint.Endpoint;
+import io.shareddb.api.http.endpoint.Endpoint.Routing;
 import io.shareddb.api.http.endpoint.EndpointGroup;
 import io.shareddb.api.http.endpoint.Response;
-import io.shareddb.api.http.endpoint.Routing;
 import io.shareddb.engine.admin.Scope;
 import java.util.List;
 import java.util.Map;
@@ -25,16 +25,10 @@ public final class DiagnosticsEndpoints implements EndpointGroup {
 
     @Override
     public List<Endpoint> endpoints() {
-        return List.of(Endpoint.of(
-                        "GET",
+        return List.of(Endpoint.get(
                         "/v1/nodes/{node}/diagnostics",
                         Scope.ADMIN, // Logs contain account names, addresses and table names.
                         request -> Response.json(Map.of("files", files.read())))
                 .routedTo(Routing.NODE));
-    }
-
-    @Override
-    public String openApiName() {
-        return "diagnostics";
     }
 }

@@ -69,7 +69,7 @@ final class EventStream implements HttpHandler {
                 } else if (pendingMessages >= MAX_PENDING_MESSAGES || now - lastProgressNanos > WRITE_TIMEOUT_NANOS) {
                     disconnect();
                     return;
-                } else if (message.replaced() && pendingMessages > 2) {
+                } else if (message.skippable() && pendingMessages > 2) {
                     return;
                 }
                 pendingMessages++;
@@ -82,7 +82,7 @@ final class EventStream implements HttpHandler {
             try {
                 connection.close();
             } catch (IOException e) {
-                log.debug("closing an event stream: {}", e.toString());
+                log.debug("cannot close an event stream: {}", e.toString());
             }
         }
 

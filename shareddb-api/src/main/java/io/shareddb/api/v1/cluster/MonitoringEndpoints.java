@@ -8,10 +8,10 @@ import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.api.admin.remote.NodeRequests;
 import io.shareddb.api.admin.remote.Peers;
 import io.shareddb.api.http.endpoint.Endpoint;
+import io.shareddb.api.http.endpoint.Endpoint.Routing;
 import io.shareddb.api.http.endpoint.EndpointGroup;
 import io.shareddb.api.http.endpoint.Request;
 import io.shareddb.api.http.endpoint.Response;
-import io.shareddb.api.http.endpoint.Routing;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
@@ -59,20 +59,14 @@ public final class MonitoringEndpoints implements EndpointGroup {
     @Override
     public List<Endpoint> endpoints() {
         return List.of(
-                Endpoint.of("GET", "/v1/events", Scope.READ, this::events),
-                Endpoint.of("GET", "/v1/metrics", Scope.READ, request -> Response.json(metrics(request))),
-                Endpoint.of(
-                                "GET",
+                Endpoint.get("/v1/events", Scope.READ, this::events),
+                Endpoint.get("/v1/metrics", Scope.READ, request -> Response.json(metrics(request))),
+                Endpoint.get(
                                 "/v1/nodes/{node}/report",
                                 Scope.READ,
                                 request -> Response.json(
                                         monitor.report(request.query("after").orElse(""))))
                         .routedTo(Routing.INTERNAL));
-    }
-
-    @Override
-    public String openApiName() {
-        return "monitoring";
     }
 
     /** Returns an event stream if the client accepts one, and otherwise a list of recent events. */
@@ -81,15 +75,16 @@ public final class MonitoringEndpoints implements EndpointGroup {
         Optional<String> kind = request.query("kind");
         return request.accept().contains("text/event-stream")
                 ? new Response.Detached(stream)
-                : Response.json(Map.of("items", monitor.events(limit, kind)));
+                : Response.items(monitor.events(limit, kind));
     }
 
     private Metrics metrics(Request request) throws InterruptedException {
         long seconds = parseRangeSeconds(request.query("range").orElse("1h"));
         long now = monitor.clock().instant().getEpochSecond();
         boolean complete = monitor.history().oldestSecond(seconds) <= now - seconds + 60;
-        Map<Long, Map<String, Double>> peerHistory =
-                complete || request.flag("here") ? Map.of() : fetchPeerHistory(request, now - seconds);
+        Map<Long, Map<String, Double>> peerHistory = complete || request.flag(ForwardedRequest.LOCAL_ONLY)
+                ? Map.of()
+                : fetchPeerHistory(request, now - seconds);
         Series series = monitor.history().last(now, seconds, peerHistory);
         List<ChartMarker> markers = monitor.events(MAX_EVENTS, Optional.empty()).stream()
                 .filter(event -> event.kind().equals("leader") || event.level().equals("error"))
@@ -119,7 +114,7 @@ public final class MonitoringEndpoints implements EndpointGroup {
     private Map<Long, Map<String, Double>> fetchPeerHistory(Request request, long fromEpochSecond)
             throws InterruptedException {
         Map<String, String> query = new HashMap<>(request.query());
-        query.put("here", "true");
+        query.put(ForwardedRequest.LOCAL_ONLY, "true");
         Peers peers = Peers.broadcast(nodes, node -> ForwardedRequest.get("/v1/metrics", query, request.caller()));
         Map<Long, Map<String, Double>> longest = Map.of();
         for (CompletableFuture<ForwardedResponse> response : peers.responses().values()) {
@@ -128,9 +123,8 @@ public final class MonitoringEndpoints implements EndpointGroup {
                         response.get(PEER_TIMEOUT_SECONDS, TimeUnit.SECONDS).json(), fromEpochSecond);
                 longest = points.size() > longest.size() ? points : longest;
             } catch (ExecutionException | TimeoutException | IOException e) {
-                log.debug(
-                        // The charts will only cover a shorter period.
-                        "cannot get the metrics history from another node: {}", e.toString());
+                // The charts will only cover a shorter period.
+                log.debug("cannot get the metrics history from another node: {}", e.toString());
             }
         }
         return longest;

@@ -24,8 +24,6 @@ import java.util.function.Function;
  * as missing. Thread-safe; blocks.
  */
 public final class NodeBroadcaster {
-    /** The query parameter that makes a node respond with its local data only. */
-    static final String LOCAL_ONLY = "here";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
 
@@ -53,7 +51,7 @@ public final class NodeBroadcaster {
     /** Sends a {@code GET} request to all other nodes, with a separate path for each node. */
     Responses broadcast(Function<NodeId, String> path, Request request) throws InterruptedException {
         Map<String, String> query = new HashMap<>(request.query());
-        query.put(LOCAL_ONLY, "true");
+        query.put(ForwardedRequest.LOCAL_ONLY, "true");
         Peers peers = Peers.broadcast(nodes, node -> ForwardedRequest.get(path.apply(node), query, request.caller()))
                 .within(TIMEOUT);
         Map<String, JsonNode> bodies = new LinkedHashMap<>();

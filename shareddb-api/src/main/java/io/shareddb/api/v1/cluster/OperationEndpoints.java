@@ -1,9 +1,10 @@
 package io.shareddb.api.v1.cluster;
 
+import io.shareddb.api.admin.Preview;
 import io.shareddb.api.admin.monitor.ClusterMonitor;
 import io.shareddb.api.admin.operation.Operation;
 import io.shareddb.api.admin.operation.OperationRegistry;
-import io.shareddb.api.admin.operation.Task;
+import io.shareddb.api.admin.operation.OperationRegistry.Task;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.api.admin.remote.NodeRequests;
@@ -25,12 +26,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The endpoints for the long-running operations of all nodes. Thread-safe. */
 public final class OperationEndpoints implements EndpointGroup {
     private static final int PEER_TIMEOUT_SECONDS = 4;
-    private static final String LOCAL_ONLY = "here";
 
     private final OperationRegistry registry;
     private final ClusterMonitor monitor;
@@ -45,26 +46,13 @@ public final class OperationEndpoints implements EndpointGroup {
     @Override
     public List<Endpoint> endpoints() {
         return List.of(
-                Endpoint.of(
-                        "GET",
-                        "/v1/operations",
-                        Scope.READ,
-                        request -> Response.json(Map.of("items", monitor.operations()))),
-                Endpoint.of(
-                        "GET",
-                        "/v1/operations/{id}",
-                        Scope.READ,
-                        request -> applyOnOwner(request, "GET", registry::find)),
-                Endpoint.of(
-                        "DELETE",
+                Endpoint.get("/v1/operations", Scope.READ, request -> Response.items(monitor.operations())),
+                Endpoint.get(
+                        "/v1/operations/{id}", Scope.READ, request -> applyOnOwner(request, "GET", registry::find)),
+                Endpoint.delete(
                         "/v1/operations/{id}",
                         Scope.OPERATE,
                         request -> applyOnOwner(request, "DELETE", registry::cancel)));
-    }
-
-    @Override
-    public String openApiName() {
-        return "operations";
     }
 
     /**
@@ -107,26 +95,42 @@ public final class OperationEndpoints implements EndpointGroup {
         return existing.map(OperationEndpoints::accepted);
     }
 
+    /**
+     * Starts an operation that affects the entire cluster. A retried request gets the existing operation instead.
+     */
+    public Response startOnce(Request request, String kind, String title, Task task) {
+        return findRetried(request, kind, null).orElseGet(() -> start(request, kind, title, null, task));
+    }
+
+    /** Returns {@code preview} for a dry run. Otherwise, starts the operation once if the preview allows it. */
+    Response previewOrStart(
+            Request request, Preview preview, String kind, String title, @Nullable String node, Task task) {
+        if (request.dryRun()) {
+            return Response.json(preview);
+        }
+        return findRetried(request, kind, node).orElseGet(() -> {
+            preview.requireAllowed();
+            return start(request, kind, title, node, task);
+        });
+    }
+
     private static Response accepted(Operation operation) {
         return Response.json(202, Map.of("operation", operation));
     }
 
-    /** An action on an operation of this node. The result is empty if this node does not have the operation. */
-    private interface LocalAction {
-        Optional<Operation> apply(String id);
-    }
-
-    private Response applyOnOwner(Request request, String method, LocalAction localAction) throws InterruptedException {
+    /** Applies {@code localAction} if this node has the operation, and otherwise sends the request to all peers. */
+    private Response applyOnOwner(Request request, String method, Function<String, Optional<Operation>> localAction)
+            throws InterruptedException {
         String id = request.path("id");
         Optional<Operation> found = localAction.apply(id);
         if (found.isPresent()) {
             return Response.json(found.get());
         }
-        if (!request.flag(LOCAL_ONLY)) {
+        if (!request.flag(ForwardedRequest.LOCAL_ONLY)) {
             ForwardedRequest forwarded = new ForwardedRequest(
                     method,
                     "/v1/operations/" + URLEncoder.encode(id, StandardCharsets.UTF_8),
-                    Map.of(LOCAL_ONLY, "true"),
+                    Map.of(ForwardedRequest.LOCAL_ONLY, "true"),
                     request.caller(),
                     new byte[0]);
             Peers peers = Peers.broadcast(nodes, node -> forwarded);
@@ -140,8 +144,8 @@ public final class OperationEndpoints implements EndpointGroup {
                     .filter(operation -> operation.id().equals(id))
                     .findFirst();
             if (lastReported.isPresent() && method.equals("GET")) {
-                return Response.json(
-                        lastReported.get()); // The owning node is unreachable, so return the last reported state.
+                // The owning node is unreachable, so return the last reported state.
+                return Response.json(lastReported.get());
             }
         }
         throw new ProblemException(new Problem(

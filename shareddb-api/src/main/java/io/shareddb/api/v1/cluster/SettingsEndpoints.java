@@ -3,14 +3,15 @@ package io.shareddb.api.v1.cluster;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.api.admin.Preview;
 import io.shareddb.api.admin.monitor.ClusterMonitor;
+import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.settings.ChangedSettings;
-import io.shareddb.api.admin.settings.SettingGroup;
 import io.shareddb.api.admin.settings.SettingsService;
+import io.shareddb.api.admin.settings.SettingsService.SettingGroup;
 import io.shareddb.api.http.endpoint.Endpoint;
+import io.shareddb.api.http.endpoint.Endpoint.Routing;
 import io.shareddb.api.http.endpoint.EndpointGroup;
 import io.shareddb.api.http.endpoint.Request;
 import io.shareddb.api.http.endpoint.Response;
-import io.shareddb.api.http.endpoint.Routing;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
@@ -43,7 +44,7 @@ public final class SettingsEndpoints implements EndpointGroup {
      *
      * @param missing the nodes that did not report their settings
      */
-    record Config(List<SettingGroup> groups, List<String> missing) {}
+    record AllSettings(List<SettingGroup> groups, List<String> missing) {}
 
     /**
      * The response to {@code PATCH /v1/settings}.
@@ -63,20 +64,15 @@ public final class SettingsEndpoints implements EndpointGroup {
     @Override
     public List<Endpoint> endpoints() {
         return List.of(
-                Endpoint.of("GET", "/v1/settings", Scope.READ, this::config),
+                Endpoint.get("/v1/settings", Scope.READ, this::list),
                 Endpoint.of("PATCH", "/v1/settings", Scope.ADMIN, this::change).routedTo(Routing.LEADER),
-                Endpoint.of("GET", "/v1/access", Scope.READ, request -> Response.json(service.access())),
-                Endpoint.of("GET", "/v1/access/check", Scope.READ, this::checkAccess));
+                Endpoint.get("/v1/access", Scope.READ, request -> Response.json(service.access())),
+                Endpoint.get("/v1/access/check", Scope.READ, this::checkAccess));
     }
 
-    @Override
-    public String openApiName() {
-        return "settings";
-    }
-
-    private Response config(Request request) throws InterruptedException {
-        if (request.flag(NodeBroadcaster.LOCAL_ONLY)) {
-            return Response.json(new Config(service.groups(), List.of()));
+    private Response list(Request request) throws InterruptedException {
+        if (request.flag(ForwardedRequest.LOCAL_ONLY)) {
+            return Response.json(new AllSettings(service.groups(), List.of()));
         }
         NodeBroadcaster.Responses responses = nodes.broadcast("/v1/settings", request);
         Map<String, Map<String, String>> values = new TreeMap<>(); // Keyed by setting, then by node.
@@ -99,7 +95,7 @@ public final class SettingsEndpoints implements EndpointGroup {
                                     differingValues(local, values.getOrDefault(local.name(), Map.of()))))
                             .toList()));
         }
-        return Response.json(new Config(groups, responses.missing()));
+        return Response.json(new AllSettings(groups, responses.missing()));
     }
 
     private static Map<String, String> differingValues(SettingGroup.SettingView local, Map<String, String> values) {

@@ -3,7 +3,7 @@ package io.shareddb.api.v1.data;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.shareddb.api.admin.JsonBytes;
+import io.shareddb.api.admin.Json;
 import io.shareddb.api.admin.query.CsvResultWriter;
 import io.shareddb.api.admin.query.JsonResultWriter;
 import io.shareddb.api.admin.query.QueryExecution;
@@ -73,29 +73,22 @@ public final class DataEndpoints implements EndpointGroup {
     @Override
     public List<Endpoint> endpoints() {
         return List.of(
-                Endpoint.of(
-                        "GET",
+                Endpoint.get(
                         "/v1/databases",
                         Scope.READ,
                         reading((session, request) ->
                                 Response.json(connections.dialect().readDatabases(session.connection())))),
-                Endpoint.of("GET", TABLE_PATH, Scope.READ, reading(this::structure)),
-                Endpoint.of("GET", TABLE_PATH + "/rows", Scope.READ, reading(this::rows)),
-                Endpoint.of(
-                        "POST",
+                Endpoint.get(TABLE_PATH, Scope.READ, reading(this::structure)),
+                Endpoint.get(TABLE_PATH + "/rows", Scope.READ, reading(this::rows)),
+                Endpoint.post(
                         TABLE_PATH + "/rows",
                         Scope.WRITE,
                         writing((session, request) ->
                                 toResponse(new RowEditor(session, table(session, request), request.dryRun())
                                         .insert(objectField(request, "values"))))),
                 Endpoint.of("PATCH", ROW_PATH, Scope.WRITE, writing(this::update)),
-                Endpoint.of("DELETE", ROW_PATH, Scope.WRITE, writing(this::delete)),
-                Endpoint.of("POST", "/v1/query", Scope.READ, this::query));
-    }
-
-    @Override
-    public String openApiName() {
-        return "data";
+                Endpoint.delete(ROW_PATH, Scope.WRITE, writing(this::delete)),
+                Endpoint.post("/v1/query", Scope.READ, this::query));
     }
 
     private interface Task {
@@ -308,7 +301,7 @@ public final class DataEndpoints implements EndpointGroup {
         if (result instanceof RowEditor.Conflict conflict) {
             ObjectNode body = ClusterJson.mapper().valueToTree(conflict.problem());
             body.set("current", conflict.current());
-            return new Response.Buffered(conflict.problem().status(), Problem.MEDIA_TYPE, JsonBytes.of(body), Map.of());
+            return new Response.Buffered(conflict.problem().status(), Problem.MEDIA_TYPE, Json.toBytes(body), Map.of());
         }
         return Response.json(result instanceof RowEditor.Inserted ? 201 : 200, result);
     }

@@ -62,12 +62,7 @@ public final class ChangeEndpoints implements EndpointGroup {
 
     @Override
     public List<Endpoint> endpoints() {
-        return List.of(Endpoint.of("GET", "/v1/changes", Scope.OPERATE, this::changes));
-    }
-
-    @Override
-    public String openApiName() {
-        return "changes";
+        return List.of(Endpoint.get("/v1/changes", Scope.OPERATE, this::changes));
     }
 
     private Response changes(Request request) throws InterruptedException {

@@ -4,6 +4,7 @@ import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.EndpointGroup;
 import io.shareddb.api.http.endpoint.Request;
 import io.shareddb.api.http.endpoint.Response;
+import io.shareddb.api.v1.history.TransactionView.OriginView;
 import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
@@ -25,6 +26,7 @@ import java.sql.SQLException;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -103,16 +105,10 @@ public final class HistoryEndpoints implements EndpointGroup {
     @Override
     public List<Endpoint> endpoints() {
         return List.of(
-                Endpoint.of("GET", "/v1/transactions", Scope.OPERATE, withConcurrencyLimit(this::list)),
-                Endpoint.of("GET", "/v1/transactions/histogram", Scope.OPERATE, withConcurrencyLimit(this::chart)),
-                Endpoint.of(
-                        "GET", "/v1/transactions/{seq}", Scope.OPERATE, withConcurrencyLimit(this::showTransaction)),
-                Endpoint.of("POST", "/v1/transactions/{seq}/undo", Scope.OPERATE, withConcurrencyLimit(this::undo)));
-    }
-
-    @Override
-    public String openApiName() {
-        return "history";
+                Endpoint.get("/v1/transactions", Scope.OPERATE, withConcurrencyLimit(this::list)),
+                Endpoint.get("/v1/transactions/histogram", Scope.OPERATE, withConcurrencyLimit(this::chart)),
+                Endpoint.get("/v1/transactions/{seq}", Scope.OPERATE, withConcurrencyLimit(this::showTransaction)),
+                Endpoint.post("/v1/transactions/{seq}/undo", Scope.OPERATE, withConcurrencyLimit(this::undo)));
     }
 
     /**
@@ -348,7 +344,7 @@ public final class HistoryEndpoints implements EndpointGroup {
                         Problem.badRequest("time: " + text + " (expected: a year from 1970 to 9999)"));
             }
             return time;
-        } catch (java.time.format.DateTimeParseException e) {
+        } catch (DateTimeParseException e) {
             throw new ProblemException(Problem.badRequest(text + " (expected: a time such as 2026-12-01T10:00:00Z)"));
         }
     }

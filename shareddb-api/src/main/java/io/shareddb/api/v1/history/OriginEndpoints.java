@@ -4,10 +4,11 @@ import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.NodeRequests;
 import io.shareddb.api.admin.remote.Peers;
 import io.shareddb.api.http.endpoint.Endpoint;
+import io.shareddb.api.http.endpoint.Endpoint.Routing;
 import io.shareddb.api.http.endpoint.EndpointGroup;
 import io.shareddb.api.http.endpoint.Request;
 import io.shareddb.api.http.endpoint.Response;
-import io.shareddb.api.http.endpoint.Routing;
+import io.shareddb.api.v1.history.TransactionView.OriginView;
 import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.Scope;
 import io.shareddb.engine.history.origin.OriginJournal;
@@ -60,15 +61,10 @@ public final class OriginEndpoints implements EndpointGroup {
     @Override
     public List<Endpoint> endpoints() {
         return List.of(
-                Endpoint.of("GET", "/v1/nodes/{node}/origins", Scope.ADMIN, this::origins)
+                Endpoint.get("/v1/nodes/{node}/origins", Scope.ADMIN, this::origins)
                         .routedTo(Routing.INTERNAL),
-                Endpoint.of("GET", "/v1/nodes/{node}/commits", Scope.ADMIN, this::commits)
+                Endpoint.get("/v1/nodes/{node}/commits", Scope.ADMIN, this::commits)
                         .routedTo(Routing.INTERNAL));
-    }
-
-    @Override
-    public String openApiName() {
-        return "origins";
     }
 
     private OriginJournal journal() {

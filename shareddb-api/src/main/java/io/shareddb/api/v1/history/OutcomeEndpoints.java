@@ -2,10 +2,10 @@ package io.shareddb.api.v1.history;
 
 import io.shareddb.api.admin.remote.Futures;
 import io.shareddb.api.http.endpoint.Endpoint;
+import io.shareddb.api.http.endpoint.Endpoint.Routing;
 import io.shareddb.api.http.endpoint.EndpointGroup;
 import io.shareddb.api.http.endpoint.Request;
 import io.shareddb.api.http.endpoint.Response;
-import io.shareddb.api.http.endpoint.Routing;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
@@ -35,21 +35,16 @@ public final class OutcomeEndpoints implements EndpointGroup {
 
     @Override
     public List<Endpoint> endpoints() {
-        return List.of(Endpoint.of("GET", "/v1/outcomes/{token}", Scope.READ, this::outcome)
-                .routedTo(Routing.LEADER));
-    }
-
-    @Override
-    public String openApiName() {
-        return "outcomes";
+        return List.of(
+                Endpoint.get("/v1/outcomes/{token}", Scope.READ, this::outcome).routedTo(Routing.LEADER));
     }
 
     private Response outcome(Request request) {
+        CommitOutcomes resolver = outcomes.get().orElseThrow(HistoryEndpoints::notJoined);
         TransactionToken token = TransactionToken.parse(request.path("token"))
                 .orElseThrow(() -> new ProblemException(
                         Problem.badRequest("invalid commit token (expected: a value of @@shareddb_transaction)")));
-        CommitOutcome outcome = Futures.await(
-                outcomes.get().orElseThrow(HistoryEndpoints::notJoined).resolve(token));
+        CommitOutcome outcome = Futures.await(resolver.resolve(token));
         return Response.json(new OutcomeView(
                 outcome.state().label(), outcome.seq() == 0 ? null : String.valueOf(outcome.seq()), outcome.reason()));
     }

@@ -46,18 +46,12 @@ public final class AuditEndpoints implements EndpointGroup {
     @Override
     public List<Endpoint> endpoints() {
         return List.of(
-                Endpoint.of("GET", "/v1/audit", Scope.OPERATE, this::page),
-                Endpoint.of(
-                        "GET",
+                Endpoint.get("/v1/audit", Scope.OPERATE, this::page),
+                Endpoint.get(
                         "/v1/audit/export",
                         Scope.OPERATE,
                         request -> new Response.Streamed("text/plain; charset=utf-8", Map.of(), this::export)),
-                Endpoint.of("POST", "/v1/audit/verify", Scope.OPERATE, request -> verify()));
-    }
-
-    @Override
-    public String openApiName() {
-        return "audit";
+                Endpoint.post("/v1/audit/verify", Scope.OPERATE, request -> verify()));
     }
 
     private Response page(Request request) {

@@ -1,7 +1,7 @@
 package io.shareddb.api.v1.security;
 
-import io.shareddb.api.admin.access.BrowserSession;
 import io.shareddb.api.admin.access.BrowserSessions;
+import io.shareddb.api.admin.access.BrowserSessions.BrowserSession;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.NodeRequests;
 import io.shareddb.api.http.JsonResponses;
@@ -56,19 +56,13 @@ public final class LoginEndpoints implements EndpointGroup {
     @Override
     public List<Endpoint> endpoints() {
         return List.of(
-                Endpoint.of(
-                        "GET",
+                Endpoint.get(
                         PATH,
                         Scope.READ,
                         request -> Response.json(new Identity(
                                 request.caller().name(), request.caller().scope()))),
-                Endpoint.of("POST", PATH, Scope.NONE, this::login),
-                Endpoint.of("DELETE", PATH, Scope.NONE, this::logout));
-    }
-
-    @Override
-    public String openApiName() {
-        return "login";
+                Endpoint.post(PATH, Scope.NONE, this::login),
+                Endpoint.delete(PATH, Scope.NONE, this::logout));
     }
 
     private Response login(Request request) throws UnknownHostException {

@@ -37,16 +37,10 @@ public final class SecretEndpoints implements EndpointGroup {
     @Override
     public List<Endpoint> endpoints() {
         return List.of(
-                Endpoint.of(
-                        "GET", "/v1/secrets", Scope.ADMIN, request -> Response.json(Map.of("items", secrets.list()))),
-                Endpoint.of("GET", SECRET_PATH, Scope.NONE, this::read),
+                Endpoint.get("/v1/secrets", Scope.ADMIN, request -> Response.items(secrets.list())),
+                Endpoint.get(SECRET_PATH, Scope.NONE, this::read),
                 Endpoint.of("PUT", SECRET_PATH, Scope.ADMIN, this::write),
-                Endpoint.of("DELETE", SECRET_PATH, Scope.ADMIN, this::delete));
-    }
-
-    @Override
-    public String openApiName() {
-        return "secrets";
+                Endpoint.delete(SECRET_PATH, Scope.ADMIN, this::delete));
     }
 
     private static String name(Request request) {

@@ -1,8 +1,8 @@
 package io.shareddb.api.v1.security;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.shareddb.api.admin.access.ApiToken;
 import io.shareddb.api.admin.access.ApiTokens;
+import io.shareddb.api.admin.access.ApiTokens.ApiToken;
 import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.EndpointGroup;
 import io.shareddb.api.http.endpoint.Request;
@@ -12,7 +12,6 @@ import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Creates, lists and revokes API tokens. Thread-safe. */
@@ -31,14 +30,9 @@ public final class TokenEndpoints implements EndpointGroup {
     @Override
     public List<Endpoint> endpoints() {
         return List.of(
-                Endpoint.of("GET", "/v1/tokens", Scope.ADMIN, request -> Response.json(Map.of("items", tokens.list()))),
-                Endpoint.of("POST", "/v1/tokens", Scope.ADMIN, this::create),
-                Endpoint.of("DELETE", "/v1/tokens/{token}", Scope.ADMIN, this::revoke));
-    }
-
-    @Override
-    public String openApiName() {
-        return "tokens";
+                Endpoint.get("/v1/tokens", Scope.ADMIN, request -> Response.items(tokens.list())),
+                Endpoint.post("/v1/tokens", Scope.ADMIN, this::create),
+                Endpoint.delete("/v1/tokens/{token}", Scope.ADMIN, this::revoke));
     }
 
     private Response revoke(Request request) {

@@ -2,6 +2,7 @@ package io.shareddb.api.admin.monitor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.shareddb.api.admin.monitor.NodeReport.LeadershipNote;
 import io.shareddb.api.admin.operation.Operation;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.peer.NodeStatus;

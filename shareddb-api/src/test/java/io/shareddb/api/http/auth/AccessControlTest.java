@@ -6,7 +6,6 @@ import io.shareddb.api.admin.access.AeadCipher;
 import io.shareddb.api.admin.access.ApiTokens;
 import io.shareddb.api.admin.access.LocalClient;
 import io.shareddb.api.admin.access.LocalToken;
-import io.shareddb.engine.mysql.metadata.MySqlMetadataStore;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.api.admin.remote.NodeRequests;
@@ -20,6 +19,7 @@ import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
 import io.shareddb.engine.metadata.MetadataStore;
+import io.shareddb.engine.mysql.metadata.MySqlMetadataStore;
 import io.shareddb.log.NodeId;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -33,6 +33,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.SQLException;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -90,9 +91,15 @@ class AccessControlTest {
                     request -> Response.json(request.caller().name())));
             endpoints.add(Endpoint.of("POST", "/v1/write", Scope.WRITE, request -> Response.noContent()));
             endpoints.add(Endpoint.of("POST", "/v1/operate", Scope.OPERATE, request -> Response.noContent()));
-            handler = new EndpointHandler(endpoints, access, this, AccessControlTest.this::recordRequest, exchange -> {
-                throw new ProblemException(Problem.notFound(exchange.getRequestPath()));
-            });
+            handler = new EndpointHandler(
+                    endpoints,
+                    access,
+                    this,
+                    AccessControlTest.this::recordRequest,
+                    exchange -> {
+                        throw new ProblemException(Problem.notFound(exchange.getRequestPath()));
+                    },
+                    Duration.ofSeconds(20));
             server = HttpServer.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), handler);
         }
 

@@ -21,19 +21,19 @@ class ApiReferenceTest {
     private static final Path SOURCES = Path.of("src/main/resources/io/shareddb/api/http/endpoint/openapi");
     private static final List<Section> SECTIONS = List.of(
             new Section("Cluster and nodes", List.of("cluster", "check", "diagnostics")),
-            new Section("Operations", List.of("operations")),
+            new Section("Operations", List.of("operation")),
             new Section("Events and metrics history", List.of("monitoring")),
             new Section("Settings", List.of("settings")),
             new Section("Data and queries", List.of("data")),
-            new Section("Sessions and statements", List.of("sessions", "statements")),
-            new Section("Transactions and change stream", List.of("history", "origins", "outcomes", "changes")),
-            new Section("Backups", List.of("backups")),
-            new Section("Restores and branches", List.of("restores")),
-            new Section("Login and API tokens", List.of("login", "tokens")),
-            new Section("Secrets", List.of("secrets")),
+            new Section("Sessions and statements", List.of("session", "statement")),
+            new Section("Transactions and change stream", List.of("history", "origin", "outcome", "change")),
+            new Section("Backups", List.of("backup")),
+            new Section("Restores and branches", List.of("restore")),
+            new Section("Login and API tokens", List.of("login", "token")),
+            new Section("Secrets", List.of("secret")),
             new Section("Audit log", List.of("audit")),
             new Section("Probes and node information", List.of("api")),
-            new Section("Flux-compatible routes", List.of("original", "original-backups")));
+            new Section("Flux-compatible routes", List.of("flux", "flux-backup")));
     private static final String INTRODUCTION = """
             # API reference
 

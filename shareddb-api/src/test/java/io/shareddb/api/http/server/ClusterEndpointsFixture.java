@@ -7,14 +7,13 @@ import io.shareddb.api.admin.monitor.NodeCounters;
 import io.shareddb.api.admin.operation.OperationRegistry;
 import io.shareddb.api.admin.remote.NodeRequests;
 import io.shareddb.api.admin.settings.ChangedSettings;
-import io.shareddb.api.admin.settings.ClientAccess;
-import io.shareddb.api.admin.settings.SettingGroup;
 import io.shareddb.api.admin.settings.SettingsService;
+import io.shareddb.api.admin.settings.SettingsService.ClientAccess;
+import io.shareddb.api.admin.settings.SettingsService.SettingGroup;
 import io.shareddb.api.http.endpoint.EndpointGroup;
 import io.shareddb.api.v1.cluster.ClusterEndpoints;
 import io.shareddb.api.v1.cluster.MonitoringEndpoints;
 import io.shareddb.api.v1.cluster.NodeBroadcaster;
-import io.shareddb.api.v1.cluster.NodeComparison;
 import io.shareddb.api.v1.cluster.OperationEndpoints;
 import io.shareddb.api.v1.cluster.SettingsEndpoints;
 import java.time.Clock;
@@ -27,7 +26,7 @@ import org.HdrHistogram.Histogram;
 /** A test fixture with the cluster endpoints of a node that has no clients. Its monitor polls only on demand. */
 final class ClusterEndpointsFixture implements AutoCloseable {
     final ClusterMonitor monitor;
-    private final OperationRegistry operations = new OperationRegistry("test", Clock.systemUTC());
+    final OperationRegistry operations = new OperationRegistry("test", Clock.systemUTC());
     private final OneSetting settings = new OneSetting();
     private final ManagementService service;
     private final NodeRequests nodes;
@@ -46,10 +45,8 @@ final class ClusterEndpointsFixture implements AutoCloseable {
                         service,
                         monitor,
                         endpoints,
-                        new NodeComparison(
-                                () -> NodeDetails.of(Map.of(), Map.of()),
-                                monitor,
-                                new NodeBroadcaster(nodes, monitor))),
+                        () -> NodeDetails.of(Map.of(), Map.of()),
+                        new NodeBroadcaster(nodes, monitor)),
                 endpoints,
                 new MonitoringEndpoints(monitor, nodes),
                 new SettingsEndpoints(settings, monitor, new NodeBroadcaster(nodes, monitor)));

@@ -1,6 +1,6 @@
 package io.shareddb.node.admin;
 
-import io.shareddb.api.admin.settings.ClientAccess.Certificate;
+import io.shareddb.api.admin.settings.SettingsService.ClientAccess.Certificate;
 import io.shareddb.log.tls.PemFiles;
 import io.shareddb.node.config.AccessConfig.TlsConfig;
 import io.shareddb.node.config.NodeConfig;

@@ -1,7 +1,7 @@
 package io.shareddb.node.config;
 
+import io.shareddb.api.admin.backup.BackupHost.BackupSettings;
 import io.shareddb.api.admin.backup.BackupSchedule;
-import io.shareddb.api.admin.backup.BackupSettings;
 import io.shareddb.api.admin.backup.store.BackupCodec;
 import io.shareddb.api.admin.backup.store.S3Store;
 import io.shareddb.node.layout.NodeLayout;

@@ -1,7 +1,7 @@
 package io.shareddb.node.config;
 
-import io.shareddb.api.admin.backup.BackupSettings;
-import io.shareddb.api.admin.check.CheckSchedule;
+import io.shareddb.api.admin.backup.BackupHost.BackupSettings;
+import io.shareddb.api.admin.check.CheckScheduler.CheckSchedule;
 import io.shareddb.cluster.storage.StorageLimits;
 import io.shareddb.engine.spi.EngineConfig;
 import io.shareddb.engine.spi.EngineProvider;

@@ -1,6 +1,6 @@
 package io.shareddb.node.config;
 
-import io.shareddb.api.admin.check.CheckSchedule;
+import io.shareddb.api.admin.check.CheckScheduler.CheckSchedule;
 import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.member.PeerAddress;
 import io.shareddb.engine.spi.EngineConfig;

@@ -1,6 +1,6 @@
 package io.shareddb.node.management;
 
-import io.shareddb.api.compat.LoggedTransactions;
+import io.shareddb.api.compat.FluxEndpoints.LoggedTransactions;
 import io.shareddb.log.archive.LogArchive;
 import io.shareddb.log.archive.TransactionCursor;
 import io.shareddb.log.archive.TransactionRecord;

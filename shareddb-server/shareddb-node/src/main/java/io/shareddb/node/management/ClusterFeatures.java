@@ -11,7 +11,6 @@ import io.shareddb.api.http.endpoint.EndpointGroup;
 import io.shareddb.api.v1.cluster.ClusterEndpoints;
 import io.shareddb.api.v1.cluster.MonitoringEndpoints;
 import io.shareddb.api.v1.cluster.NodeBroadcaster;
-import io.shareddb.api.v1.cluster.NodeComparison;
 import io.shareddb.api.v1.cluster.OperationEndpoints;
 import io.shareddb.api.v1.cluster.SettingsEndpoints;
 import io.shareddb.node.layout.NodeLayout;
@@ -19,6 +18,7 @@ import io.shareddb.node.lifecycle.Closer;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The management API features that monitor and administer the cluster. Thread-safe.
@@ -44,7 +44,7 @@ record ClusterFeatures(
             NodeCounters counters,
             NodeRequests nodes,
             SettingsService settings,
-            NodeDetails.Source details,
+            Supplier<NodeDetails> details,
             NodeLayout layout,
             Closer closer) {
         OperationRegistry registry = closer.register(
@@ -69,8 +69,7 @@ record ClusterFeatures(
                 registry,
                 operations,
                 List.of(
-                        new ClusterEndpoints(
-                                service, monitor, operations, new NodeComparison(details, monitor, peerQueries)),
+                        new ClusterEndpoints(service, monitor, operations, details, peerQueries),
                         operations,
                         new MonitoringEndpoints(monitor, nodes),
                         new SettingsEndpoints(settings, monitor, peerQueries)));

@@ -14,7 +14,8 @@ import io.shareddb.api.compat.FluxEndpoints;
 import io.shareddb.api.http.endpoint.EndpointGroup;
 import io.shareddb.api.http.server.ManagementServer;
 import io.shareddb.api.peer.HttpPeerClient;
-import io.shareddb.api.v1.backup.BackupRoutes;
+import io.shareddb.api.v1.backup.BackupEndpoints;
+import io.shareddb.api.v1.backup.RestoreEndpoints;
 import io.shareddb.api.v1.cluster.CheckEndpoints;
 import io.shareddb.api.v1.cluster.DiagnosticsEndpoints;
 import io.shareddb.api.v1.data.DataEndpoints;
@@ -26,7 +27,6 @@ import io.shareddb.cluster.member.Member;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.history.NodeHistory;
-import io.shareddb.engine.history.changes.ChangeDecoder;
 import io.shareddb.engine.monitor.StatusReader;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.sql.SqlConnections;
@@ -166,8 +166,10 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
         BackupFeature backups = closer.register(
                 "backups",
                 new BackupFeature(new NodeBackups(node, sqlConnections), cluster.monitor(), nodes, cluster.registry()));
-        List<EndpointGroup> backupEndpoints =
-                BackupRoutes.of(backups, cluster.operations(), EndpointGroup.find(features, "PATCH", "/v1/settings"));
+        List<EndpointGroup> backupEndpoints = List.of(
+                new BackupEndpoints(
+                        backups, cluster.operations(), EndpointGroup.find(features, "PATCH", "/v1/settings")),
+                new RestoreEndpoints(backups, cluster.operations()));
         features.addAll(backupEndpoints);
         features.add(new FluxBackupEndpoints(backupEndpoints));
         features.add(new DataEndpoints(sqlConnections, backups::connectionsAt));

@@ -1,25 +1,22 @@
 package io.shareddb.node.management;
 
 import io.shareddb.api.admin.backup.BackupHost;
-import io.shareddb.api.admin.backup.BackupSettings;
+import io.shareddb.api.admin.backup.BackupHost.BackupSettings;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineProcess;
-import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.backup.BackupEngine;
 import io.shareddb.engine.backup.RestoreEngine;
 import io.shareddb.engine.spi.AdminCapabilities;
 import io.shareddb.engine.sql.SqlConnections;
-import io.shareddb.engine.sql.SqlSession;
 import io.shareddb.log.archive.LogArchive;
 import io.shareddb.node.member.ClusterMember;
 import io.shareddb.proxy.AdminClient;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.sql.SQLException;
 import java.util.Optional;
 
 /** Gives backups and restores access to their node. Thread-safe. */
@@ -128,8 +125,7 @@ record NodeBackups(ManagementApi.Node node, AdminClient connections) implements 
     }
 
     @Override
-    public SqlSession connect(InetSocketAddress server, Caller caller, SqlConnections.Options options)
-            throws SQLException {
-        return connections.open(server, caller, options);
+    public SqlConnections connectionsTo(InetSocketAddress server) {
+        return (caller, options) -> connections.open(server, caller, options);
     }
 }

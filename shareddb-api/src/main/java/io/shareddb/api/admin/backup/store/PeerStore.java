@@ -14,8 +14,6 @@ import java.util.concurrent.CompletionException;
 
 /** The backup directory of another node, accessed through that node's backup endpoints. */
 public record PeerStore(String name, NodeId node, NodeRequests nodes) implements BackupStore {
-    /** The query parameter that restricts a backup request to the receiving node's own directory. */
-    public static final String LOCAL_ONLY_PARAMETER = "here";
 
     @Override
     public List<Backup> list() throws IOException {
@@ -23,7 +21,7 @@ public record PeerStore(String name, NodeId node, NodeRequests nodes) implements
     }
 
     static ForwardedRequest listRequest() {
-        return request("GET", "", Map.of(LOCAL_ONLY_PARAMETER, "true"));
+        return request("GET", "", Map.of(ForwardedRequest.LOCAL_ONLY, "true"));
     }
 
     /** Waits for the peer's response to {@link #listRequest} and parses it. */
@@ -33,7 +31,7 @@ public record PeerStore(String name, NodeId node, NodeRequests nodes) implements
 
     @Override
     public Backup manifest(String id) throws IOException {
-        return Backup.parse(send("GET", "/" + id, Map.of(LOCAL_ONLY_PARAMETER, "true")));
+        return Backup.parse(send("GET", "/" + id, Map.of(ForwardedRequest.LOCAL_ONLY, "true")));
     }
 
     @Override
@@ -41,12 +39,18 @@ public record PeerStore(String name, NodeId node, NodeRequests nodes) implements
         return send(
                 "GET",
                 "/" + backup.id() + "/file",
-                Map.of(LOCAL_ONLY_PARAMETER, "true", ForwardedRequest.RANGE, "bytes=" + offset + "-"));
+                Map.of(ForwardedRequest.LOCAL_ONLY, "true", ForwardedRequest.RANGE, "bytes=" + offset + "-"));
     }
 
     @Override
     public void delete(Backup backup) throws IOException {
-        send("DELETE", "/" + backup.id(), Map.of(LOCAL_ONLY_PARAMETER, "true"));
+        send("DELETE", "/" + backup.id(), Map.of(ForwardedRequest.LOCAL_ONLY, "true"));
+    }
+
+    /** Starts the verification of a backup on the peer, and returns the peer's response. */
+    public ForwardedResponse verify(Backup backup, Map<String, String> query, Caller caller) {
+        String path = "/v1/backups/" + backup.id() + "/verify";
+        return nodes.call(node, new ForwardedRequest("POST", path, query, caller, new byte[0]));
     }
 
     private byte[] send(String method, String path, Map<String, String> query) throws IOException {

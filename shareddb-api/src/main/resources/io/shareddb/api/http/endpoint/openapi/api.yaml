@@ -75,6 +75,9 @@ components:
             type: object
             required: [ok, state, reason]
             properties: {ok: {type: boolean}, state: {type: string}, reason: {type: string}}
+    NotSupported:
+      description: The engine family does not support this feature. The code is not-supported.
+      content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     Problem:
       description: The error and its remedy
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}

@@ -16,6 +16,7 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Previewed"}
         "202": {$ref: "#/components/responses/Started"}
+        "501": {$ref: "#/components/responses/NotSupported"}
     get:
       summary: Get the report of the last self-check
       description: Requires the scope admin because the report contains row values.

@@ -6,6 +6,7 @@ paths:
       x-scope: read
       responses:
         "200": {description: "The databases, sorted by name", content: {application/json: {schema: {$ref: "#/components/schemas/Databases"}}}}
+        "501": {$ref: "#/components/responses/NotSupported"}
   /v1/databases/{database}/tables/{table}:
     get:
       summary: Get the structure of a table
@@ -14,6 +15,7 @@ paths:
       parameters: [{$ref: "#/components/parameters/Database"}, {$ref: "#/components/parameters/Table"}]
       responses:
         "200": {description: The table structure, content: {application/json: {schema: {$ref: "#/components/schemas/TableStructure"}}}}
+        "501": {$ref: "#/components/responses/NotSupported"}
   /v1/databases/{database}/tables/{table}/rows:
     get:
       summary: List the rows of a table
@@ -34,6 +36,7 @@ paths:
         - {name: filter, in: query, description: "column:operator:value with eq, ne, gt, ge, lt, le, contains, starts, null or notnull.", schema: {type: string}, example: "city:eq:Lyon"}
       responses:
         "200": {description: One page, content: {application/json: {schema: {$ref: "#/components/schemas/RowPage"}}}}
+        "501": {$ref: "#/components/responses/NotSupported"}
     post:
       summary: Insert a row
       operationId: insertRow
@@ -45,6 +48,7 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Previewed"}
         "201": {description: The row was inserted, content: {application/json: {schema: {$ref: "#/components/schemas/InsertedRow"}}}}
+        "501": {$ref: "#/components/responses/NotSupported"}
   /v1/databases/{database}/tables/{table}/rows/{row}:
     patch:
       summary: Update a row
@@ -66,6 +70,7 @@ paths:
         "409":
           description: The row no longer has the "expected" values, or the change violates a constraint
           content: {application/problem+json: {schema: {$ref: "#/components/schemas/RowConflict"}}}
+        "501": {$ref: "#/components/responses/NotSupported"}
     delete:
       summary: Delete a row
       operationId: deleteRow
@@ -73,6 +78,7 @@ paths:
       parameters: [{$ref: "#/components/parameters/Database"}, {$ref: "#/components/parameters/Table"}, {$ref: "#/components/parameters/Row"}, {$ref: "#/components/parameters/DryRun"}]
       responses:
         "200": {$ref: "#/components/responses/RowChanged"}
+        "501": {$ref: "#/components/responses/NotSupported"}
   /v1/query:
     post:
       summary: Run one SQL statement
@@ -95,6 +101,7 @@ paths:
             application/json: {schema: {$ref: "#/components/schemas/QueryResult"}}
             application/x-ndjson: {schema: {type: string}}
             text/csv: {schema: {type: string}}
+        "501": {$ref: "#/components/responses/NotSupported"}
 components:
   responses:
     RowChanged:

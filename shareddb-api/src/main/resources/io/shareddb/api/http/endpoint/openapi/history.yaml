@@ -17,6 +17,7 @@ paths:
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 50}}
       responses:
         "200": {description: One page, content: {application/json: {schema: {$ref: "#/components/schemas/TransactionPage"}}}}
+        "501": {$ref: "#/components/responses/NotSupported"}
   /v1/transactions/histogram:
     get:
       summary: Get a histogram of transactions in 120 equal intervals
@@ -29,6 +30,7 @@ paths:
         - {$ref: "#/components/parameters/HistoryTable"}
       responses:
         "200": {description: "Transaction and row counts, estimated for very busy intervals", content: {application/json: {schema: {$ref: "#/components/schemas/TransactionHistogram"}}}}
+        "501": {$ref: "#/components/responses/NotSupported"}
   /v1/transactions/{seq}:
     get:
       summary: Get a transaction with its rows before and after the change
@@ -40,6 +42,7 @@ paths:
         - {name: limit, in: query, description: The maximum number of rows., schema: {type: integer, minimum: 0, maximum: 10000, default: 200}}
       responses:
         "200": {description: The transaction, content: {application/json: {schema: {$ref: "#/components/schemas/Transaction"}}}}
+        "501": {$ref: "#/components/responses/NotSupported"}
   /v1/transactions/{seq}/undo:
     post:
       summary: Undo a transaction by committing the opposite changes
@@ -58,6 +61,7 @@ paths:
                 onConflict: {enum: [refuse, keep, overwrite], default: refuse, description: The handling of rows that later transactions changed.}
       responses:
         "200": {description: "The undone changes, or the preview for a dry run", content: {application/json: {schema: {$ref: "#/components/schemas/Undo"}}}}
+        "501": {$ref: "#/components/responses/NotSupported"}
 components:
   parameters:
     TransactionSeq: {name: seq, in: path, required: true, schema: {$ref: "#/components/schemas/Seq"}}

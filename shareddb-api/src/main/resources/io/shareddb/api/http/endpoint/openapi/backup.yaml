@@ -45,6 +45,7 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Previewed"}
         "202": {$ref: "#/components/responses/Started"}
+        "501": {$ref: "#/components/responses/NotSupported"}
   /v1/backups/schedule:
     put:
       summary: Change the backup schedule (BACKUP_AT, BACKUP_KEEP and BACKUP_VERIFY)
@@ -75,6 +76,7 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Previewed"}
         "202": {$ref: "#/components/responses/Started"}
+        "501": {$ref: "#/components/responses/NotSupported"}
   /v1/backups/{id}:
     parameters: [{$ref: "#/components/parameters/BackupId"}]
     get:
@@ -112,6 +114,7 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Previewed"}
         "202": {$ref: "#/components/responses/Started"}
+        "501": {$ref: "#/components/responses/NotSupported"}
 components:
   parameters:
     BackupId: {name: id, in: path, required: true, schema: {type: string}}

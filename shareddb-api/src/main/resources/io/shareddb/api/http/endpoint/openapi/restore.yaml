@@ -21,6 +21,7 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/RestorePreviewed"}
         "202": {$ref: "#/components/responses/Started"}
+        "501": {$ref: "#/components/responses/NotSupported"}
   /v1/backups/{id}/restore:
     parameters: [{$ref: "#/components/parameters/BackupId"}]
     post:
@@ -35,6 +36,7 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/RestorePreviewed"}
         "202": {$ref: "#/components/responses/Started"}
+        "501": {$ref: "#/components/responses/NotSupported"}
   /v1/previews/{id}:
     get:
       summary: Get a recent restore preview, including its example rows
@@ -73,6 +75,7 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Previewed"}
         "202": {$ref: "#/components/responses/Started"}
+        "501": {$ref: "#/components/responses/NotSupported"}
   /v1/branches/{id}:
     delete:
       summary: Delete a branch before it expires

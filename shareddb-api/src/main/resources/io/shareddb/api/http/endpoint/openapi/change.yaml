@@ -33,3 +33,4 @@ paths:
           content:
             application/x-ndjson: {schema: {type: string}}
             text/event-stream: {schema: {type: string}}
+        "501": {$ref: "#/components/responses/NotSupported"}

@@ -9,6 +9,7 @@ paths:
         - {name: token, in: path, required: true, description: The commit token from SELECT @@shareddb_transaction., schema: {type: string}}
       responses:
         "200": {description: The outcome, content: {application/json: {schema: {$ref: "#/components/schemas/CommitOutcome"}}}}
+        "501": {$ref: "#/components/responses/NotSupported"}
 components:
   schemas:
     CommitOutcome:
