@@ -11,6 +11,9 @@ import io.shareddb.api.admin.cluster.ManagementService;
 import io.shareddb.api.admin.monitor.NodeView;
 import io.shareddb.api.admin.operation.Progress;
 import io.shareddb.api.admin.remote.ForwardedRequest;
+import io.shareddb.api.admin.remote.NodeRequests;
+import io.shareddb.api.http.endpoint.Endpoint;
+import io.shareddb.api.http.endpoint.OpenApiDocument;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.NodeStatus.EngineSummary;
@@ -43,7 +46,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -106,6 +111,66 @@ class ManagementServerTest {
         server.close();
         cluster.close();
         pages.close();
+    }
+
+    @Test
+    void featuresThatTheEngineLacksAnswerNotSupported(@TempDir Path directory) throws Exception {
+        NodeRequests nodes = new SingleNodeRequests(A);
+        Map<String, String> bodies = Map.of(
+                "/v1/backups", "{\"node\": \"node1\"}",
+                "/v1/restore", "{\"toSeq\": \"1\"}",
+                "/v1/query", "{\"sql\": \"SELECT 1\"}");
+        try (UnsupportedFeatures features = new UnsupportedFeatures(new Service(), nodes, cluster, directory)) {
+            server.close();
+            server = new ManagementServer(
+                    new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                    ManagementAccess.trustingLocalClients(),
+                    new Service(),
+                    Map::of,
+                    () -> "",
+                    pages,
+                    nodes,
+                    features.groups());
+            JsonNode paths = OpenApiDocument.of(features.groups()).path("paths");
+            HttpClient http = HttpClient.newHttpClient();
+            List<String> unaffected = new ArrayList<>();
+            for (Endpoint endpoint : features.groups().stream()
+                    .flatMap(group -> group.endpoints().stream())
+                    .toList()) {
+                String route = endpoint.method() + " " + endpoint.path();
+                JsonNode operation =
+                        paths.path(endpoint.path()).path(endpoint.method().toLowerCase(Locale.ROOT));
+                if (!operation.path("responses").has("501")) {
+                    unaffected.add(route);
+                    continue;
+                }
+                String path = endpoint.path().replace("{id}", features.backupId).replaceAll("\\{\\w+}", "1");
+                String body = endpoint.isMutating() ? bodies.getOrDefault(path, "{}") : "";
+                HttpRequest request = HttpRequest.newBuilder(URI.create(
+                                "http://127.0.0.1:" + server.address().getPort() + path))
+                        .header("Content-Type", "application/json")
+                        .method(endpoint.method(), HttpRequest.BodyPublishers.ofString(body))
+                        .build();
+
+                HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+
+                assertThat(response.body()).as(route).contains("\"code\":\"not-supported\"");
+                assertThat(response.statusCode()).as(route).isEqualTo(501);
+            }
+            // These routes only manage stored files and earlier results, so they need nothing from the engine.
+            assertThat(unaffected)
+                    .containsExactlyInAnyOrder(
+                            "GET /v1/backups",
+                            "PUT /v1/backups/schedule",
+                            "GET /v1/backups/{id}",
+                            "DELETE /v1/backups/{id}",
+                            "GET /v1/backups/{id}/file",
+                            "GET /v1/previews/{id}",
+                            "GET /v1/branches",
+                            "DELETE /v1/branches/{id}",
+                            "GET /v1/check",
+                            "POST /v1/check/steps");
+        }
     }
 
     private class Service implements ManagementService {
