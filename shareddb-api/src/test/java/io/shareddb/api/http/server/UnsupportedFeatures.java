@@ -37,7 +37,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /** A test fixture with the feature endpoints of a node whose engine family supports no optional feature. */
 final class UnsupportedFeatures implements AutoCloseable {
@@ -77,15 +76,15 @@ final class UnsupportedFeatures implements AutoCloseable {
         OperationEndpoints operations = new OperationEndpoints(cluster.operations, cluster.monitor, nodes);
         SelfCheck check = new SelfCheck(
                 service, Optional::empty, () -> false, cluster.monitor, nodes, new FileStateStore(directory), clock);
-        OriginEndpoints origins = new OriginEndpoints(noHistory(), nodes, NodeId::value);
+        OriginEndpoints origins = new OriginEndpoints(this::noHistory, nodes, NodeId::value);
         groups = List.of(
                 new BackupEndpoints(backups, operations, EndpointGroup.find(cluster.groups(), "PATCH", "/v1/settings")),
                 new RestoreEndpoints(backups, operations),
                 new CheckEndpoints(check, operations, nodes),
                 new DataEndpoints(NO_SQL, backups::connectionsAt),
-                new HistoryEndpoints(noHistory(), origins, NO_SQL, Optional.empty(), clock),
-                new ChangeEndpoints(Optional::empty, noHistory(), () -> false),
-                new OutcomeEndpoints(noHistory()));
+                new HistoryEndpoints(this::noHistory, origins, NO_SQL, Optional.empty(), clock),
+                new ChangeEndpoints(Optional::empty, this::noHistory, () -> false),
+                new OutcomeEndpoints(this::noHistory));
     }
 
     List<EndpointGroup> groups() {
@@ -97,10 +96,8 @@ final class UnsupportedFeatures implements AutoCloseable {
         backups.close();
     }
 
-    private static <T> Supplier<T> noHistory() {
-        return () -> {
-            throw notSupported("the transaction history");
-        };
+    private <T> Optional<T> noHistory() {
+        throw notSupported("the transaction history");
     }
 
     private static ProblemException notSupported(String feature) {
