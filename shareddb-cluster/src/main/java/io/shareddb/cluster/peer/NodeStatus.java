@@ -1,8 +1,14 @@
 package io.shareddb.cluster.peer;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.NodeId;
+import java.util.EnumSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param engine the engine, or null before its first start
  * @param disk the disk status, or null before the first check
  * @param copyPercent the progress of loading a snapshot, 0 to 100, or null if no snapshot is being loaded
+ * @param conditions the conditions that keep clients from using the node; {@code reason} describes them too
  */
 public record NodeStatus(
         NodeState state,
@@ -35,18 +42,81 @@ public record NodeStatus(
         long operatorPid,
         @Nullable EngineSummary engine,
         @Nullable DiskStatus disk,
-        @Nullable Double copyPercent) {
-    /** Part of the reason while no account remains with which a client could log in. */
-    public static final String LOCKED_OUT = "no client can log in";
+        @Nullable Double copyPercent,
+
+        @JsonFormat(with = JsonFormat.Feature.READ_UNKNOWN_ENUM_VALUES_AS_NULL)
+        Set<Condition> conditions) {
 
     /** The prefix of the reason while a draining node is shutting down. */
     public static final String STOPPING = "is stopping";
 
-    /** Part of the reason until the initial database exists and the initial SQL files have run. */
-    public static final String INITIALIZING = "the initial data is not complete";
+    /** A condition that keeps clients from using a node, although its role is healthy. */
+    public enum Condition {
+        /** The initial database does not exist yet, or the initial SQL files have not all run. */
+        INITIALIZING("the initial data is not complete"),
 
-    /** Part of the leader's reason while a restore is changing the schema or is still incomplete. */
-    public static final String RESTORING = "writes are refused during a restore";
+        /** A restore is changing the schema or is still incomplete. Only the leader reports this condition. */
+        RESTORING("writes are refused during a restore"),
+
+        /** No account remains with which a client could log in. */
+        LOCKED_OUT("no client can log in");
+
+        private final String text;
+
+        Condition(String text) {
+            this.text = text;
+        }
+
+        /** Returns the description. It must not change, because older nodes search the reason for it. */
+        public String text() {
+            return text;
+        }
+    }
+
+    /**
+     * Creates a status. Older nodes report their conditions only in the reason, and newer ones may add unknown ones.
+     */
+    public NodeStatus {
+        if (conditions == null) {
+            conditions = Stream.of(Condition.values())
+                    .filter(condition -> reason.contains(condition.text()))
+                    .collect(Collectors.toUnmodifiableSet());
+        } else if (!conditions.isEmpty()) { // A status is built for each read, usually without conditions.
+            conditions = conditions.stream().filter(Objects::nonNull).collect(Collectors.toUnmodifiableSet());
+        }
+    }
+
+    /** Creates a status without conditions. */
+    public NodeStatus(
+            NodeState state,
+            String reason,
+            long epoch,
+            @Nullable NodeId leader,
+            boolean writable,
+            boolean readable,
+            long committedSeq,
+            long appliedSeq,
+            double lagSeconds,
+            long operatorPid,
+            @Nullable EngineSummary engine,
+            @Nullable DiskStatus disk,
+            @Nullable Double copyPercent) {
+        this(
+                state,
+                reason,
+                epoch,
+                leader,
+                writable,
+                readable,
+                committedSeq,
+                appliedSeq,
+                lagSeconds,
+                operatorPid,
+                engine,
+                disk,
+                copyPercent,
+                Set.of());
+    }
 
     /**
      * Returns the status of a node that has no engine, or whose engine has not started. The node reports {@code seq} as
@@ -72,27 +142,30 @@ public record NodeStatus(
 
     /** Returns a copy of this status with {@code addition}, which may be empty, appended to the reason. */
     public NodeStatus withAddedReason(String addition) {
-        return new NodeStatus(
-                state,
+        return copy(
                 reason.isEmpty() || addition.isEmpty() ? reason + addition : reason + "; " + addition,
-                epoch,
-                leader,
-                writable,
-                readable,
-                committedSeq,
-                appliedSeq,
-                lagSeconds,
-                operatorPid,
-                engine,
                 disk,
-                copyPercent);
+                conditions);
+    }
+
+    /**
+     * Returns a copy of this status that has {@code condition}, and appends its text and {@code detail} to the reason.
+     */
+    public NodeStatus withCondition(Condition condition, String detail) {
+        Set<Condition> all = EnumSet.of(condition);
+        all.addAll(conditions);
+        return copy(reason, disk, all).withAddedReason(condition.text() + detail);
     }
 
     /** Returns a copy of this status with the given disk status. */
     public NodeStatus withDisk(DiskStatus diskStatus) {
+        return copy(reason, diskStatus, conditions);
+    }
+
+    private NodeStatus copy(String newReason, @Nullable DiskStatus newDisk, Set<Condition> newConditions) {
         return new NodeStatus(
                 state,
-                reason,
+                newReason,
                 epoch,
                 leader,
                 writable,
@@ -102,8 +175,9 @@ public record NodeStatus(
                 lagSeconds,
                 operatorPid,
                 engine,
-                diskStatus,
-                copyPercent);
+                newDisk,
+                copyPercent,
+                newConditions);
     }
 
     /**

@@ -329,8 +329,9 @@ final class UpCommand implements Callable<Integer> {
                 Optional<JsonNode> status = probe.fetchCluster(node.url());
                 // A password reset needs a running cluster, so a cluster that locks out its clients also counts as
                 // started.
-                boolean lockedOut = status.filter(cluster ->
-                                cluster.at("/health/sentence").asText().contains(NodeStatus.LOCKED_OUT))
+                boolean lockedOut = status.filter(cluster -> cluster.at("/health/sentence")
+                                .asText()
+                                .contains(NodeStatus.Condition.LOCKED_OUT.text()))
                         .isPresent();
                 boolean ready = lockedOut || (status.isPresent() && probe.respondsOk(node.url(), "/readyz"));
                 allReady &= ready;

@@ -1,6 +1,7 @@
 package io.shareddb.node;
 
 import io.shareddb.cluster.peer.NodeStatus;
+import io.shareddb.cluster.peer.NodeStatus.Condition;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.io.DaemonThreads;
@@ -36,6 +37,9 @@ final class InitialData implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(InitialData.class);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+    private static final String RECOVERY_ADVICE =
+            " (if a file of INIT_SQL_DIR failed, start over with empty nodes and engines, or run" + " DROP DATABASE "
+                    + InitialLoader.MARKER_DATABASE + " to keep the partial data)";
 
     private enum State {
         WAITING,
@@ -109,18 +113,16 @@ final class InitialData implements AutoCloseable {
         }
     }
 
-    /** Returns the reason why the initial load is incomplete, or empty if it is complete. */
-    Optional<String> pendingReason() {
+    boolean isComplete() {
+        return state.get() == State.DONE;
+    }
+
+    /** Returns {@code status}, with the condition {@code INITIALIZING} while the initial load is incomplete. */
+    NodeStatus addCondition(NodeStatus status) {
         return switch (state.get()) {
-            case DONE -> Optional.empty();
-            case RUNNING -> Optional.of(NodeStatus.INITIALIZING);
-            case WAITING ->
-                Optional.of(NodeStatus.INITIALIZING
-                        + (scripts.isEmpty()
-                                ? ""
-                                : " (if a file of INIT_SQL_DIR failed, start over with empty nodes and engines, or run"
-                                        + " DROP DATABASE " + InitialLoader.MARKER_DATABASE
-                                        + " to keep the partial data)"));
+            case DONE -> status;
+            case RUNNING -> status.withCondition(Condition.INITIALIZING, "");
+            case WAITING -> status.withCondition(Condition.INITIALIZING, scripts.isEmpty() ? "" : RECOVERY_ADVICE);
         };
     }
 

@@ -15,6 +15,7 @@ import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.member.PeerAddress;
 import io.shareddb.cluster.member.StateException;
 import io.shareddb.cluster.peer.NodeStatus;
+import io.shareddb.cluster.peer.NodeStatus.Condition;
 import io.shareddb.cluster.peer.PeerReport;
 import io.shareddb.engine.EngineProbeResult;
 import io.shareddb.engine.EngineProcess;
@@ -304,14 +305,18 @@ public final class SharedDbNode implements AutoCloseable {
                 && !LOOPBACK.containsAll(settings.current().access().allowedClients());
     }
 
-    private static String describe(NodeProxy.LoginProblem problem) {
-        String cause =
-                switch (problem) {
-                    case NO_USABLE_ACCOUNT -> NodeStatus.LOCKED_OUT + ": no account has a password that can be checked";
+    private NodeStatus addLoginProblem(NodeStatus status) {
+        String advice = "; to create an account, run 'shareddb account reset-password' on a node's machine";
+        return proxy.loginProblem()
+                .map(problem -> switch (problem) {
+                    case NO_USABLE_ACCOUNT ->
+                        status.withCondition(
+                                Condition.LOCKED_OUT, ": no account has a password that can be checked" + advice);
                     case LOCAL_ACCOUNTS_ONLY ->
-                        "remote clients cannot log in: all accounts are limited to this machine";
-                };
-        return cause + "; to create an account, run 'shareddb account reset-password' on a node's machine";
+                        status.withAddedReason(
+                                "remote clients cannot log in: all accounts are limited to this machine" + advice);
+                })
+                .orElse(status);
     }
 
     private ClientAddresses clientAddresses() {
@@ -417,10 +422,7 @@ public final class SharedDbNode implements AutoCloseable {
         NodeStatus current = status();
         boolean elected = current.state() == NodeState.LEADING || self.id().equals(current.leader());
         boolean serving = elected ? current.writable() : current.state() == NodeState.FOLLOWING;
-        return serving
-                && initialData.pendingReason().isEmpty()
-                && (current.readable() || isWitness())
-                && current.leader() != null;
+        return serving && initialData.isComplete() && (current.readable() || isWitness()) && current.leader() != null;
     }
 
     private boolean isWitness() {
@@ -435,18 +437,12 @@ public final class SharedDbNode implements AutoCloseable {
             // A node that reports itself as serving must accept clients.
             listenIfServing(current.state(), current.readable());
             if (current.readable()) {
-                current = initialData
-                        .pendingReason()
-                        .map(current::withAddedReason)
-                        .orElse(current);
+                current = initialData.addCondition(current);
             }
             if (current.writable() && view.fence().isClosed()) {
-                current = current.withAddedReason(NodeStatus.RESTORING);
+                current = current.withCondition(Condition.RESTORING, "");
             }
-            return proxy.loginProblem()
-                    .map(SharedDbNode::describe)
-                    .map(current::withAddedReason)
-                    .orElse(current);
+            return addLoginProblem(current);
         }
         Throwable cause = failure.getNow(null);
         String reason = cause == null ? inactiveReason : String.valueOf(cause.getMessage());

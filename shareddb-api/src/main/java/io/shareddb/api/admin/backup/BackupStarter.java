@@ -11,6 +11,7 @@ import io.shareddb.api.admin.operation.OperationRegistry.Task;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.api.admin.remote.NodeRequests;
+import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
@@ -49,11 +50,11 @@ public final class BackupStarter {
      */
     public NodeView selectDonor(String requestedNode) {
         return monitor.view().nodes().stream()
-                .filter(node -> node.serves() && !node.kind().equals("witness"))
+                .filter(node -> node.serves() && !node.hasKind(NodeKind.WITNESS))
                 .filter(node -> requestedNode.isEmpty()
                         || requestedNode.equals(node.name())
                         || requestedNode.equals(node.memberId()))
-                .max(Comparator.comparing((NodeView node) -> !node.role().equals("leader"))
+                .max(Comparator.comparing((NodeView node) -> !node.leads())
                         .thenComparingLong(
                                 node -> node.disk() == null ? 0 : node.disk().freeBytes()))
                 .orElseThrow(() -> new ProblemException(Problem.conflict(

@@ -2,6 +2,7 @@ package io.shareddb.api.admin.check;
 
 import io.shareddb.api.admin.monitor.ClusterEvent;
 import io.shareddb.api.admin.monitor.ClusterMonitor;
+import io.shareddb.api.admin.monitor.NodeView;
 import io.shareddb.api.admin.operation.Operation;
 import io.shareddb.api.admin.operation.OperationRegistry;
 import io.shareddb.log.io.DaemonThreads;
@@ -84,7 +85,7 @@ public final class CheckScheduler implements AutoCloseable {
     /** Returns whether this node may start a check. A former leader may still be coordinating a repair. */
     private boolean mayStart() {
         return monitor.findNode(monitor.localMember().id().value())
-                        .filter(node -> node.role().equals("leader"))
+                        .filter(NodeView::leads)
                         .isPresent()
                 && check.isSupported()
                 && check.preview(false).allowed()

@@ -7,6 +7,7 @@ import io.shareddb.api.admin.check.CheckReport.Skipped;
 import io.shareddb.api.admin.monitor.ClusterView;
 import io.shareddb.api.admin.monitor.NodeView;
 import io.shareddb.api.admin.operation.Progress;
+import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.check.DatabaseObject;
@@ -88,7 +89,7 @@ final class Comparison {
 
     static List<NodeView> dataNodes(ClusterView cluster) {
         return cluster.nodes().stream()
-                .filter(node -> !node.kind().equals("witness"))
+                .filter(node -> !node.hasKind(NodeKind.WITNESS))
                 .toList();
     }
 

@@ -4,6 +4,7 @@ import io.shareddb.api.admin.monitor.ClusterMonitor;
 import io.shareddb.api.admin.monitor.NodeView;
 import io.shareddb.api.admin.operation.Progress;
 import io.shareddb.cluster.member.Member;
+import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.OperationService.DrainRequest;
 import io.shareddb.cluster.peer.OperationService.RemoveRequest;
@@ -86,9 +87,7 @@ public final class ClusterChanges {
             } else if (now - lastSeenNanos > PROPAGATION_DELAY.toNanos()) {
                 return false;
             }
-            if (monitor.findNode(elected)
-                    .filter(node -> node.role().equals("leader"))
-                    .isPresent()) {
+            if (monitor.findNode(elected).filter(NodeView::leads).isPresent()) {
                 return true;
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
@@ -106,7 +105,7 @@ public final class ClusterChanges {
         progress.cancellable(false);
         progress.phase("Switching over to another node");
         await(service.drain(new DrainRequest(node.memberId(), true)));
-        if (!node.kind().equals("witness")
+        if (!node.hasKind(NodeKind.WITNESS)
                 && !awaitCondition(TAKEOVER_TIMEOUT, () -> hasState(node, NodeState.DRAINING))) {
             throw new ProblemException(new Problem(
                     409,
@@ -129,7 +128,7 @@ public final class ClusterChanges {
 
     private boolean hasState(NodeView node, NodeState state) {
         return monitor.findNode(node.memberId())
-                .filter(status -> status.state().equals(state.name()))
+                .filter(status -> status.hasState(state))
                 .isPresent();
     }
 

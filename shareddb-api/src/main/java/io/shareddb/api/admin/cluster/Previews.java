@@ -3,7 +3,9 @@ package io.shareddb.api.admin.cluster;
 import io.shareddb.api.admin.Preview;
 import io.shareddb.api.admin.monitor.ClusterView;
 import io.shareddb.api.admin.monitor.NodeView;
+import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.peer.PeerReport;
+import io.shareddb.engine.role.NodeState;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -41,10 +43,9 @@ public final class Previews {
         }
         if (!canBecomeLeader(target)) {
             return checks.error(target.id() + " cannot become the leader now: "
-                            + (Boolean.FALSE.equals(target.votes())
-                                            || target.kind().equals("witness")
+                            + (Boolean.FALSE.equals(target.votes()) || target.hasKind(NodeKind.WITNESS)
                                     ? "it is a " + target.kind()
-                                            + (target.kind().equals("full") ? " node that is not a voter yet" : "")
+                                            + (target.hasKind(NodeKind.FULL) ? " node that is not a voter yet" : "")
                                     : target.serves()
                                             ? "its disk does not accept writes"
                                             : "it is " + target.state() + reasonSuffix(target))
@@ -97,11 +98,11 @@ public final class Previews {
 
     public static Preview drain(ClusterView cluster, NodeView node) {
         Preview.Builder checks = new Preview.Builder();
-        if (node.state().equals(NodeView.UNREACHABLE)) {
+        if (!node.reachable()) {
             return checks.error(node.id() + " is unreachable" + reasonSuffix(node) + ".")
                     .build();
         }
-        if (node.state().equals("DRAINING")) {
+        if (node.hasState(NodeState.DRAINING)) {
             return checks.ok(node.id() + " is already drained, so nothing will change.")
                     .build();
         }
@@ -128,7 +129,7 @@ public final class Previews {
         if (cluster.leader() == null) {
             return checks.error(NO_LEADER).build();
         }
-        boolean alive = !node.state().equals(NodeView.UNREACHABLE);
+        boolean alive = node.reachable();
         if (Boolean.TRUE.equals(node.votes())) {
             int voters = cluster.quorum().voters() - 1;
             int quorum = voters / 2 + 1;
@@ -170,11 +171,11 @@ public final class Previews {
             return checks.error(node.id() + " is the leader. Switch over first.")
                     .build();
         }
-        if (node.state().equals(NodeView.UNREACHABLE)) {
+        if (!node.reachable()) {
             return checks.error(node.id() + " is unreachable" + reasonSuffix(node) + ".")
                     .build();
         }
-        if (node.kind().equals("witness")) {
+        if (node.hasKind(NodeKind.WITNESS)) {
             return checks.error(node.id() + " is a witness and has no data.").build();
         }
         List<NodeView> others = otherServingNodes(cluster, node);
@@ -190,15 +191,13 @@ public final class Previews {
     }
 
     private static boolean canBecomeLeader(NodeView node) {
-        return node.healthy()
-                && Boolean.TRUE.equals(node.votes())
-                && node.kind().equals("full");
+        return node.healthy() && Boolean.TRUE.equals(node.votes()) && node.hasKind(NodeKind.FULL);
     }
 
     private static List<NodeView> otherServingNodes(ClusterView cluster, NodeView excluded) {
         return cluster.nodes().stream()
                 .filter(node -> node.serves()
-                        && !node.kind().equals("witness")
+                        && !node.hasKind(NodeKind.WITNESS)
                         && !node.id().equals(excluded.id()))
                 .toList();
     }

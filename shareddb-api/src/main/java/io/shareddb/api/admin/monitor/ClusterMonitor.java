@@ -14,6 +14,7 @@ import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.Scope;
+import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.io.DaemonThreads;
@@ -214,14 +215,14 @@ public final class ClusterMonitor implements AutoCloseable {
         long seq = Long.parseLong(now.committedSeq());
         all.put("writes", previousSeq < 0 ? 0.0 : Double.valueOf(Math.max(0, seq - previousSeq) / pollIntervalSeconds));
         previousSeq = now.findNode(now.answeredBy())
-                        .filter(node -> node.state().equals("STARTING"))
+                        .filter(node -> node.hasState(NodeState.STARTING))
                         .isPresent()
                 ? -1
                 : seq; // A starting node catches up on old commits, which are not new writes.
         double reads = 0;
         for (NodeView node : now.nodes()) {
             reads += node.readsPerSecond() == null ? 0 : node.readsPerSecond();
-            if (node.lagTransactions() != null && !node.state().equals(NodeView.UNREACHABLE)) {
+            if (node.lagTransactions() != null && node.reachable()) {
                 all.put(node.id(), Double.valueOf(node.lagTransactions()));
             }
         }

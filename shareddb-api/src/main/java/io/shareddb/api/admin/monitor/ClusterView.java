@@ -3,7 +3,9 @@ package io.shareddb.api.admin.monitor;
 import io.shareddb.api.admin.monitor.NodeReport.NodeStatistics;
 import io.shareddb.api.admin.monitor.NodeView.ReportedStats;
 import io.shareddb.cluster.peer.NodeStatus;
+import io.shareddb.cluster.peer.NodeStatus.Condition;
 import io.shareddb.cluster.peer.PeerStatus;
+import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
 import java.util.ArrayList;
@@ -11,6 +13,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,7 +101,12 @@ public record ClusterView(
                 names.of(state.member()),
                 String.valueOf(committed),
                 quorum,
-                Health.of(nodes, leader == null ? null : names.of(leader), quorum, dataDiverged),
+                Health.of(
+                        nodes,
+                        leader == null ? null : names.of(leader),
+                        leaderConditions(status, peers),
+                        quorum,
+                        dataDiverged),
                 localStats == null || localStats.oldestSeq() == 0
                         ? null
                         : new Oldest(String.valueOf(localStats.oldestSeq())),
@@ -104,14 +114,22 @@ public record ClusterView(
                 waiting);
     }
 
+    private static Set<Condition> leaderConditions(NodeStatus local, List<PeerStatus> peers) {
+        Stream<NodeStatus> reachable =
+                peers.stream().filter(PeerStatus::reachable).flatMap(peer -> Stream.ofNullable(peer.lastKnown()));
+        return Stream.concat(Stream.of(local), reachable)
+                .filter(status -> status.state() == NodeState.LEADING)
+                .flatMap(status -> status.conditions().stream())
+                .collect(Collectors.toSet());
+    }
+
     private static Quorum quorum(List<NodeView> nodes) {
         List<NodeView> voters =
                 nodes.stream().filter(node -> Boolean.TRUE.equals(node.votes())).toList();
         int needed = voters.size() / 2 + 1;
         int alive = (int) voters.stream()
-                .filter(node -> !node.state().equals(NodeView.UNREACHABLE)
-                        && !node.state().equals("FAILED")
-                        && !node.state().equals("STOPPED"))
+                .filter(node ->
+                        node.reachable() && !node.hasState(NodeState.FAILED) && !node.hasState(NodeState.STOPPED))
                 .count();
         return new Quorum(voters.size(), needed, alive, Math.max(0, alive - needed));
     }

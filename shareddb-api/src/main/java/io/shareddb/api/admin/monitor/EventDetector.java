@@ -97,7 +97,7 @@ final class EventDetector {
         }
         detectStateChange(localNode);
         detectDiskChange(localNode);
-        if (localNode.role().equals("leader")) {
+        if (localNode.leads()) {
             change.ifPresent(lastChange -> detectLeaderChange(localNode, lastChange, now, notes, operations, names));
             detectPeerChanges(now);
         } else {
@@ -202,7 +202,7 @@ final class EventDetector {
                     : Optional.ofNullable(notes.get(new NodeId(node.memberId())))
                             .filter(peerNote -> peerNote.epoch() == epoch)
                             .orElse(null);
-            boolean reachable = !node.state().equals(NodeView.UNREACHABLE);
+            boolean reachable = node.reachable();
             noteMissing |= reachable && note == null;
             votes.add(
                     note == null
@@ -270,7 +270,7 @@ final class EventDetector {
 
     /** Describes the former leader's problem since the change. Returns an empty string if that node is healthy. */
     private static String describeProblem(NodeView former, Instant changedAt) {
-        if (former.state().equals(NodeView.UNREACHABLE)) {
+        if (!former.reachable()) {
             return former.reason().equals(NodeView.WAS_STOPPED) ? NodeView.WAS_STOPPED : UNREACHABLE_TEXT;
         }
         if (NodeView.isStopping(former.state(), former.reason())) {
@@ -290,7 +290,7 @@ final class EventDetector {
         Set<String> currentMembers = new HashSet<>();
         for (NodeView node : now.nodes()) {
             currentMembers.add(node.id());
-            boolean unreachable = node.state().equals(NodeView.UNREACHABLE);
+            boolean unreachable = !node.reachable();
             if (unreachable && node.ageSeconds() > GRACE_PERIOD.toSeconds() && unreachableNodes.add(node.id())) {
                 recordNodeEvent("error", node.id(), UNREACHABLE_TEXT, node.reason());
             } else if (!unreachable && unreachableNodes.remove(node.id())) {

@@ -1,11 +1,13 @@
 package io.shareddb.api.admin.monitor;
 
 import io.shareddb.api.admin.monitor.ClusterView.Quorum;
-import io.shareddb.cluster.peer.NodeStatus;
+import io.shareddb.cluster.member.NodeKind;
+import io.shareddb.cluster.peer.NodeStatus.Condition;
 import io.shareddb.cluster.peer.NodeStatus.DiskLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +21,12 @@ public record Health(String level, String sentence, String advice) {
     private static final long LAG_WARNING_TRANSACTIONS = 100;
     private static final double LAG_WARNING_SECONDS = 5;
 
-    static Health of(List<NodeView> nodes, @Nullable String leader, Quorum quorum, boolean dataDiverged) {
+    static Health of(
+            List<NodeView> nodes,
+            @Nullable String leader,
+            Set<Condition> leaderConditions,
+            Quorum quorum,
+            boolean dataDiverged) {
         List<String> remarks = new ArrayList<>();
         for (NodeView node : nodes) {
             addRemarks(node, remarks);
@@ -27,36 +34,31 @@ public record Health(String level, String sentence, String advice) {
         if (dataDiverged) {
             remarks.add("the self-check found differences (see shareddb cluster check --last)");
         }
-        if (leaderReports(nodes, NodeStatus.INITIALIZING)) {
-            remarks.add(NodeStatus.INITIALIZING);
+        if (leaderConditions.contains(Condition.INITIALIZING)) {
+            remarks.add(Condition.INITIALIZING.text());
         }
         long healthy = nodes.stream().filter(NodeView::healthy).count();
-        boolean writable = nodes.stream().anyMatch(node -> node.role().equals("leader"));
+        boolean writable = nodes.stream().anyMatch(NodeView::leads);
         String sentence = healthy + " of " + nodes.size() + (nodes.size() == 1 ? " node" : " nodes") + " healthy";
         if (!writable) {
             sentence += leader == null ? "; there is no leader" : "; " + leader + " is taking over";
         }
         sentence += remarks.isEmpty() ? "" : "; " + String.join("; ", remarks);
-        if (leaderReports(nodes, NodeStatus.LOCKED_OUT)) {
+        if (leaderConditions.contains(Condition.LOCKED_OUT)) {
             return new Health(
                     "error",
-                    sentence + "; " + NodeStatus.LOCKED_OUT,
+                    sentence + "; " + Condition.LOCKED_OUT.text(),
                     "Run shareddb account reset-password on the machine of any node.");
         }
-        if (leaderReports(nodes, NodeStatus.RESTORING)) {
+        if (leaderConditions.contains(Condition.RESTORING)) {
             return new Health(
                     "error",
-                    sentence + "; " + NodeStatus.RESTORING,
+                    sentence + "; " + Condition.RESTORING.text(),
                     "Writes resume when the restore completes. For its progress, see shareddb operation"
                             + " list and the leader's log.");
         }
         String level = writable ? remarks.isEmpty() ? "ok" : "warn" : "error";
         return new Health(level, sentence, advice(writable, quorum));
-    }
-
-    private static boolean leaderReports(List<NodeView> nodes, String reason) {
-        return nodes.stream()
-                .anyMatch(node -> node.role().equals("leader") && node.reason().contains(reason));
     }
 
     private static void addRemarks(NodeView node, List<String> remarks) {
@@ -75,7 +77,7 @@ public record Health(String level, String sentence, String advice) {
             case "STOPPED" -> remarks.add(node.id() + " is stopped");
             case "FAILED" -> remarks.add(node.id() + " has failed");
             default -> {
-                if (!"witness".equals(node.kind())
+                if (!node.hasKind(NodeKind.WITNESS)
                         && (lagTransactions >= LAG_WARNING_TRANSACTIONS || lagSeconds >= LAG_WARNING_SECONDS)) {
                     remarks.add(
                             String.format(Locale.ROOT, "%s is %,d transactions behind", node.id(), lagTransactions));
@@ -83,9 +85,7 @@ public record Health(String level, String sentence, String advice) {
             }
         }
         NodeView.Disk disk = node.disk();
-        if (disk != null
-                && !node.state().equals(NodeView.UNREACHABLE)
-                && !disk.level().equals(DiskLevel.OK.name())) {
+        if (disk != null && node.reachable() && !disk.level().equals(DiskLevel.OK.name())) {
             remarks.add("the disk of " + node.id()
                     + (disk.level().equals(DiskLevel.FAILED.name()) ? " has failed" : " is nearly full"));
         }

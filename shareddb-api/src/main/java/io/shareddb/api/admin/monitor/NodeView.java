@@ -112,7 +112,27 @@ public record NodeView(
 
     /** Returns whether the node is leading or following, regardless of the state of its disk. */
     public boolean serves() {
-        return state.equals(NodeState.LEADING.name()) || state.equals(NodeState.FOLLOWING.name());
+        return leads() || hasState(NodeState.FOLLOWING);
+    }
+
+    /** Returns whether the node is reachable and is the leader. */
+    public boolean leads() {
+        return hasState(NodeState.LEADING);
+    }
+
+    /** Returns whether the node responded to the last poll. */
+    public boolean reachable() {
+        return !state.equals(UNREACHABLE);
+    }
+
+    /** Returns whether the node is reachable and in the given state. */
+    public boolean hasState(NodeState expected) {
+        return state.equals(expected.name());
+    }
+
+    /** Returns whether the node is of the given kind. */
+    public boolean hasKind(NodeKind expected) {
+        return kind.equalsIgnoreCase(expected.name());
     }
 
     /** Returns whether a node is in a graceful shutdown, or has completed one. */

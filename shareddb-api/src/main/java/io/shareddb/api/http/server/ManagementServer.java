@@ -21,6 +21,7 @@ import io.shareddb.api.http.endpoint.Response;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.peer.NodeStatus;
+import io.shareddb.cluster.peer.NodeStatus.Condition;
 import io.shareddb.cluster.peer.NodeStatus.DiskLevel;
 import io.shareddb.cluster.peer.NodeStatus.DiskStatus;
 import io.shareddb.engine.admin.ProblemException;
@@ -195,8 +196,8 @@ public final class ManagementServer implements AutoCloseable {
 
     /** Returns false while the database is being initialized, or while no client can log in. */
     private boolean acceptsLogins() {
-        String reason = service.status().reason();
-        return !reason.contains(NodeStatus.LOCKED_OUT) && !reason.contains(NodeStatus.INITIALIZING);
+        Set<Condition> conditions = service.status().conditions();
+        return !conditions.contains(Condition.LOCKED_OUT) && !conditions.contains(Condition.INITIALIZING);
     }
 
     private void sendProbeResult(HttpServerExchange exchange, boolean ok) {

@@ -6,6 +6,7 @@ import io.shareddb.api.admin.monitor.NodeReport.LeadershipNote;
 import io.shareddb.api.admin.operation.Operation;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.peer.NodeStatus;
+import io.shareddb.cluster.peer.NodeStatus.Condition;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.Members;
@@ -126,7 +127,7 @@ class EventDetectorTest {
     void gracefulStopOfTheFormerLeaderIsNotAnError(boolean stillReachable) {
         NodeStatus stopping = status(NodeState.DRAINING)
                 .withAddedReason(NodeStatus.STOPPING)
-                .withAddedReason(NodeStatus.INITIALIZING);
+                .withCondition(Condition.INITIALIZING, "");
         ClusterEvent event = detectLeaderChange(
                 new FakeClusterState(stillReachable, stopping, status(NodeState.LEADING)), List.of());
         assertThat(event.text()).endsWith(stillReachable ? "(node1 is stopping)" : "(node1 was stopped)");
@@ -136,10 +137,10 @@ class EventDetectorTest {
     @Test
     void clusterWithIncompleteInitialDataIsNotReportedAsHealthy() {
         FakeClusterState state = new FakeClusterState(
-                true, status(NodeState.FOLLOWING), status(NodeState.LEADING).withAddedReason(NodeStatus.INITIALIZING));
+                true, status(NodeState.FOLLOWING), status(NodeState.LEADING).withCondition(Condition.INITIALIZING, ""));
         Health health =
                 ClusterView.of(state, null, Map.of(), null, "1.0", false).health();
         assertThat(health.level()).isEqualTo("warn");
-        assertThat(health.sentence()).endsWith(NodeStatus.INITIALIZING);
+        assertThat(health.sentence()).endsWith(Condition.INITIALIZING.text());
     }
 }

@@ -4,12 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.api.admin.monitor.ClusterView.Quorum;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class HealthTest {
     @Test
     void nodeWithoutClusterDoesNotCountVoters() {
-        Health health = Health.of(List.of(), null, new Quorum(0, 1, 0, 0), false);
+        Health health = Health.of(List.of(), null, Set.of(), new Quorum(0, 1, 0, 0), false);
 
         assertThat(health.advice()).isEqualTo("Writes wait until this node has formed or joined a cluster.");
     }
