@@ -306,7 +306,7 @@ class BootstrapTest {
         local.requestReplacement("no log");
         local.requestReplacement("and another reason");
         local.rotateId();
-        assertThat(local.rotateId()).as("again").isNotEqualTo(local.id());
+        assertThat(local.rotateId()).as("a repeated call").isNotEqualTo(local.id());
         assertThatThrownBy(() -> local.markRemoved("was removed")).isInstanceOf(StateException.class);
         NodeId former = local.id();
         node.crash();
@@ -433,7 +433,7 @@ class BootstrapTest {
         assertThat(nodes.nodes).allMatch(node -> node.formed().isEmpty());
         nodes.nodes.get(1).engineKind = EngineKind.of("MariaDB", "11.4.9-MariaDB");
         nodes.pollAll(4);
-        assertThat(nodes.nodes).as("another patch").allMatch(node -> node.formed()
+        assertThat(nodes.nodes).as("a different patch version").allMatch(node -> node.formed()
                 .isPresent());
     }
 

@@ -167,7 +167,7 @@ class MembershipManagerTest {
         reachableNodes.put(d.apiAddress(), d);
         JoinResult result = join(d).join();
         assertThat(result.formation()).isEqualTo(formation);
-        assertThat(join(d)).as("asked again").isCompleted();
+        assertThat(join(d)).as("a repeated request").isCompleted();
         assertThat(log.changes).containsExactly("ADD d");
 
         setReachable(d, NodeState.RESEEDING);
@@ -203,12 +203,12 @@ class MembershipManagerTest {
                 .extracting(JoinResult.Start::index)
                 .isEqualTo(log.commitIndex);
         assertThat(join(d).join().start())
-                .as("its engine may go on from where it is")
+                .as("a non-empty engine continues from its position")
                 .isNull();
         log.files = List.of(new LogSegment(3_000, 1_000));
         log.firstIndex = 3_000;
         assertThat(manager.join(empty).toCompletableFuture().join().start())
-                .as("some is gone")
+                .as("the log is compacted")
                 .extracting(JoinResult.Start::index)
                 .isEqualTo(log.commitIndex);
     }
@@ -269,7 +269,7 @@ class MembershipManagerTest {
         assertThat(refusalMessage(manager.remove(b.id(), false))).contains("only 1 of 2 voters are reachable");
         assertThat(refusalMessage(manager.remove(a.id(), false))).contains("shareddb cluster switchover");
         assertThat(manager.remove(c.id(), false)).isCompleted();
-        assertThat(manager.remove(c.id(), false)).as("asked again").isCompleted();
+        assertThat(manager.remove(c.id(), false)).as("a repeated request").isCompleted();
         assertThat(log.changes).containsExactly("REMOVE c");
         setUnreachable(b, Duration.ofSeconds(5));
         assertThat(manager.remove(b.id(), true)).isCompleted();
@@ -281,7 +281,9 @@ class MembershipManagerTest {
         setReachable(c, NodeState.RESEEDING);
         assertThat(refusalMessage(manager.remove(b.id(), false)))
                 .contains("without b only 1 of 2 engines is known to be up to date", "wait for node3");
-        assertThat(manager.remove(c.id(), false)).as("nothing is lost with it").isCompleted();
+        assertThat(manager.remove(c.id(), false))
+                .as("the node has no up-to-date engine")
+                .isCompleted();
         assertThat(log.changes).containsExactly("REMOVE c");
 
         log.members = Members.ofVoters(List.of(a.id(), b.id(), c.id()));
@@ -293,7 +295,7 @@ class MembershipManagerTest {
         setReachable(b, NodeState.FOLLOWING);
         setReachable(c, NodeState.FAILED);
         assertThat(manager.replace(c.id(), "disk")).isCompleted();
-        assertThat(manager.replace(c.id(), "disk")).as("asked again").isCompleted();
+        assertThat(manager.replace(c.id(), "disk")).as("a repeated request").isCompleted();
         assertThat(refusalMessage(manager.replace(b.id(), "disk")))
                 .contains("only 1 voters are left", "add voters first");
         assertThat(log.changes).containsExactly("REMOVE c");
@@ -342,7 +344,7 @@ class MembershipManagerTest {
         setReachable(b, NodeState.FOLLOWING);
         setUnreachable(c, Duration.ofMinutes(5));
         tick(2);
-        assertThat(log.changes).as("no spare").isEmpty();
+        assertThat(log.changes).as("too few voters would remain").isEmpty();
         reachableNodes.put(d.apiAddress(), d);
         join(d).join();
         setReachable(d, NodeState.FOLLOWING);
@@ -392,7 +394,7 @@ class MembershipManagerTest {
     void nodeLearnsOfItsRemovalFromPeers() {
         log.members = new Members(20, List.of(a.id(), b.id()), List.of(a.id(), b.id()));
         manager.onPeerReport(reportFrom(b, new Members(10, List.of(b.id()), List.of(b.id()))));
-        assertThat(removals).as("older news").isEmpty();
+        assertThat(removals).as("an outdated report").isEmpty();
         manager.onPeerReport(reportFrom(b, new Members(30, List.of(a.id(), b.id()), List.of(b.id()))));
         assertThat(removals).isEmpty();
         manager.onPeerReport(reportFrom(b, new Members(31, List.of(b.id()), List.of(b.id()))));

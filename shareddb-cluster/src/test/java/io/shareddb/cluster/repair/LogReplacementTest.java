@@ -124,7 +124,7 @@ class LogReplacementTest {
         LogReplacement before = replacement();
         before.tick();
         before.tick();
-        assertThat(requests).as("one question at a time").hasSize(1);
+        assertThat(requests).as("one request at a time").hasSize(1);
 
         local = LocalNode.open(disk, "node1");
         LogReplacement after = replacement();
@@ -143,7 +143,7 @@ class LogReplacementTest {
         };
         replacement.request("no log");
         replacement.tick();
-        assertThat(requests).as("what it wants must survive a restart first").isEmpty();
+        assertThat(requests).as("the request must be durable before it is sent").isEmpty();
         assertThat(replacement.status().orElseThrow()).contains("cannot be written");
         disk.beforeWrite = name -> {};
         replacement.tick();

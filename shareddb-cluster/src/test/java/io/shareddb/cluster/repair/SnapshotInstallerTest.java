@@ -124,7 +124,7 @@ class SnapshotInstallerTest {
 
         @Override
         public SnapshotSource source() {
-            throw new AssertionError("nobody asked for one");
+            throw new AssertionError("no row snapshot was expected");
         }
 
         @Override

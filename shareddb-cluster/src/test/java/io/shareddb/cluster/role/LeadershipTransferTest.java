@@ -73,7 +73,7 @@ class LeadershipTransferTest {
         assertThat(node.isLeading()).isTrue();
         assertThat(view().switching()).isFalse();
         assertThat(node.engine.calls).as("the engine was not touched").isEmpty();
-        assertThat(node.views).as("clients went on in between").anyMatch(view -> !view.switching());
+        assertThat(node.views).as("clients continue between the attempts").anyMatch(view -> !view.switching());
     }
 
     @Test

@@ -283,7 +283,7 @@ class NodeRoleTest {
                         () -> node.role.view().state() == NodeState.FAILED, Duration.ofSeconds(10)))
                 .isTrue();
         assertThat(node.role.view().reason()).contains("Can't init tc log");
-        assertThat(node.logStarted).as("the vote counts all the same").isTrue();
+        assertThat(node.logStarted).as("the node votes without an engine").isTrue();
         node.engine.broken = false;
         node.awaitFollowing();
     }

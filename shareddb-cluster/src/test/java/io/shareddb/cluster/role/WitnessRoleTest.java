@@ -90,7 +90,7 @@ class WitnessRoleTest {
         assertThat(role.view().writable()).isFalse();
         assertThat(role.view().reason()).contains("transferring leadership");
         executor.advance(Duration.ofSeconds(1));
-        assertThat(log.transfers).as("the next one, when the first one did not").startsWith(B, C, B);
+        assertThat(log.transfers).as("the candidates are tried in turn").startsWith(B, C, B);
 
         log.transfersSucceed = true;
         log.onTransfer = to -> {
@@ -124,7 +124,7 @@ class WitnessRoleTest {
         log.voters.removeAll(List.of(B, C));
         role.leadershipListener().onLeader(4);
         executor.advance(SHORT_DELAY);
-        assertThat(log.transfers).as("nobody is there").isEmpty();
+        assertThat(log.transfers).as("there is no candidate").isEmpty();
         log.voters.add(B);
         log.onTransfer = to -> role.leadershipListener().onNotLeader(4);
         CompletableFuture<Void> stopped = role.stop().toCompletableFuture();

@@ -54,7 +54,7 @@ final class DeterministicScheduler {
             try {
                 while (!finished) {
                     if (!time.step(Long.MAX_VALUE)) {
-                        throw new AssertionError("nothing happens any more");
+                        throw new AssertionError("no event is scheduled");
                     }
                 }
             } catch (ScheduleEndedError e) {

@@ -49,14 +49,14 @@ final class ModelEngine implements EngineProcess, DataDirectory, Engine {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
     /**
-     * The optional behaviours of an engine.
+     * The optional behaviors of an engine.
      *
      * @param fileSnapshots whether its files can be replaced with those of another engine
      * @param ddl whether some of its transactions are DDL statements
      * @param hanging whether it occasionally hangs, either temporarily or until it is killed
      */
     record Features(boolean fileSnapshots, boolean ddl, boolean hanging) {
-        /** An engine without optional behaviours. */
+        /** An engine without optional behaviors. */
         static final Features NONE = new Features(false, false, false);
     }
 

@@ -114,7 +114,7 @@ class ServerCertificateTest {
                 return;
             }
         }
-        throw new AssertionError("no end of the handshake");
+        throw new AssertionError("the handshake did not finish");
     }
 
     private static void step(SSLEngine engine, ByteBuffer out, ByteBuffer in, ByteBuffer applicationData)
