@@ -36,7 +36,7 @@ record Distribution(Path jar, String mainClass) {
         try {
             return new Distribution(Path.of(source.getLocation().toURI()), mainClass.getName());
         } catch (URISyntaxException e) {
-            throw new IllegalStateException("the launcher's location is not a file path:  " + source, e);
+            throw new IllegalStateException("the launcher's location is not a file path: " + source, e);
         }
     }
 

@@ -28,7 +28,6 @@ import io.shareddb.engine.spi.ExternalServer;
 import io.shareddb.engine.sql.Undo;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.cert.Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

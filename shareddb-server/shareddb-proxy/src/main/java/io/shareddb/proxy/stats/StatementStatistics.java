@@ -2,7 +2,6 @@ package io.shareddb.proxy.stats;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.shareddb.proxy.mysql.sql.StatementDigest;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
