@@ -1,7 +1,6 @@
 package io.shareddb.cluster.peer;
 
 import io.shareddb.cluster.member.PeerAddress;
-import io.shareddb.cluster.peer.AccountClient.PasswordRequest;
 import io.shareddb.engine.spi.EngineAccount;
 import java.util.List;
 import java.util.concurrent.CompletionStage;

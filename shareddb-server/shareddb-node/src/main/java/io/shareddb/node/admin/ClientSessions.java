@@ -3,8 +3,6 @@ package io.shareddb.node.admin;
 import static io.shareddb.node.admin.AccountRights.await;
 
 import io.shareddb.api.admin.activity.SessionSource;
-import io.shareddb.api.admin.activity.SessionSource.NodeSession;
-import io.shareddb.api.admin.activity.SessionSource.SessionView;
 import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;

@@ -1,10 +1,7 @@
 package io.shareddb.node.admin;
 
 import io.shareddb.api.admin.activity.StatementSource;
-import io.shareddb.api.admin.activity.StatementSource.DigestTotals;
 import io.shareddb.api.admin.activity.StatementSource.DigestTotals.Latency;
-import io.shareddb.api.admin.activity.StatementSource.NodeSlowStatement;
-import io.shareddb.api.admin.activity.StatementSource.SlowStatementView;
 import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;

@@ -4,8 +4,6 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import io.netty.util.NetUtil;
 import io.shareddb.api.admin.settings.ChangedSettings;
 import io.shareddb.api.admin.settings.SettingsService;
-import io.shareddb.api.admin.settings.SettingsService.ClientAccess;
-import io.shareddb.api.admin.settings.SettingsService.SettingGroup;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.cluster.member.StateException;
 import io.shareddb.cluster.member.StateStore;

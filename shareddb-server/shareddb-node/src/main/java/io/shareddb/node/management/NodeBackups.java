@@ -1,7 +1,6 @@
 package io.shareddb.node.management;
 
 import io.shareddb.api.admin.backup.BackupHost;
-import io.shareddb.api.admin.backup.BackupHost.BackupSettings;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineProcess;
