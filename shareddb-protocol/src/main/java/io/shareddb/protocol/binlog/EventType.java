@@ -10,6 +10,9 @@ package io.shareddb.protocol.binlog;
 public final class EventType {
     /** A statement, such as DDL, {@code BEGIN}, or the {@code COMMIT} for non-transactional tables. */
     public static final int QUERY = 2;
+
+    /** The last event of a file, if the server was shut down. */
+    public static final int STOP = 3;
     /** The name of the next file. Each stream also starts with an artificial event of this type. */
     public static final int ROTATE = 4;
     /** The value of AUTO_INCREMENT or LAST_INSERT_ID in statement format. */
@@ -34,6 +37,9 @@ public final class EventType {
     public static final int UPDATE_ROWS_V1 = 24;
     /** Deleted rows in MariaDB's format. */
     public static final int DELETE_ROWS_V1 = 25;
+
+    /** Reports that the server has made changes that it could not log. */
+    public static final int INCIDENT = 26;
     /** Signals that an idle stream is still alive. */
     public static final int HEARTBEAT = 27;
     /** MySQL: the text of the statement that produced the rows. */
@@ -73,6 +79,9 @@ public final class EventType {
     public static final int MARIADB_GTID_LIST = 0xa3;
     /** MariaDB: the following events are encrypted; never sent to replicas. */
     public static final int START_ENCRYPTION = 0xa4;
+
+    /** MariaDB: a {@link #QUERY} event whose text is compressed. */
+    public static final int QUERY_COMPRESSED = 0xa5;
 
     private EventType() {}
 }

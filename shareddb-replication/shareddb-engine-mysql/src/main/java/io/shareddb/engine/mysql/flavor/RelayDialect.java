@@ -1,6 +1,7 @@
 package io.shareddb.engine.mysql.flavor;
 
 import io.netty.buffer.ByteBuf;
+import io.shareddb.log.archive.TransactionRecord;
 import io.shareddb.log.position.EnginePosition;
 import java.util.List;
 
@@ -9,8 +10,6 @@ import java.util.List;
  * Stateless.
  */
 public interface RelayDialect {
-    /** The number of leading bytes that {@link #isDdl} inspects. */
-    int HEAD_BYTES = 256;
 
     /**
      * Returns the server version for the greeting, which makes the engine treat the relay as a server of its own
@@ -32,11 +31,10 @@ public interface RelayDialect {
 
     /**
      * Returns whether the transaction is a statement that the engine executes itself. The engine receives such a
-     * transaction only after it has applied all earlier ones, because they may change global variables.
-     *
-     * @param head the first {@link #HEAD_BYTES} bytes of the transaction, or all of a shorter one; not modified
+     * transaction only after it has applied all earlier ones, because they may change global variables. May read the
+     * log's files.
      */
-    boolean isDdl(ByteBuf head);
+    boolean isDdl(TransactionRecord transaction);
 
     /** Returns the server id that the relay uses in the events that it generates. */
     long serverId();

@@ -1,7 +1,6 @@
 package io.shareddb.engine.mysql.relay;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.shareddb.engine.EngineException;
@@ -17,9 +16,7 @@ import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.wire.PayloadEncoder;
 import io.shareddb.protocol.wire.SequenceCounter;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -47,7 +44,7 @@ final class BinlogDumpSession implements Runnable {
     private final Duration heartbeatInterval;
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile long lastSentSeq;
-    private final ByteBuf head = Unpooled.buffer(RelayDialect.HEAD_BYTES);
+
     private EnginePosition sentPosition;
     private @Nullable EnginePosition unsyncedDdlPosition; // null when all DDL that was sent is durable
     private long variablesVersion; // the latest change of global variables that the appliers use
@@ -181,7 +178,7 @@ final class BinlogDumpSession implements Runnable {
             }
             if (next != null) {
                 beforeTransaction(next.epoch(), events);
-                boolean isDdl = dialect.isDdl(headOf(next));
+                boolean isDdl = dialect.isDdl(next);
                 if (isDdl) {
                     awaitReadyForDdl(events, out);
                 }
@@ -218,16 +215,6 @@ final class BinlogDumpSession implements Runnable {
             events.writeHeartbeat();
             lastWriteNanos = System.nanoTime();
         }
-    }
-
-    private ByteBuf headOf(TransactionRecord transaction) {
-        head.clear();
-        Iterator<ByteBuffer> events = transaction.events();
-        while (head.isWritable() && events.hasNext()) {
-            ByteBuffer chunk = events.next();
-            head.writeBytes(chunk.slice(chunk.position(), Math.min(chunk.remaining(), head.writableBytes())));
-        }
-        return head;
     }
 
     private void awaitReadyForDdl(EventStream events, PacketStream out) throws IOException, InterruptedException {

@@ -6,6 +6,7 @@ import io.shareddb.engine.mysql.flavor.EventRole;
 import io.shareddb.engine.mysql.flavor.TransactionFramer;
 import io.shareddb.log.position.TransactionId;
 import io.shareddb.protocol.binlog.EventHeader;
+import io.shareddb.protocol.binlog.EventType;
 import io.shareddb.protocol.binlog.MariaDbGtid;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
@@ -37,15 +38,13 @@ final class MariaDbFramer implements TransactionFramer {
     @Override
     public EventRole next(EventHeader header, ByteBuf event) {
         return switch (header.type()) {
-            case MariaDbEventTypes.ROTATE -> EventRole.ROTATE;
-            case MariaDbEventTypes.FORMAT_DESCRIPTION -> EventRole.FORMAT;
-            case MariaDbEventTypes.GTID_LIST -> header.isArtificial() ? EventRole.START : EventRole.SKIP;
-            case MariaDbEventTypes.HEARTBEAT,
-                    MariaDbEventTypes.BINLOG_CHECKPOINT,
-                    MariaDbEventTypes.START_ENCRYPTION,
-                    MariaDbEventTypes.STOP -> EventRole.SKIP;
-            case MariaDbEventTypes.GTID -> beginTransaction(header, event);
-            case MariaDbEventTypes.INCIDENT ->
+            case EventType.ROTATE -> EventRole.ROTATE;
+            case EventType.FORMAT_DESCRIPTION -> EventRole.FORMAT;
+            case EventType.MARIADB_GTID_LIST -> header.isArtificial() ? EventRole.START : EventRole.SKIP;
+            case EventType.HEARTBEAT, EventType.BINLOG_CHECKPOINT, EventType.START_ENCRYPTION, EventType.STOP ->
+                EventRole.SKIP;
+            case EventType.MARIADB_GTID -> beginTransaction(header, event);
+            case EventType.INCIDENT ->
                 throw new EngineException("the engine reports an incident in its binlog after " + lastGtid
                         + ": it holds changes that cannot be captured");
             default -> continueTransaction(header, event);
@@ -85,9 +84,9 @@ final class MariaDbFramer implements TransactionFramer {
 
     private boolean endsTransaction(EventHeader header, ByteBuf event) {
         return switch (header.type()) {
-            case MariaDbEventTypes.XID, MariaDbEventTypes.XA_PREPARE -> true;
-            case MariaDbEventTypes.QUERY -> standalone || isCommitOrRollback(header, event);
-            case MariaDbEventTypes.QUERY_COMPRESSED -> standalone;
+            case EventType.XID, EventType.XA_PREPARE -> true;
+            case EventType.QUERY -> standalone || isCommitOrRollback(header, event);
+            case EventType.QUERY_COMPRESSED -> standalone;
             default -> false;
         };
     }

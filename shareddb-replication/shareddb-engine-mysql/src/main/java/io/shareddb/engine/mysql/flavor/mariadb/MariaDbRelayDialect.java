@@ -1,12 +1,15 @@
 package io.shareddb.engine.mysql.flavor.mariadb;
 
 import io.netty.buffer.ByteBuf;
+import io.shareddb.engine.mysql.changes.EventCursor;
 import io.shareddb.engine.mysql.flavor.RelayDialect;
 import io.shareddb.engine.mysql.flavor.ReplicaSession;
+import io.shareddb.log.archive.TransactionRecord;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.protocol.auth.NativePassword;
 import io.shareddb.protocol.binlog.Checksum;
 import io.shareddb.protocol.binlog.EventHeader;
+import io.shareddb.protocol.binlog.EventType;
 import io.shareddb.protocol.binlog.MariaDbGtid;
 import io.shareddb.protocol.binlog.MariaDbGtidEvent;
 import io.shareddb.protocol.binlog.MariaDbGtidListEvent;
@@ -57,12 +60,13 @@ final class MariaDbRelayDialect implements RelayDialect {
      * those transactions.
      */
     @Override
-    public boolean isDdl(ByteBuf head) {
-        int bodyOffset = head.readerIndex() + EventHeader.BYTES;
-        return head.readableBytes() > EventHeader.BYTES + FLAGS_OFFSET
-                && EventHeader.peek(head).type() == MariaDbEventTypes.GTID
-                && (head.getByte(bodyOffset + FLAGS_OFFSET) & (MariaDbGtidEvent.STANDALONE | MariaDbGtidEvent.DDL))
-                        != 0;
+    public boolean isDdl(TransactionRecord transaction) {
+        EventCursor events = new EventCursor(transaction);
+        if (!events.next() || events.type() != EventType.MARIADB_GTID) {
+            return false;
+        }
+        int flags = events.view().getByte(EventHeader.BYTES + FLAGS_OFFSET);
+        return (flags & (MariaDbGtidEvent.STANDALONE | MariaDbGtidEvent.DDL)) != 0;
     }
 
     @Override

@@ -20,8 +20,6 @@ import org.jspecify.annotations.Nullable;
  * event before the position of a heartbeat was either sent or is part of the requested start position.
  */
 final class MySqlFramer implements TransactionFramer {
-    private static final int STOP = 3;
-    private static final int INCIDENT = 26;
 
     private MySqlPosition position;
     private @Nullable MySqlTransactionId lastGtid;
@@ -37,12 +35,12 @@ final class MySqlFramer implements TransactionFramer {
             case EventType.ROTATE -> requireNoTransaction(EventRole.ROTATE);
             case EventType.FORMAT_DESCRIPTION -> requireNoTransaction(EventRole.FORMAT);
             case EventType.HEARTBEAT -> remainingBytes == 0 ? EventRole.START : EventRole.SKIP;
-            case EventType.PREVIOUS_GTIDS, STOP -> requireNoTransaction(EventRole.SKIP);
+            case EventType.PREVIOUS_GTIDS, EventType.STOP -> requireNoTransaction(EventRole.SKIP);
             case EventType.GTID, EventType.GTID_TAGGED -> beginTransaction(header, event);
             case EventType.ANONYMOUS_GTID ->
                 throw new EngineException(
                         "a transaction without GTID follows " + lastGtid + " in the binlog (expected: gtid_mode=ON)");
-            case INCIDENT ->
+            case EventType.INCIDENT ->
                 throw new EngineException("the engine reports an incident in its binlog after " + lastGtid
                         + ": it holds changes that cannot be captured");
             default -> continueTransaction(header);

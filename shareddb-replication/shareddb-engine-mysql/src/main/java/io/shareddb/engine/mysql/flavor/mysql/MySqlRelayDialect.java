@@ -1,13 +1,16 @@
 package io.shareddb.engine.mysql.flavor.mysql;
 
 import io.netty.buffer.ByteBuf;
+import io.shareddb.engine.mysql.changes.EventCursor;
 import io.shareddb.engine.mysql.flavor.RelayDialect;
 import io.shareddb.engine.mysql.flavor.ReplicaSession;
+import io.shareddb.log.archive.TransactionRecord;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.protocol.auth.CachingSha2Password;
-import io.shareddb.protocol.binlog.EventHeader;
+import io.shareddb.protocol.binlog.Checksum;
 import io.shareddb.protocol.binlog.EventType;
 import io.shareddb.protocol.binlog.MySqlGtidSet;
+import io.shareddb.protocol.binlog.QueryEvent;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -18,11 +21,6 @@ import java.util.TreeMap;
 final class MySqlRelayDialect implements RelayDialect {
     /** The relay's server ID, which no engine uses. GTIDs do not depend on it. */
     static final long SERVER_ID = 0x5ba4eddbL;
-
-    private static final int QUERY_HEADER_BYTES = 13;
-    private static final int DATABASE_LENGTH_OFFSET = 8;
-    private static final int STATUS_LENGTH_OFFSET = 11;
-    private static final int CHECKSUM_BYTES = 4;
 
     @Override
     public String greetingVersion() {
@@ -47,21 +45,14 @@ final class MySqlRelayDialect implements RelayDialect {
      * whose text is {@code BEGIN} for row changes.
      */
     @Override
-    public boolean isDdl(ByteBuf head) {
-        long queryOffset = head.readerIndex() + EventHeader.length(head);
-        if (queryOffset + EventHeader.BYTES + QUERY_HEADER_BYTES > head.writerIndex()) {
+    public boolean isDdl(TransactionRecord transaction) {
+        EventCursor events = new EventCursor(transaction);
+        boolean hasSecondEvent = events.next() && events.next();
+        if (!hasSecondEvent || events.type() != EventType.QUERY) {
             return false;
         }
-        ByteBuf query = head.duplicate().readerIndex((int) queryOffset);
-        int bodyOffset = query.readerIndex() + EventHeader.BYTES;
-        long overheadBytes = EventHeader.BYTES
-                + QUERY_HEADER_BYTES
-                + query.getUnsignedShortLE(bodyOffset + STATUS_LENGTH_OFFSET)
-                + query.getUnsignedByte(bodyOffset + DATABASE_LENGTH_OFFSET)
-                + 1L
-                + CHECKSUM_BYTES;
-        return EventHeader.type(query) == EventType.QUERY
-                && EventHeader.length(query) - overheadBytes > "BEGIN".length();
+        return events.isTooLargeToDecode()
+                || QueryEvent.text(events.view(), Checksum.CRC32).readableBytes() > "BEGIN".length();
     }
 
     @Override
