@@ -58,7 +58,7 @@ public interface EngineProcess extends AutoCloseable {
      * directory. Does not block.
      *
      * @param ids the sorted ids of the voters with an engine, including future voters
-     * @return whether the list is stored, or need not be
+     * @return true if the list is stored, or if the engine does not need it
      */
     default boolean recordVoters(List<String> ids) {
         return true;

@@ -40,7 +40,7 @@ record PointInTimeConnections(
                     new Caller.Login(lease.reader().user(), lease.reader().password());
             Caller reader = new Caller(caller.name(), Scope.READ, caller.address(), login);
             SqlSession session = host.connectionsTo(lease.instance().engine().address())
-                    .open(reader, new Options(options.database(), false, "", options.limit()));
+                    .open(reader, new Options(options.database(), false, "", options.timeout()));
             return new LeasedSession(session, origin, lease, new AtomicBoolean());
         } catch (SQLException | RuntimeException e) {
             lease.close();

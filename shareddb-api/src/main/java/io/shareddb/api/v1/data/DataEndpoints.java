@@ -131,7 +131,7 @@ public final class DataEndpoints implements EndpointGroup {
                 ? new ProblemException(new Problem(
                         504,
                         "time-limit",
-                        "The statement took longer than " + options.limit().toSeconds() + " s",
+                        "The statement took longer than " + options.timeout().toSeconds() + " s",
                         "the statement was killed",
                         "Reduce the number of rows that the statement reads, for example with an index, or"
                                 + " raise timeoutSeconds."))

@@ -32,12 +32,12 @@ public final class MySqlCapabilities implements AdminCapabilities {
     }
 
     @Override
-    public Optional<BackupEngine> backups(EngineConfig config, Supplier<EngineProcess> engine) {
+    public Optional<BackupEngine> backupEngine(EngineConfig config, Supplier<EngineProcess> engine) {
         return Optional.of(new MySqlBackupEngine(config, () -> MySqlProcess.of(engine.get())));
     }
 
     @Override
-    public Optional<RestoreEngine> restores(RestoreEngine.Cluster cluster) {
+    public Optional<RestoreEngine> restoreEngine(RestoreEngine.Cluster cluster) {
         return Optional.of(new MySqlRestoreEngine(cluster));
     }
 

@@ -94,7 +94,7 @@ public final class MySqlProvider implements EngineProvider {
     }
 
     @Override
-    public Optional<ChangeDecoder> newDecoder() {
+    public Optional<ChangeDecoder> newChangeDecoder() {
         return Optional.of(new BinlogDecoder());
     }
 

@@ -50,14 +50,14 @@ public final class MySqlReplication implements EngineReplication {
         this.archive = context.archive();
         this.logLoop = context.logLoop();
         relayLoop = EventLoops.start(1, context.nodeName() + "-relay");
-        process.setCommittedPositionSource(() -> context.archive().knownPosition(process.family()));
+        process.setCommittedPositionSource(() -> context.archive().knownPosition(process.flavor()));
         relay = new RelayLink(process, context.config().relayHost(), archive, relayLoop);
         capabilities = new MySqlCapabilities(process, archive, relay.gate());
     }
 
     @Override
     public CaptureSession connect(long epoch, Consumer<Throwable> onLost) {
-        MySqlFlavor flavor = process.family();
+        MySqlFlavor flavor = process.flavor();
         EngineAccess access = process.access();
         CommitPoint committed = archive.committed();
         // The engine's initial data was validated before this node could become the leader.

@@ -71,7 +71,7 @@ final class RelayLink implements ReplicaProgress, AutoCloseable {
                 close();
                 current = new BinlogServer(
                         RelayConfig.onLoopback().withHost(bindHost),
-                        engine.family(),
+                        engine.flavor(),
                         archive,
                         this,
                         eventLoops,

@@ -40,7 +40,7 @@ public final class EngineUnderTest {
     }
 
     /** Returns the flavor of the engine under test. */
-    public static MySqlFlavor family() {
+    public static MySqlFlavor flavor() {
         return isMySql() ? new OracleMySqlFlavor() : new MariaDbFlavor();
     }
 }

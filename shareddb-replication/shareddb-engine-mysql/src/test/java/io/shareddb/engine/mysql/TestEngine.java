@@ -63,7 +63,7 @@ public final class TestEngine implements AutoCloseable {
 
     /** Returns the flavor's administration interface for this engine. */
     public MySqlAdministration administration() {
-        return process.family().administer(process.access());
+        return process.flavor().administer(process.access());
     }
 
     public Connection connectAsClient() throws SQLException {

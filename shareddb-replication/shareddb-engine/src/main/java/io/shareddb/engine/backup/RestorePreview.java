@@ -5,8 +5,8 @@ import java.util.List;
 /**
  * The changes that a restore would make now.
  *
- * @param onlyRows whether the restore is a single transaction, for which clients wait; otherwise their writes are
- *     rejected during the restore
+ * @param onlyRows whether the restore changes only rows. It then runs as one transaction, for which clients wait. Any
+ *     other restore makes the proxy reject client writes.
  * @param obstacles the problems that prevent the restore, as sentences for the user
  * @param warnings the problems that do not prevent it
  */

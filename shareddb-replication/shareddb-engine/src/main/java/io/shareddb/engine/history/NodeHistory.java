@@ -109,11 +109,11 @@ public final class NodeHistory implements AutoCloseable {
     }
 
     /**
-     * Records the origin of {@code gtid}, which a client of the local engine has just committed and which is in the
-     * log. Does not block.
+     * Records the origin of {@code transaction}, which a client of the local engine has just committed and which is in
+     * the log. Does not block.
      */
-    public void recordOrigin(TransactionId gtid, Origin origin) {
-        long seq = archive.recentSeq(gtid);
+    public void recordOrigin(TransactionId transaction, Origin origin) {
+        long seq = archive.recentSeq(transaction);
         if (seq > 0) {
             origins.record(seq, origin);
         }

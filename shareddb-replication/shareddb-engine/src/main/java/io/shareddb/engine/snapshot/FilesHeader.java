@@ -10,7 +10,7 @@ import java.util.List;
 /**
  * The header of a file snapshot.
  *
- * @param family the engine's flavor: {@code mariadb} or {@code mysql}
+ * @param family the name of the engine's {@link io.shareddb.engine.EngineFamily}
  * @param engineVersion the version of the source engine
  * @param position a lower bound of the snapshot's position, in the text format of the flavor
  * @param folders the relative paths of all directories, parents first, with {@code /} as the separator
@@ -49,8 +49,7 @@ public record FilesHeader(
     void write(DataOutputStream out) throws IOException {
         out.writeUTF(family);
         out.writeUTF(engineVersion);
-        byte[] positionBytes =
-                position.getBytes(StandardCharsets.UTF_8); // A MySQL GTID set may be too long for writeUTF.
+        byte[] positionBytes = position.getBytes(StandardCharsets.UTF_8); // A position may be too long for writeUTF.
         out.writeInt(positionBytes.length);
         out.write(positionBytes);
         out.writeInt(folders.size());

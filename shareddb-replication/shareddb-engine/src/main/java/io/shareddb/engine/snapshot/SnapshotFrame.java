@@ -37,7 +37,7 @@ public sealed interface SnapshotFrame {
     /**
      * The first frame of a snapshot.
      *
-     * @param family the engine's flavor: {@code mariadb} or {@code mysql}
+     * @param family the name of the engine's {@link io.shareddb.engine.EngineFamily}
      * @param engineVersion the version of the source engine
      * @param position the exact position of the snapshot, in the text format of the flavor
      * @param bytesEstimated the engine's estimate of the total size of all tables

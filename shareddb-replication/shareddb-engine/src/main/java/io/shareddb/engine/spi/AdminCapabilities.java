@@ -9,29 +9,31 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The family-specific parts of the admin features. Each part is optional, and the API answers with status 501 for a
- * feature whose part is missing. Thread-safe.
+ * The admin features that need direct access to the node's engine. Each one is optional, and the API answers with
+ * status 501 for a missing one. Thread-safe.
+ *
+ * <p>{@link EngineProvider} supplies the features that need no local engine, because witnesses have them too.
  */
 public interface AdminCapabilities {
     /** The capabilities of a family that supports no optional feature. */
     AdminCapabilities NONE = new AdminCapabilities() {};
 
-    /** Returns the family's part of the self-check. */
+    /** Returns the checksummer for the self-check. */
     default Optional<Checksummer> checksummer() {
         return Optional.empty();
     }
 
     /**
-     * Returns the part that writes and loads backups.
+     * Returns the writer and loader of backups.
      *
      * @param engine supplies the node's engine, and throws an exception if a backup must not use the engine now
      */
-    default Optional<BackupEngine> backups(EngineConfig config, Supplier<EngineProcess> engine) {
+    default Optional<BackupEngine> backupEngine(EngineConfig config, Supplier<EngineProcess> engine) {
         return Optional.empty();
     }
 
-    /** Returns the part that restores earlier states to {@code cluster}. */
-    default Optional<RestoreEngine> restores(RestoreEngine.Cluster cluster) {
+    /** Returns the engine-specific steps that return {@code cluster} to an earlier state. */
+    default Optional<RestoreEngine> restoreEngine(RestoreEngine.Cluster cluster) {
         return Optional.empty();
     }
 

@@ -62,7 +62,10 @@ public interface EngineProvider {
         return false;
     }
 
-    /** Returns one entry for each supported product. The log needs them to parse positions, even on a witness. */
+    /**
+     * Returns one entry for each supported product. Most providers have only one. The log needs the entries to parse
+     * positions, even on a witness.
+     */
     List<EngineFamily> families();
 
     /** Returns the port of an external engine for which the settings name none. */
@@ -102,17 +105,17 @@ public interface EngineProvider {
      * Creates the decoder for one node's log. Without a decoder, a node has no transaction history, change stream or
      * commit tokens.
      */
-    default Optional<ChangeDecoder> newDecoder() {
+    default Optional<ChangeDecoder> newChangeDecoder() {
         return Optional.empty();
     }
 
     /**
      * Stops and deletes the scratch engines that a killed operator has left in {@code parent}, and deletes all other
-     * files there. Blocks. A family with {@linkplain AdminCapabilities#backups backups} must override this method.
+     * files there. Blocks. A family with {@linkplain AdminCapabilities#backupEngine backups} must override this method.
      */
     default void deleteScratchLeftovers(Path parent) throws IOException, InterruptedException {}
 
-    /** Returns the means to undo transactions. It uses only client sessions, so it works on witnesses too. */
+    /** Returns the undo feature. An undo uses only client sessions, so it works on witnesses too. */
     default Optional<Undo> undo() {
         return Optional.empty();
     }

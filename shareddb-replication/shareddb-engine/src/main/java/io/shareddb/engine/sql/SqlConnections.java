@@ -18,7 +18,8 @@ public interface SqlConnections {
     SqlSession open(Caller caller, Options options) throws SQLException;
 
     /**
-     * Opens a session that may also send {@code BINLOG} statements. The session must never execute a caller's own SQL.
+     * Opens a session that may also replay logged changes, as an {@link Undo} does. The session must never execute a
+     * caller's own SQL.
      */
     default SqlSession openForReplay(Caller caller, Options options) throws SQLException {
         return open(caller, options);
@@ -40,9 +41,9 @@ public interface SqlConnections {
      * @param write whether the session may modify data; if false, no statement in it can
      * @param consistency the consistency level of reads, as a value of {@code shareddb_consistency}; empty for the
      *     node's default
-     * @param limit the timeout for each statement; the session is unusable after a timeout
+     * @param timeout the time limit for each statement; the session is unusable after a timeout
      */
-    record Options(String database, boolean write, String consistency, Duration limit) {
+    record Options(String database, boolean write, String consistency, Duration timeout) {
         private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
         /** Returns the options for a read-only session that sees every write that this node has acknowledged. */

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The family-specific half of the query console and the data browser. Stateless. A method with a connection blocks,
+ * The family-specific part of the query console and the data browser. Stateless. A method with a connection blocks,
  * sees only what the connection's account may see, and leaves the connection open.
  */
 public interface SqlDialect {
@@ -36,6 +36,6 @@ public interface SqlDialect {
     /** Converts a database error to a problem with a matching HTTP status. */
     ProblemException toProblem(SQLException error);
 
-    /** Throws a syntax error if a read-only session has rejected {@code sql} as a write, but it is only mistyped. */
+    /** Throws a syntax error if a read-only session has mistaken the mistyped statement {@code sql} for a write. */
     default void checkMistyped(String sql, SQLException error) {}
 }

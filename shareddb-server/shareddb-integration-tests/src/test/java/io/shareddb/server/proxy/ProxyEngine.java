@@ -67,7 +67,7 @@ final class ProxyEngine implements AutoCloseable {
                 process.access().socket(),
                 version,
                 Optional.of(process.access().account()),
-                process.family());
+                process.flavor());
     }
 
     /** Opens a connection with the operator's account. */
@@ -163,13 +163,13 @@ final class ProxyEngine implements AutoCloseable {
     }
 
     boolean isMariaDb() {
-        return process.family().name().equals("mariadb");
+        return process.flavor().name().equals("mariadb");
     }
 
     /** Returns the source from which the proxy reads client accounts. */
     EngineAccounts.Source accountSource() {
         return new EngineAccounts.Source(
-                process.access().administration(), process.family().accounts(), "127.0.0.1", Optional.empty());
+                process.access().administration(), process.flavor().accounts(), "127.0.0.1", Optional.empty());
     }
 
     private static DataSourceFactory.Connections connections(String host, int port, Credentials account) {

@@ -65,7 +65,7 @@ record NodeBackups(ManagementApi.Node node, AdminClient connections) implements 
     @Override
     public BackupEngine backupEngine() {
         return capabilities()
-                .backups(node.config().engine(), this::engine)
+                .backupEngine(node.config().engine(), this::engine)
                 .orElseThrow(() -> new ProblemException(Problem.notSupported("backup")));
     }
 
@@ -78,7 +78,7 @@ record NodeBackups(ManagementApi.Node node, AdminClient connections) implements 
                 archive(),
                 node.config().access().user());
         return capabilities()
-                .restores(cluster)
+                .restoreEngine(cluster)
                 .orElseThrow(() -> new ProblemException(Problem.notSupported("restore")));
     }
 

@@ -228,7 +228,7 @@ public final class ClusterMember implements AutoCloseable {
             role = nodeRole;
             status = new RoleStatus(nodeRole, dependencies, staleReadPolicy)::status;
         }
-        nodeHistory = openHistory(config, layout, provider.newDecoder());
+        nodeHistory = openHistory(config, layout, provider.newChangeDecoder());
         role.addListener(leaderlessTimer);
         leadership.role = role;
         // The administrator of an external engine may need its replication log.

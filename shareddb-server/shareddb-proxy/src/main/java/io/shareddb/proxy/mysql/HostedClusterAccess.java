@@ -86,9 +86,9 @@ final class HostedClusterAccess implements ClusterAccess {
                         address(engine, access),
                         server.port(),
                         access.socket(),
-                        engine.family().sessions().greetingVersion(server.version()),
+                        engine.flavor().sessions().greetingVersion(server.version()),
                         Optional.of(access.account()),
-                        engine.family())));
+                        engine.flavor())));
     }
 
     @Override
@@ -109,7 +109,7 @@ final class HostedClusterAccess implements ClusterAccess {
     Optional<EngineAccounts.Source> accounts() {
         return withEngine((engine, access) -> new EngineAccounts.Source(
                 access.administration(),
-                engine.family().accounts(),
+                engine.flavor().accounts(),
                 address(engine, access),
                 accountSyncStatement(engine)));
     }
@@ -122,7 +122,7 @@ final class HostedClusterAccess implements ClusterAccess {
         CommittedHistory history = history();
         return role().writable() || accountsSeq() <= history.appliedSeq()
                 ? Optional.empty()
-                : Optional.of(engine.family().sessions().awaitAppliedQuery(history.position(), ACCOUNT_SYNC_TIMEOUT));
+                : Optional.of(engine.flavor().sessions().awaitAppliedQuery(history.position(), ACCOUNT_SYNC_TIMEOUT));
     }
 
     private Optional<DataSource> adminDataSource() {

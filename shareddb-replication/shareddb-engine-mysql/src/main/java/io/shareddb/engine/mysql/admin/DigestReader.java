@@ -44,15 +44,15 @@ public final class DigestReader {
      */
     public static ContentDigest read(AdminSession session, Duration timeLimit, Consumer<ContentDigest> progress) {
         long deadlineNanos = System.nanoTime() + timeLimit.toNanos();
-        Map<String, Part> parts = new HashMap<>();
+        Map<String, Part> objectDigests = new HashMap<>();
         DefinitionTexts.allExceptTables(session)
-                .forEach((name, text) -> parts.put(name, Part.ofDefinition(digest(text))));
+                .forEach((name, text) -> objectDigests.put(name, Part.ofDefinition(digest(text))));
         session.rows(ACCOUNTS).forEach(row -> {
             String account = AdminSession.text(row, "name");
             List<String> grants = new ArrayList<>();
             session.rows("SHOW GRANTS FOR " + account)
                     .forEach(grant -> grants.add(grant.values().toString()));
-            parts.put("account " + account, Part.ofDefinition(digest(String.join("\n", grants))));
+            objectDigests.put("account " + account, Part.ofDefinition(digest(String.join("\n", grants))));
         });
         List<TableName> tables = Catalog.of(session).tableStatuses().stream()
                 .sorted(Comparator.comparingLong(TableStatus::dataBytes))
@@ -60,32 +60,34 @@ public final class DigestReader {
                 .filter(TableName::isBaseTable)
                 .toList();
         for (TableName table : tables) {
-            parts.put(key(table), Part.ofDefinition(digest(DefinitionTexts.ofTable(session, table))));
+            objectDigests.put(key(table), Part.ofDefinition(digest(DefinitionTexts.ofTable(session, table))));
         }
         int tablesRead = 0;
         for (TableName table : tables) {
             long remainingSeconds = (deadlineNanos - System.nanoTime()) / 1_000_000_000L;
-            if (remainingSeconds < 1 || !checksumRows(session, table, (int) remainingSeconds, parts)) {
+            if (remainingSeconds < 1 || !checksumRows(session, table, (int) remainingSeconds, objectDigests)) {
                 break;
             }
             tablesRead++;
-            progress.accept(new ContentDigest(parts, tablesRead, tables.size(), false));
+            progress.accept(new ContentDigest(objectDigests, tablesRead, tables.size(), false));
         }
-        return new ContentDigest(parts, tablesRead, tables.size(), true);
+        return new ContentDigest(objectDigests, tablesRead, tables.size(), true);
     }
 
     private static String key(TableName table) {
         return "table " + table.database() + "." + table.name();
     }
 
-    /** Adds the row count and checksum of {@code table} to {@code parts}. Returns false if a query timed out. */
+    /**
+     * Adds the row count and checksum of {@code table} to {@code objectDigests}. Returns false if a query timed out.
+     */
     private static boolean checksumRows(
-            AdminSession session, TableName table, int timeoutSeconds, Map<String, Part> parts) {
+            AdminSession session, TableName table, int timeoutSeconds, Map<String, Part> objectDigests) {
         try (Statement statement = session.connection().createStatement()) {
             statement.setQueryTimeout(timeoutSeconds);
             String count = queryLastColumn(statement, "SELECT COUNT(*) FROM " + table.quoted());
             String checksum = queryLastColumn(statement, "CHECKSUM TABLE " + table.quoted());
-            parts.computeIfPresent(key(table), (name, part) -> part.withRows(Long.parseLong(count), checksum));
+            objectDigests.computeIfPresent(key(table), (name, part) -> part.withRows(Long.parseLong(count), checksum));
             return true;
         } catch (SQLTimeoutException e) {
             return false;

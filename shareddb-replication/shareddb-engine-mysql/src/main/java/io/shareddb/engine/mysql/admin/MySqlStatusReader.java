@@ -46,7 +46,7 @@ public record MySqlStatusReader(MySqlProcess process) implements StatusReader {
     public Map<Long, ConnectionActivity> connections() {
         return read(connection -> {
             Map<Long, ConnectionActivity> byId = new HashMap<>();
-            process.family().activity().read(connection).forEach(activity -> byId.put(activity.id(), activity));
+            process.flavor().activity().read(connection).forEach(activity -> byId.put(activity.id(), activity));
             return byId;
         });
     }

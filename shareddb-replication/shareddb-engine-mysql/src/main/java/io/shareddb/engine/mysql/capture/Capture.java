@@ -108,7 +108,7 @@ public final class Capture implements AutoCloseable {
      *     established
      */
     public CompletionStage<Void> connect(EnginePosition from) {
-        EnginePosition position = config.family().parsePosition(from.text());
+        EnginePosition position = config.flavor().parsePosition(from.text());
         loop.execute(() -> {
             capturedPosition = position;
             connectNow(position);
@@ -128,7 +128,7 @@ public final class Capture implements AutoCloseable {
             return CompletableFuture.failedFuture(new IllegalStateException("the capture is not connected"));
         }
         return writer.open(new OpenEpochRequest(
-                term, config.clock().millis(), config.family().name(), leader, engineVersion, base, newFormat));
+                term, config.clock().millis(), config.flavor().name(), leader, engineVersion, base, newFormat));
     }
 
     /** Returns the latencies of the stages of a commit. */
@@ -176,7 +176,7 @@ public final class Capture implements AutoCloseable {
             return;
         }
         engineVersion = session.greeting().serverVersion();
-        CaptureDialect dialect = config.family().capture();
+        CaptureDialect dialect = config.flavor().capture();
         connectionCount++;
         CaptureStream stream = new CaptureStream(
                 connectionCount, new StreamListener(), channel, dialect.framer(from), config.clock(), timings);

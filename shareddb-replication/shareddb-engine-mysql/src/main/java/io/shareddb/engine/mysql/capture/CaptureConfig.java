@@ -12,7 +12,7 @@ import java.util.List;
 /**
  * The configuration of a {@link Capture}.
  *
- * @param family the engine's flavor
+ * @param flavor the engine's flavor
  * @param addresses the engine's addresses, in the order in which they are tried
  * @param account an account with replication privileges
  * @param heartbeat the interval at which an idle engine sends heartbeats; the connection times out after five intervals
@@ -21,7 +21,7 @@ import java.util.List;
  * @param clock the source of transaction timestamps
  */
 public record CaptureConfig(
-        MySqlFlavor family,
+        MySqlFlavor flavor,
         List<SocketAddress> addresses,
         Credentials account,
         Duration heartbeat,

@@ -222,8 +222,10 @@ public final class Catalog<E extends Exception> {
         Map<String, List<Row>> partsByIndex = query(sql, database, table).stream()
                 .collect(Collectors.groupingBy(row -> row.text(0), LinkedHashMap::new, Collectors.toList()));
         return partsByIndex.values().stream()
-                .map(parts -> new Index(
-                        parts.get(0).text(0), texts(parts, 2), parts.get(0).number(1) == 0))
+                .map(indexRows -> new Index(
+                        indexRows.get(0).text(0),
+                        texts(indexRows, 2),
+                        indexRows.get(0).number(1) == 0))
                 .toList();
     }
 
@@ -244,21 +246,21 @@ public final class Catalog<E extends Exception> {
         String keysSql = "SELECT constraint_schema, table_name, constraint_name, unique_constraint_schema,"
                 + " referenced_table_name, delete_rule, update_rule FROM information_schema.referential_constraints"
                 + " WHERE " + condition;
-        String partsSql = "SELECT column_name, referenced_column_name FROM information_schema.key_column_usage"
+        String columnsSql = "SELECT column_name, referenced_column_name FROM information_schema.key_column_usage"
                 + WHERE_TABLE + " AND constraint_name=? AND referenced_column_name IS NOT NULL"
                 + " ORDER BY ordinal_position";
         List<ForeignKey> keys = new ArrayList<>();
         for (Row key : query(keysSql, parameters)) {
-            List<Row> parts = query(partsSql, key.text(0), key.text(1), key.text(2));
-            if (!parts.isEmpty()) { // Otherwise the key was just dropped, or the account may not see its columns.
+            List<Row> columnPairs = query(columnsSql, key.text(0), key.text(1), key.text(2));
+            if (!columnPairs.isEmpty()) { // Otherwise the key was just dropped, or the account may not see its columns.
                 keys.add(new ForeignKey(
                         key.text(0),
                         key.text(1),
                         key.text(2),
-                        texts(parts, 0),
+                        texts(columnPairs, 0),
                         key.text(3),
                         key.text(4),
-                        texts(parts, 1),
+                        texts(columnPairs, 1),
                         key.text(5),
                         key.text(6)));
             }
@@ -324,10 +326,10 @@ public final class Catalog<E extends Exception> {
 
     /** Replaces each {@code ?} with a string literal, for the operator's own sessions. */
     private static String bind(String sql, String... parameters) {
-        String[] parts = sql.split("\\?", parameters.length + 1);
-        StringBuilder bound = new StringBuilder(parts[0]);
+        String[] fragments = sql.split("\\?", parameters.length + 1);
+        StringBuilder bound = new StringBuilder(fragments[0]);
         for (int i = 0; i < parameters.length; i++) {
-            bound.append(Quoting.string(parameters[i])).append(parts[i + 1]);
+            bound.append(Quoting.string(parameters[i])).append(fragments[i + 1]);
         }
         return bound.toString();
     }

@@ -31,7 +31,7 @@ public record MySqlChecksummer(MySqlProcess process, LogArchive archive, RelayGa
 
     @Override
     public ConsistentRead connect() throws IOException {
-        return new ReadView(process.family(), process.access(), archive, gate);
+        return new ReadView(process.flavor(), process.access(), archive, gate);
     }
 
     @Override

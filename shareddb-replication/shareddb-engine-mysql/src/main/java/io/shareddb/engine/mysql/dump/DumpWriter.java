@@ -61,7 +61,7 @@ public final class DumpWriter implements SnapshotSink {
             MySqlProcess engine, Destination destination, TaskContext taskContext, DoubleConsumer progress)
             throws IOException {
         if (!(engine.administer().snapshotSource() instanceof SqlSnapshotSource source)) {
-            throw new EngineException(engine.family().product() + " cannot be read as SQL");
+            throw new EngineException(engine.flavor().product() + " cannot be read as SQL");
         }
         DumpWriter writer = new DumpWriter(engine.access(), destination, taskContext, progress);
         EnginePosition position = source.copyTo(writer);

@@ -485,7 +485,7 @@ public final class ExternalEngine implements MySqlProcess {
     }
 
     @Override
-    public MySqlFlavor family() {
+    public MySqlFlavor flavor() {
         return dialect.flavor();
     }
 

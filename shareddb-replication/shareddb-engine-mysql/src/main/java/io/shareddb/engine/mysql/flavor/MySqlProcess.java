@@ -1,6 +1,7 @@
 package io.shareddb.engine.mysql.flavor;
 
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.EngineFamily;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.log.position.EnginePosition;
 import java.util.function.Supplier;
@@ -52,11 +53,15 @@ public interface MySqlProcess extends EngineProcess {
     default void syncDdl() {}
 
     /** Returns the server's flavor, which supplies its dialects. */
+    MySqlFlavor flavor();
+
     @Override
-    MySqlFlavor family();
+    default EngineFamily family() {
+        return flavor();
+    }
 
     @Override
     default MySqlAdministration administer() {
-        return family().administer(access());
+        return flavor().administer(access());
     }
 }

@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
  * Stateless.
  */
 public final class TransactionSummary {
-    private static final int MAX_PARTS = 5;
+    private static final int MAX_DESCRIPTIONS = 5;
 
     /** The size of the table ID and the flags, which precede the database name in a table map event. */
     private static final int TABLE_MAP_HEADER_BYTES = 8;
@@ -49,29 +49,31 @@ public final class TransactionSummary {
      * file I/O.
      */
     public static String contentOf(TransactionRecord transaction) {
-        Set<String> parts = new LinkedHashSet<>();
+        Set<String> descriptions = new LinkedHashSet<>();
         Iterator<ByteBuffer> chunks = transaction.events();
         if (chunks.hasNext()) {
             try {
-                read(new EventCursor(chunks.next()), parts);
+                read(new EventCursor(chunks.next()), descriptions);
             } catch (MalformedPacketException | IndexOutOfBoundsException e) {
-                parts.add("events of an unknown format");
+                descriptions.add("events of an unknown format");
             }
         }
-        return String.join(", ", parts);
+        return String.join(", ", descriptions);
     }
 
-    private static void read(EventCursor events, Set<String> parts) {
+    private static void read(EventCursor events, Set<String> descriptions) {
         Map<Long, String> tables = new HashMap<>();
-        while (parts.size() < MAX_PARTS && events.next()) {
+        while (descriptions.size() < MAX_DESCRIPTIONS && events.next()) {
             ByteBuf event = events.view();
             switch (events.type()) {
                 case EventType.TABLE_MAP -> tables.put(tableId(event), readTableName(event));
-                case EventType.WRITE_ROWS, EventType.WRITE_ROWS_V1 -> parts.add("INSERT " + tableOf(event, tables));
+                case EventType.WRITE_ROWS, EventType.WRITE_ROWS_V1 ->
+                    descriptions.add("INSERT " + tableOf(event, tables));
                 case EventType.UPDATE_ROWS, EventType.UPDATE_ROWS_V1, EventType.PARTIAL_UPDATE_ROWS ->
-                    parts.add("UPDATE " + tableOf(event, tables));
-                case EventType.DELETE_ROWS, EventType.DELETE_ROWS_V1 -> parts.add("DELETE " + tableOf(event, tables));
-                case EventType.QUERY -> addStatement(QueryEvent.read(event, Checksum.NONE), parts);
+                    descriptions.add("UPDATE " + tableOf(event, tables));
+                case EventType.DELETE_ROWS, EventType.DELETE_ROWS_V1 ->
+                    descriptions.add("DELETE " + tableOf(event, tables));
+                case EventType.QUERY -> addStatement(QueryEvent.read(event, Checksum.NONE), descriptions);
                 default -> {}
             }
         }
@@ -101,11 +103,11 @@ public final class TransactionSummary {
         return name;
     }
 
-    private static void addStatement(QueryEvent query, Set<String> parts) {
+    private static void addStatement(QueryEvent query, Set<String> descriptions) {
         Matcher keywords = LEADING_KEYWORDS.matcher(query.text().toString(StandardCharsets.UTF_8));
         String kind = keywords.lookingAt() ? keywords.group(1) : "a statement";
         if (!kind.equals("BEGIN") && !kind.equals("COMMIT")) {
-            parts.add(kind + (query.database().isEmpty() ? "" : " in " + query.database()));
+            descriptions.add(kind + (query.database().isEmpty() ? "" : " in " + query.database()));
         }
     }
 }

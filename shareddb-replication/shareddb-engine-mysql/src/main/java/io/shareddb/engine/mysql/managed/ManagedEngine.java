@@ -70,7 +70,7 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
     private final ManagedEngineConfig config;
     private final ManagedData data;
     private final EngineProgram program;
-    private final MySqlFlavor family;
+    private final MySqlFlavor flavor;
     private final ManagedFileSnapshots snapshots;
     private final PowerLossCheck powerLoss; // guarded by this
     private final LastGoodOptions lastGoodOptions; // guarded by this
@@ -91,15 +91,15 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
     public ManagedEngine(ManagedEngineConfig config) {
         this.config = config;
         this.program = EngineProgram.of(config.binaries().product());
-        this.family = program.flavor();
-        this.committed = () -> family.parsePosition("");
+        this.flavor = program.flavor();
+        this.committed = () -> flavor.parsePosition("");
         this.data = new ManagedData(config.directory().resolve("data"), config.cache(), config.binaries());
         this.powerLoss = new PowerLossCheck(config.directory().resolve("engine.boot"), data.path(), MachineBoot.id());
         this.lastGoodOptions = new LastGoodOptions(config);
         this.snapshots = new ManagedFileSnapshots(
                 config.directory(),
                 data.path(),
-                family,
+                flavor,
                 config.binaries().version().toString(),
                 this::access,
                 this::replaceData);
@@ -415,8 +415,8 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
     }
 
     @Override
-    public MySqlFlavor family() {
-        return family;
+    public MySqlFlavor flavor() {
+        return flavor;
     }
 
     @Override

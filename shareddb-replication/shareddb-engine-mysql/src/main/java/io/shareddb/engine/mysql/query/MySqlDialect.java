@@ -123,10 +123,10 @@ public final class MySqlDialect implements SqlDialect {
     }
 
     private static TableStructure.Index toIndex(Catalog.Index index) {
-        List<String> parts = index.columns().stream()
+        List<String> keyColumns = index.columns().stream()
                 .map(column -> column.isEmpty() ? "(expression)" : column)
                 .toList();
-        return new TableStructure.Index(index.name(), parts, index.unique());
+        return new TableStructure.Index(index.name(), keyColumns, index.unique());
     }
 
     @Override

@@ -119,7 +119,7 @@ public final class BinlogServer implements AutoCloseable {
     }
 
     /** Returns whether the binlog is being streamed to an engine. */
-    public synchronized boolean isStreaming() {
+    synchronized boolean isStreaming() {
         return current != null;
     }
 

@@ -40,7 +40,7 @@ final class LogInverse implements TransactionDecoder.Listener, AutoCloseable {
             "(?i)(?:(?:CREATE|ALTER|DROP|RENAME) (?:USER|ROLE)|GRANT|REVOKE|SET PASSWORD|FLUSH|ANALYZE|OPTIMIZE)\\s"
                     + "|CREATE (?:DATABASE IF NOT EXISTS shareddb$|TABLE IF NOT EXISTS shareddb\\.)");
 
-    private final RestorePlan plan;
+    private final RestoreDiff diff;
     private final TaskContext taskContext;
     private final CascadeDetector cascades;
     private final Spool images; // i32 slot | i32 length | values
@@ -54,10 +54,10 @@ final class LogInverse implements TransactionDecoder.Listener, AutoCloseable {
     private record RestoredTable(
             SchemaObject table, int number, PrimaryKey key, LoggedColumns columns, LongStream.Builder offsets) {}
 
-    LogInverse(RestorePlan plan, TaskContext taskContext) {
-        this.plan = plan;
+    LogInverse(RestoreDiff diff, TaskContext taskContext) {
+        this.diff = diff;
         this.taskContext = taskContext;
-        this.cascades = new CascadeDetector(plan.live());
+        this.cascades = new CascadeDetector(diff.live());
         this.images = new Spool(taskContext.directory());
         this.digest = Sha256.newDigest();
     }
@@ -90,12 +90,12 @@ final class LogInverse implements TransactionDecoder.Listener, AutoCloseable {
     private LoggedTable loggedTable(TableMapEvent logged) {
         return new LoggedTable(
                 cascades.forTable(logged),
-                plan.affectedTables().stream()
+                diff.affectedTables().stream()
                         .filter(table -> table.database().equals(logged.database())
                                 && table.name().equals(logged.table()))
                         .findFirst()
                         .map(table -> {
-                            PrimaryKey key = PrimaryKey.of(table, plan.live().tableCopy(table))
+                            PrimaryKey key = PrimaryKey.of(table, diff.live().tableCopy(table))
                                     .orElseThrow(() ->
                                             new NotInvertibleException("the " + table.label() + " cannot be patched"));
                             return new RestoredTable(
@@ -142,7 +142,7 @@ final class LogInverse implements TransactionDecoder.Listener, AutoCloseable {
     /** Returns the triggers of the tables that have changed so far. */
     List<SchemaObject> triggers() {
         return restoredTables().stream()
-                .flatMap(table -> plan.live().triggers(table.table()).stream())
+                .flatMap(table -> diff.live().triggers(table.table()).stream())
                 .toList();
     }
 

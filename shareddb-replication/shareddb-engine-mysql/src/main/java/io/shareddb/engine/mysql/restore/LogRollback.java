@@ -37,7 +37,7 @@ final class LogRollback implements RestoreEngine.Plan {
     private final RestoreTarget target;
     private final TransactionArchive archive;
     private final TaskContext taskContext;
-    private final RestorePlan plan;
+    private final RestoreDiff diff;
     private long readSeq;
     private long readBytes;
 
@@ -48,12 +48,12 @@ final class LogRollback implements RestoreEngine.Plan {
         this.taskContext = taskContext;
         this.readSeq = seq;
         Schema schema = Schema.read(target.engine().administration(), scope::includesDatabase);
-        this.plan = new RestorePlan(schema, schema, scope);
+        this.diff = new RestoreDiff(schema, schema, scope);
     }
 
     @Override
     public RestorePreview preview() throws IOException {
-        try (LogInverse inverse = new LogInverse(plan, taskContext);
+        try (LogInverse inverse = new LogInverse(diff, taskContext);
                 RowPatch patch = new RowPatch(taskContext, false);
                 BulkConnection live = RowScan.prepare(BulkConnection.open(target.engine()))) {
             readToEnd(inverse);
@@ -65,7 +65,7 @@ final class LogRollback implements RestoreEngine.Plan {
 
     @Override
     public RestoreResult apply(TaskContext.Listener beforeCommit) throws IOException {
-        try (LogInverse inverse = new LogInverse(plan, taskContext);
+        try (LogInverse inverse = new LogInverse(diff, taskContext);
                 RowPatch patch = new RowPatch(taskContext, true)) {
             readToEnd(inverse); // reads most of the log while clients can still write
             return RestoreTransaction.run(
@@ -85,7 +85,7 @@ final class LogRollback implements RestoreEngine.Plan {
             transaction.beginJournal();
             transaction.closeFence();
         }
-        transaction.lock(plan);
+        transaction.lock(diff);
         readToEnd(inverse);
         checks(inverse).throwIfBlocked();
         List<SchemaObject> triggers = inverse.triggers();
@@ -103,7 +103,7 @@ final class LogRollback implements RestoreEngine.Plan {
 
     private RestoreChecks checks(LogInverse inverse) {
         return RestoreChecks.of(
-                plan, inverse.triggers(), Account.listAll(target.engine().administration()), target.policy());
+                diff, inverse.triggers(), Account.listAll(target.engine().administration()), target.policy());
     }
 
     /**

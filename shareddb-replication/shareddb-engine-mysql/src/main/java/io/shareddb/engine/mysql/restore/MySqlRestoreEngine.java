@@ -40,6 +40,6 @@ public record MySqlRestoreEngine(Cluster cluster) implements RestoreEngine {
 
     private RestoreTarget target() {
         MySqlProcess engine = MySqlProcess.of(cluster.engine().get());
-        return new RestoreTarget(engine.access(), engine.family().statements(), cluster);
+        return new RestoreTarget(engine.access(), engine.flavor().statements(), cluster);
     }
 }

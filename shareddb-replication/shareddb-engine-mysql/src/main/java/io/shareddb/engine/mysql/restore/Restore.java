@@ -39,14 +39,14 @@ final class Restore implements RestoreEngine.Plan {
 
     @Override
     public RestorePreview preview() throws IOException {
-        RestorePlan plan = plan();
-        boolean onlyRows = plan.changesOnlyRows();
+        RestoreDiff diff = compareSchemas();
+        boolean onlyRows = diff.changesOnlyRows();
         try (BulkConnection live = RowScan.prepare(BulkConnection.open(target.engine()));
                 BulkConnection sourceRows = RowScan.prepare(BulkConnection.open(source));
                 RowPatch patch = new RowPatch(taskContext, false)) {
-            plan.compareRows(live, sourceRows, patch, taskContext);
+            diff.compareRows(live, sourceRows, patch, taskContext);
         }
-        return checks(plan).toPreview(plan.tables(), plan.schemaChanges(), onlyRows);
+        return checks(diff).toPreview(diff.tables(), diff.schemaChanges(), onlyRows);
     }
 
     @Override
@@ -54,47 +54,47 @@ final class Restore implements RestoreEngine.Plan {
         return RestoreTransaction.run(target, taskContext, beforeCommit, transaction -> {
             try (BulkConnection sourceRows = RowScan.prepare(BulkConnection.open(source));
                     RowPatch patch = new RowPatch(taskContext, true)) {
-                RestorePlan plan = validate(plan());
-                if (!plan.changesOnlyRows()) {
-                    return applySteps(plan, transaction, sourceRows, patch);
+                RestoreDiff diff = validate(compareSchemas());
+                if (!diff.changesOnlyRows()) {
+                    return applySteps(diff, transaction, sourceRows, patch);
                 }
-                transaction.lock(plan);
-                plan.compareRows(transaction.session(), sourceRows, patch, taskContext);
+                transaction.lock(diff);
+                diff.compareRows(transaction.session(), sourceRows, patch, taskContext);
                 patch.apply(transaction.session());
-                return transaction.commit(List.of(), plan.tables(), List.of());
+                return transaction.commit(List.of(), diff.tables(), List.of());
             }
         });
     }
 
     private RestoreResult applySteps(
-            RestorePlan initialPlan, RestoreTransaction transaction, BulkConnection sourceRows, RowPatch patch)
+            RestoreDiff initialPlan, RestoreTransaction transaction, BulkConnection sourceRows, RowPatch patch)
             throws IOException {
         try (BulkConnection stagingSession = target.openStagingSession()) {
             Staging staging = new Staging(stagingSession, sourceRows, transaction.beginJournal(), taskContext);
             staging.stage(initialPlan); // the longest phase, so it runs while clients can still write
             transaction.closeFence();
-            RestorePlan plan = plan();
-            transaction.lock(plan);
-            plan.compareRows(transaction.session(), sourceRows, patch, taskContext);
-            staging.stage(validate(plan));
-            transaction.dropTriggers(plan.triggersToDrop());
+            RestoreDiff diff = compareSchemas();
+            transaction.lock(diff);
+            diff.compareRows(transaction.session(), sourceRows, patch, taskContext);
+            staging.stage(validate(diff));
+            transaction.dropTriggers(diff.triggersToDrop());
             patch.apply(transaction.session());
-            return transaction.commit(plan.steps(staging, this::adapt), plan.tables(), plan.schemaChanges());
+            return transaction.commit(diff.steps(staging, this::adapt), diff.tables(), diff.schemaChanges());
         }
     }
 
-    private RestorePlan plan() {
-        return new RestorePlan(
+    private RestoreDiff compareSchemas() {
+        return new RestoreDiff(
                 Schema.read(target.engine().administration(), scope::includesDatabase), sourceSchema, scope);
     }
 
-    private RestorePlan validate(RestorePlan plan) {
-        checks(plan).throwIfBlocked();
-        return plan;
+    private RestoreDiff validate(RestoreDiff diff) {
+        checks(diff).throwIfBlocked();
+        return diff;
     }
 
-    private RestoreChecks checks(RestorePlan plan) {
-        return RestoreChecks.of(plan, plan.created().stream().map(this::adapt).toList(), accounts, target.policy());
+    private RestoreChecks checks(RestoreDiff diff) {
+        return RestoreChecks.of(diff, diff.created().stream().map(this::adapt).toList(), accounts, target.policy());
     }
 
     private SchemaObject adapt(SchemaObject object) {

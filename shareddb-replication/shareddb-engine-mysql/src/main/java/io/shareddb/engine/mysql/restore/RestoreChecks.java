@@ -35,45 +35,45 @@ record RestoreChecks(List<String> obstacles, List<String> warnings) {
     private static final Pattern LOST_CHARACTER = Pattern.compile("` (?:enum|set)\\([^)\\n]*\\?| DEFAULT '[^'\\n]*\\?");
 
     /**
-     * Runs all checks for {@code plan}.
+     * Runs all checks for {@code diff}.
      *
      * @param created the objects as they will be created on the cluster
      */
     static RestoreChecks of(
-            RestorePlan plan, List<SchemaObject> created, List<Account> accounts, StatementPolicy policy) {
+            RestoreDiff diff, List<SchemaObject> created, List<Account> accounts, StatementPolicy policy) {
         RestoreChecks checks = new RestoreChecks(new ArrayList<>(), new ArrayList<>());
-        for (String name : plan.scope().only()) {
-            if (plan.source().objects().stream().noneMatch(object -> RestoreScope.matches(name, object))) {
+        for (String name : diff.scope().only()) {
+            if (diff.source().objects().stream().noneMatch(object -> RestoreScope.matches(name, object))) {
                 checks.obstacles.add("The source has no database or table " + name + " that can be restored.");
             }
         }
         Map<SchemaObject, List<ForeignKey>> liveKeys = new LinkedHashMap<>();
-        plan.live()
+        diff.live()
                 .objects(Kind.TABLE)
                 .forEach(table -> liveKeys.put(table, table.definition().foreignKeys()));
         for (SchemaObject object : created) {
             checks.checkDefinition(object, accounts, policy);
             if (object.kind() == Kind.TRIGGER) {
-                checks.checkTrigger(object, plan);
+                checks.checkTrigger(object, diff);
             } else if (object.kind() == Kind.TABLE) {
-                checks.checkTable(object, plan, liveKeys);
+                checks.checkTable(object, diff, liveKeys);
             }
             Optional<Account> original =
-                    plan.source().find(object).map(SchemaObject::sql).flatMap(Account::definerOf);
+                    diff.source().find(object).map(SchemaObject::sql).flatMap(Account::definerOf);
             Account.definerOf(object.sql())
                     .filter(definer -> !original.equals(Optional.of(definer)))
                     .ifPresent(definer ->
                             checks.warnings.add("Objects whose definer does not exist in this cluster get the definer "
                                     + definer.quoted() + "."));
         }
-        plan.created().stream()
+        diff.created().stream()
                 .filter(SchemaObject::hasUnknownState)
                 .forEach(event -> checks.warnings.add("The " + event.label() + " is restored in the disabled state."));
-        plan.source().objects().stream()
-                .filter(view -> view.isInvalidView() && plan.scope().includes(view))
+        diff.source().objects().stream()
+                .filter(view -> view.isInvalidView() && diff.scope().includes(view))
                 .forEach(view ->
                         checks.warnings.add("The " + view.label() + " is invalid in the source, and is not restored."));
-        checks.checkForeignKeys(plan, liveKeys);
+        checks.checkForeignKeys(diff, liveKeys);
         return new RestoreChecks(
                 checks.obstacles.stream().distinct().toList(),
                 checks.warnings.stream().distinct().toList());
@@ -99,15 +99,15 @@ record RestoreChecks(List<String> obstacles, List<String> warnings) {
                         "The " + object.label() + " uses " + refusal.statement() + ": " + refusal.reason() + "."));
     }
 
-    private void checkTrigger(SchemaObject trigger, RestorePlan plan) {
-        plan.live()
+    private void checkTrigger(SchemaObject trigger, RestoreDiff diff) {
+        diff.live()
                 .find(trigger)
-                .filter(existing -> !plan.scope().includes(existing))
+                .filter(existing -> !diff.scope().includes(existing))
                 .ifPresent(present -> obstacles.add("The " + trigger.label() + " belongs to the table "
                         + present.table() + " now. Drop it there first."));
         SchemaObject table = new SchemaObject(Kind.TABLE, trigger.database(), trigger.table(), "", "", "");
         String columns =
-                plan.source().find(table).orElse(table).sql().toLowerCase(Locale.ROOT) + "`row_start``row_end`";
+                diff.source().find(table).orElse(table).sql().toLowerCase(Locale.ROOT) + "`row_start``row_end`";
         ROW_COLUMN
                 .matcher(withoutStringsAndComments(
                         trigger.sql(), !trigger.settings().contains("NO_BACKSLASH_ESCAPES")))
@@ -134,7 +134,7 @@ record RestoreChecks(List<String> obstacles, List<String> warnings) {
         return code.append(sql, copied, sql.length()).toString();
     }
 
-    private void checkTable(SchemaObject table, RestorePlan plan, Map<SchemaObject, List<ForeignKey>> liveKeys) {
+    private void checkTable(SchemaObject table, RestoreDiff diff, Map<SchemaObject, List<ForeignKey>> liveKeys) {
         if (LOST_CHARACTER.matcher(table.sql()).find()) {
             warnings.add("The " + table.label()
                     + " has a question mark in a label or a default. If that was an emoji, correct it with"
@@ -144,7 +144,7 @@ record RestoreChecks(List<String> obstacles, List<String> warnings) {
             liveKeys.forEach((other, keys) -> {
                 if (other.database().equals(table.database())
                         && keys.stream().anyMatch(used -> used.name().equals(key.name()))
-                        && !plan.dropped().contains(other)) {
+                        && !diff.dropped().contains(other)) {
                     obstacles.add("The " + table.label() + " needs the name of the foreign key "
                             + Quoting.identifier(key.name()) + " of the " + other.label() + ". Drop it there first.");
                 }
@@ -152,13 +152,13 @@ record RestoreChecks(List<String> obstacles, List<String> warnings) {
         }
     }
 
-    private void checkForeignKeys(RestorePlan plan, Map<SchemaObject, List<ForeignKey>> liveKeys) {
-        Set<SchemaObject> inside = new LinkedHashSet<>(plan.affectedTables());
+    private void checkForeignKeys(RestoreDiff diff, Map<SchemaObject, List<ForeignKey>> liveKeys) {
+        Set<SchemaObject> inside = new LinkedHashSet<>(diff.affectedTables());
         Map<SchemaObject, List<ForeignKey>> outside = new LinkedHashMap<>(liveKeys);
         outside.keySet().removeAll(inside);
         for (SchemaObject table : inside) {
             boolean redefined =
-                    plan.source().find(table).filter(table::hasSameDdl).isEmpty();
+                    diff.source().find(table).filter(table::hasSameDdl).isEmpty();
             List<ForeignKey> keys = table.definition().foreignKeys();
             outside.forEach((other, otherKeys) -> {
                 if (redefined && references(otherKeys, table)) {

@@ -81,17 +81,17 @@ final class RestoreTransaction {
         target.fence().setApplying(true);
     }
 
-    /** Locks the tables of {@code plan}, which waits for open transactions, and checks that the schema is unchanged. */
-    void lock(RestorePlan plan) throws IOException {
+    /** Locks the tables of {@code diff}, which waits for open transactions, and checks that the schema is unchanged. */
+    void lock(RestoreDiff diff) throws IOException {
 
-        List<String> tables = new ArrayList<>(plan.namesToLock());
+        List<String> tables = new ArrayList<>(diff.namesToLock());
         if (journaled) {
             tables.add(RestoreJournal.TABLE);
         }
         if (!tables.isEmpty()) {
             awaitLocks(("LOCK TABLES " + String.join(" WRITE, ", tables) + " WRITE").getBytes(StandardCharsets.UTF_8));
         }
-        if (!plan.live().isCurrent(target.engine().administration(), plan.affectedTables())) {
+        if (!diff.live().isCurrent(target.engine().administration(), diff.affectedTables())) {
             throw new EngineException("the schema changed while the restore waited for its tables; try again");
         }
         undoSeq = target.committedSeq();

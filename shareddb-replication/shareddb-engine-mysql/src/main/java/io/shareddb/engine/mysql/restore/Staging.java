@@ -47,25 +47,25 @@ final class Staging {
         this.taskContext = taskContext;
     }
 
-    /** Copies the tables that {@code plan} creates, skipping those that have already been copied. */
-    void stage(RestorePlan plan) throws IOException {
-        for (SchemaObject table : plan.created(Kind.TABLE)) {
-            if (plan.isStaged(table) && createdIds.add(table.id())) {
-                createSequences(table, plan);
-                copy(table, plan.source().tableCopy(table));
+    /** Copies the tables that {@code diff} creates, skipping those that have already been copied. */
+    void stage(RestoreDiff diff) throws IOException {
+        for (SchemaObject table : diff.created(Kind.TABLE)) {
+            if (diff.isStaged(table) && createdIds.add(table.id())) {
+                createSequences(table, diff);
+                copy(table, diff.source().tableCopy(table));
             }
         }
     }
 
     /** Creates the sequences that the column defaults of {@code table} refer to. They must exist before the table. */
-    private void createSequences(SchemaObject table, RestorePlan plan) throws IOException {
-        for (SchemaObject sequence : plan.created(Kind.SEQUENCE)) {
+    private void createSequences(SchemaObject table, RestoreDiff diff) throws IOException {
+        for (SchemaObject sequence : diff.created(Kind.SEQUENCE)) {
             if (table.sql().contains(sequence.quoted())) {
-                Stream<SchemaObject> database = plan.created(Kind.DATABASE).stream()
+                Stream<SchemaObject> database = diff.created(Kind.DATABASE).stream()
                         .filter(candidate -> candidate.database().equals(sequence.database()));
                 for (SchemaObject dependency :
                         Stream.concat(database, Stream.of(sequence)).toList()) {
-                    if (plan.live().find(dependency).isEmpty() && createdIds.add(dependency.id())) {
+                    if (diff.live().find(dependency).isEmpty() && createdIds.add(dependency.id())) {
                         journal.addUndo(List.of(RestoreStep.drop(dependency)));
                         RestoreStep.create(dependency).execute(session);
                     }

@@ -124,7 +124,7 @@ public final class ScratchEngine implements AutoCloseable {
     }
 
     MySqlFlavor flavor() {
-        return engine.family();
+        return engine.flavor();
     }
 
     /** Creates an account with a random password and grants it {@code privileges} on all non-system databases. */

@@ -17,7 +17,7 @@ public final class Grants {
             + "|REPLICATION|ADMIN|MONITOR|REPLAY|USER|TABLESPACE|DATABASES|SCHEMAS)\\b");
     private static final String MISPLACED_PRIVILEGE_ERROR = "SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO=1221,"
             + " MESSAGE_TEXT='Incorrect usage of DB GRANT and GLOBAL PRIVILEGES'";
-    private static final int MAX_PARTS = 100;
+    private static final int MAX_CONCAT_ARGUMENTS = 100;
     private static final String HOST = "SUBSTRING_INDEX(CURRENT_USER(),'@',-1)";
     private static final String USER = "LEFT(CURRENT_USER(),CHAR_LENGTH(CURRENT_USER())-CHAR_LENGTH(" + HOST + ")-1)";
     private static final String ACCOUNT = quoted(USER) + ",'@'," + quoted(HOST);
@@ -124,18 +124,18 @@ public final class Grants {
     }
 
     private static String toDynamicSql(StatementTokens tokens, int begin, int end, UnaryOperator<String> toLiteral) {
-        List<String> parts = new ArrayList<>();
+        List<String> concatArguments = new ArrayList<>();
         int from = begin;
         for (int index = begin; index < end; index++) {
             if (tokens.is(index, "CURRENT_USER") || tokens.is(index, "CURRENT_ROLE")) {
-                parts.add(toLiteral.apply(tokens.text(from, index) + " "));
-                parts.add(tokens.is(index, "CURRENT_USER") ? ACCOUNT : ROLE);
-                TextTooLargeException.check(parts.size(), MAX_PARTS, "accounts");
+                concatArguments.add(toLiteral.apply(tokens.text(from, index) + " "));
+                concatArguments.add(tokens.is(index, "CURRENT_USER") ? ACCOUNT : ROLE);
+                TextTooLargeException.check(concatArguments.size(), MAX_CONCAT_ARGUMENTS, "accounts");
                 from = tokens.isSymbol(index + 1, '(') ? index + 3 : index + 1;
             }
         }
-        parts.add(toLiteral.apply(" " + tokens.text(from, end)));
-        return "EXECUTE IMMEDIATE CONCAT(" + String.join(",", parts) + ")";
+        concatArguments.add(toLiteral.apply(" " + tokens.text(from, end)));
+        return "EXECUTE IMMEDIATE CONCAT(" + String.join(",", concatArguments) + ")";
     }
 
     private static String quoted(String name) {

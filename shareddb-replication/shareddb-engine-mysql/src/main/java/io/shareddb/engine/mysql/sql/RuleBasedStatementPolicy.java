@@ -441,7 +441,7 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
          */
         private String readTarget() {
             String name = "";
-            int parts = 0;
+            int identifierCount = 0;
             boolean system = false;
             boolean notSystemVariable = false; // True for a user variable or a column of NEW.
             for (tokens.advance(); !tokens.isSymbol('='); tokens.advance()) {
@@ -449,7 +449,7 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
                 switch (tokens.kind()) {
                     case WORD, NAME, STRING -> {
                         name = tokens.upperName();
-                        parts++;
+                        identifierCount++;
                     }
                     case USER_VARIABLE -> notSystemVariable = true;
                     case SYSTEM_VARIABLE -> system = true;
@@ -461,7 +461,7 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
                     }
                 }
             }
-            boolean local = parts == 1 && !system && locals.contains(name);
+            boolean local = identifierCount == 1 && !system && locals.contains(name);
             return notSystemVariable || local ? "@" : name;
         }
 

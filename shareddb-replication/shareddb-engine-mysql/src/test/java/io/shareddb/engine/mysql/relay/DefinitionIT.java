@@ -383,7 +383,7 @@ class DefinitionIT {
     void mySqlRejectsDdlThatItsBinlogCannotReproduce() throws Exception {
         try (TestEngine engine = TestEngine.started(directory)) {
             engine.administration().openForWrites();
-            DdlDialect dialect = EngineUnderTest.family().ddl();
+            DdlDialect dialect = EngineUnderTest.flavor().ddl();
             try (Connection session = engine.connectAsClient()) {
                 run(session, "SET SESSION sql_log_bin = 0", "CREATE DATABASE d", "USE d", "CREATE TABLE t (v INT)");
                 String addAutoIncrement = "ALTER TABLE t ADD id INT AUTO_INCREMENT PRIMARY KEY";
@@ -474,7 +474,7 @@ class DefinitionIT {
      */
     @Test
     void everySessionVariableIsKnown() throws Exception {
-        String resourceName = "session-variables-" + EngineUnderTest.family().name() + ".txt";
+        String resourceName = "session-variables-" + EngineUnderTest.flavor().name() + ".txt";
         List<String> listed = new ArrayList<>();
         try (InputStream file = DefinitionIT.class.getResourceAsStream(resourceName)) {
             new String(file.readAllBytes(), StandardCharsets.UTF_8)

@@ -55,7 +55,7 @@ final class ReplicationFixture implements AutoCloseable {
     Capture capture;
 
     ReplicationFixture(Path directory) {
-        this(directory, EngineUnderTest.family());
+        this(directory, EngineUnderTest.flavor());
     }
 
     /** Creates a fixture for tests that start no engine. */

@@ -124,7 +124,7 @@ class RowChangesIT {
 
     /** Checks the column types that exist in only one flavor. */
     private static void checkFlavorSpecificTypes(ReplicationFixture fixture, Connection session) throws Exception {
-        if (EngineUnderTest.family().name().toLowerCase(Locale.ROOT).contains("maria")) {
+        if (EngineUnderTest.flavor().name().toLowerCase(Locale.ROOT).contains("maria")) {
             run(session, "CREATE TABLE z (id INT PRIMARY KEY, c TEXT COMPRESSED, v VARCHAR(3000) COMPRESSED)");
             run(session, "INSERT INTO z VALUES (1, REPEAT('long ', 1000), 'short')");
             assertThat(TransactionDecoder.changes(lastTransaction(fixture), 0, 1, Long.MAX_VALUE)

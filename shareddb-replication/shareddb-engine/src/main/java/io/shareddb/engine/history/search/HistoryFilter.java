@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  *
  * @param table a changed table, as {@code database.table}
  * @param kind the kind of change
- * @param text a case-insensitive substring of the GTID, of a statement or of a table name
+ * @param text a case-insensitive substring of the transaction id, of a statement or of a table name
  * @param key the primary key of a changed row of {@code table}, with its values joined by commas
  */
 public record HistoryFilter(Optional<String> table, Optional<Kind> kind, Optional<String> text, Optional<String> key) {

@@ -83,11 +83,11 @@ final class IndexTerms {
     }
 
     /** Computes an FNV-1a hash, folded to 48 bits. */
-    private static long hash(String... parts) {
+    private static long hash(String... texts) {
         long hash = FNV_BASIS;
-        for (String part : parts) {
-            for (int i = 0; i < part.length(); i++) {
-                hash = (hash ^ part.charAt(i)) * FNV_PRIME;
+        for (String text : texts) {
+            for (int i = 0; i < text.length(); i++) {
+                hash = (hash ^ text.charAt(i)) * FNV_PRIME;
             }
             hash *= FNV_PRIME;
         }

@@ -57,7 +57,7 @@ final class ProxySqlSession implements SqlSession {
         this.onClose = onClose;
         this.writable = options.write();
         this.connectionId = connection.unwrap(JdbcConnection.class).getId();
-        long timeoutMillis = options.limit().toMillis();
+        long timeoutMillis = options.timeout().toMillis();
         this.expiryTask = timer.schedule(this::expire, timeoutMillis, TimeUnit.MILLISECONDS);
         this.abortTask = timer.schedule(this::abort, timeoutMillis + GRACE_MILLIS, TimeUnit.MILLISECONDS);
         if (!options.consistency().isEmpty()) {

@@ -264,7 +264,7 @@ final class EngineResponseListener extends ResponseListener {
      */
     private static boolean requiresLeader(ErrPacket error) {
         return error.number() == ProxyErrors.READ_ONLY_TRANSACTION
-                || error.number() == ProxyErrors.OPTION_PREVENTS
+                || error.number() == ProxyErrors.OPTION_PREVENTS_STATEMENT
                 || ProxyErrors.isPasswordExpired(error);
     }
 }

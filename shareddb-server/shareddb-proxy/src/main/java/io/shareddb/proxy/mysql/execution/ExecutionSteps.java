@@ -487,7 +487,7 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
         }
         RoleView view = session.cluster().role();
         return request.readsRows() && !view.readable()
-                ? ProxyErrors.noReader(waited, view.reason())
+                ? ProxyErrors.noEngineForRead(waited, view.reason())
                 : ProxyErrors.noLeader(waited);
     }
 }

@@ -136,7 +136,7 @@ public final class TransactionTokens {
             return false;
         }
         if (request.statement().kind() != Statement.Kind.COMMIT) {
-            active.fail(ProxyErrors.commitsWithoutToken());
+            active.fail(ProxyErrors.implicitCommitWithToken());
             return true;
         }
         if (!transaction.beginCommit()) {

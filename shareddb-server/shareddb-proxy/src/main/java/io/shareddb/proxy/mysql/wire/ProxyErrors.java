@@ -13,7 +13,7 @@ public final class ProxyErrors {
     public static final int READ_ONLY_TRANSACTION = 1792;
 
     /** The engine's error for a statement that one of its options forbids, such as {@code --read-only}. */
-    public static final int OPTION_PREVENTS = 1290;
+    public static final int OPTION_PREVENTS_STATEMENT = 1290;
 
     /** The engine's error for a statement that it cannot parse. */
     public static final int SYNTAX_ERROR = 1064;
@@ -117,21 +117,23 @@ public final class ProxyErrors {
 
     public static ErrPacket refused(StatementPolicy.Refusal refusal) {
         return new ErrPacket(
-                OPTION_PREVENTS, "HY000", "Shared DB refuses " + refusal.statement() + ": " + refusal.reason());
+                OPTION_PREVENTS_STATEMENT,
+                "HY000",
+                "Shared DB refuses " + refusal.statement() + ": " + refusal.reason());
     }
 
     public static ErrPacket noLeader(Duration waited) {
         return new ErrPacket(
-                OPTION_PREVENTS,
+                OPTION_PREVENTS_STATEMENT,
                 "HY000",
                 "no leader: this statement needs the leader, and none was available for " + waited.toMillis()
                         + " ms (LEADER_WAIT); nothing was executed, try again");
     }
 
     /** Returns the error for a read that neither the local engine nor another node could serve. */
-    public static ErrPacket noReader(Duration waited, String reason) {
+    public static ErrPacket noEngineForRead(Duration waited, String reason) {
         return new ErrPacket(
-                OPTION_PREVENTS,
+                OPTION_PREVENTS_STATEMENT,
                 "HY000",
                 "no leader, and this node's engine cannot answer reads" + (reason.isEmpty() ? "" : " (" + reason + ")")
                         + ": waited " + waited.toMillis() + " ms; nothing was executed, try again or use another node");
@@ -140,7 +142,7 @@ public final class ProxyErrors {
     /** Returns the error for a read while the age of the local engine's data is unknown. */
     public static ErrPacket staleRead(Duration withoutLeader) {
         return new ErrPacket(
-                OPTION_PREVENTS,
+                OPTION_PREVENTS_STATEMENT,
                 "HY000",
                 "no leader for " + withoutLeader.toSeconds()
                         + " s: the data on this node may be stale (to read it anyway, use consistency=eventual"
@@ -200,7 +202,7 @@ public final class ProxyErrors {
     /** Returns the error for a statement that is refused because it has crashed engines. */
     public static ErrPacket poisonQuery(Duration blockedFor) {
         return new ErrPacket(
-                OPTION_PREVENTS,
+                OPTION_PREVENTS_STATEMENT,
                 "HY000",
                 "Shared DB refuses this statement for " + (blockedFor.toSeconds() + 1)
                         + " s: engines crashed more than once while executing it; nothing was executed");
@@ -223,7 +225,8 @@ public final class ProxyErrors {
         return new ErrPacket(1105, "25000", "@@shareddb_transaction has no value: " + reason);
     }
 
-    public static ErrPacket commitsWithoutToken() {
+    /** Returns the error for a statement that may implicitly commit a transaction that has a commit token. */
+    public static ErrPacket implicitCommitWithToken() {
         return refused(new StatementPolicy.Refusal(
                 "a statement that may commit",
                 "this transaction has a commit token, so only COMMIT or ROLLBACK may end it; read"

@@ -43,12 +43,12 @@ public final class MySqlExternalDialect implements ExternalDialect {
         String executed = MySqlPosition.executed(session).text();
         Map<String, Long> counters = new HashMap<>();
         for (String source : executed.split(",", -1)) {
-            String[] parts = source.strip().split(":", -1);
-            for (int i = 1; i < parts.length; i++) {
-                if (parts[i].matches("\\d+(-\\d+)?")) { // All other parts are tags.
-                    String[] range = parts[i].split("-", -1);
+            String[] fields = source.strip().split(":", -1);
+            for (int i = 1; i < fields.length; i++) {
+                if (fields[i].matches("\\d+(-\\d+)?")) { // All other fields are tags.
+                    String[] range = fields[i].split("-", -1);
                     long count = Long.parseLong(range[range.length - 1]) - Long.parseLong(range[0]) + 1;
-                    counters.merge(parts[0], count, Long::sum);
+                    counters.merge(fields[0], count, Long::sum);
                 }
             }
         }

@@ -129,7 +129,7 @@ class MariaDbEngineIT {
 
             String connectionId = engine.queryValue(
                     "SELECT id FROM information_schema.processlist WHERE info LIKE 'INSERT%' AND user='root'");
-            engine.execute(engine.process().family().sessions().killStatement(Long.parseLong(connectionId), true));
+            engine.execute(engine.process().flavor().sessions().killStatement(Long.parseLong(connectionId), true));
             assertThatThrownBy(() -> insert.get(200, TimeUnit.MILLISECONDS))
                     .isInstanceOf(java.util.concurrent.TimeoutException.class);
 

@@ -52,7 +52,7 @@ class MySqlEngineIT {
             assertThat(admin.closeForWrites(Duration.ofMillis(200))).isFalse();
             String id = engine.queryValue(
                     "SELECT id FROM information_schema.processlist WHERE info LIKE 'INSERT%' AND user='root'");
-            engine.execute(EngineUnderTest.family().sessions().killStatement(Long.parseLong(id), true));
+            engine.execute(EngineUnderTest.flavor().sessions().killStatement(Long.parseLong(id), true));
             assertThatThrownBy(() -> insert.get(200, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
             assertThat(engine.queryValue("SELECT COUNT(*) FROM d.t")).isEqualTo("1");
 

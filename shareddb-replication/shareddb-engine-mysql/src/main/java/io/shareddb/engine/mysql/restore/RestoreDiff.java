@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * The differences between the cluster and a restore source. Schema differences are computed first, and row differences
  * are added later. Not thread-safe.
  */
-final class RestorePlan {
+final class RestoreDiff {
     private static final Set<Kind> TABLE_NAMESPACE = Set.of(Kind.TABLE, Kind.VIEW, Kind.SEQUENCE);
 
     private final Schema live;
@@ -36,7 +36,7 @@ final class RestorePlan {
 
     private final List<TableChange> tables = new ArrayList<>();
 
-    RestorePlan(Schema live, Schema source, RestoreScope scope) {
+    RestoreDiff(Schema live, Schema source, RestoreScope scope) {
         this.live = live;
         this.source = source;
         this.scope = scope;
