@@ -5,7 +5,7 @@ import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
-import io.shareddb.engine.metadata.LogoutRecords;
+import io.shareddb.engine.metadata.MetadataStore.LogoutRecords;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Clock;

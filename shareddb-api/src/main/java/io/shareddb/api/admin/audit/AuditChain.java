@@ -2,7 +2,7 @@ package io.shareddb.api.admin.audit;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.shareddb.cluster.member.ClusterJson;
-import io.shareddb.engine.metadata.AuditRecords;
+import io.shareddb.engine.metadata.MetadataStore.AuditRecords;
 import io.shareddb.log.io.Sha256;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -2,9 +2,9 @@ package io.shareddb.api.admin.check;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.shareddb.engine.check.Buckets;
+import io.shareddb.engine.check.ConsistentRead.RowSample;
 import io.shareddb.engine.check.DatabaseObject;
 import io.shareddb.engine.check.Fingerprint.Checksum;
-import io.shareddb.engine.check.RowSample;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

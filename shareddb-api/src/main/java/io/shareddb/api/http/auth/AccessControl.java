@@ -14,7 +14,7 @@ import io.shareddb.engine.admin.DatabaseAccounts;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
-import io.shareddb.engine.metadata.LogoutRecords;
+import io.shareddb.engine.metadata.MetadataStore.LogoutRecords;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.server.handlers.Cookie;
 import io.undertow.util.AttachmentKey;

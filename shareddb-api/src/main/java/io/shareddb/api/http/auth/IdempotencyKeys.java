@@ -11,7 +11,7 @@ import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
-import io.shareddb.engine.metadata.IdempotencyRecords;
+import io.shareddb.engine.metadata.MetadataStore.IdempotencyRecords;
 import io.shareddb.log.io.Sha256;
 import java.io.IOException;
 import java.time.Clock;

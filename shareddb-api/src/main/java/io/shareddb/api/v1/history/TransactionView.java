@@ -1,8 +1,8 @@
 package io.shareddb.api.v1.history;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.shareddb.engine.history.changes.TableCounts;
 import io.shareddb.engine.history.changes.TransactionOverview;
+import io.shareddb.engine.history.changes.TransactionOverview.TableCounts;
 import io.shareddb.engine.history.origin.Origin;
 import java.time.Instant;
 import java.util.List;

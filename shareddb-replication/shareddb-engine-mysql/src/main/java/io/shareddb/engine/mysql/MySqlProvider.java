@@ -8,7 +8,7 @@ import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.history.changes.ChangeDecoder;
 import io.shareddb.engine.mysql.external.ExternalEngine;
 import io.shareddb.engine.mysql.external.ExternalEngineConfig;
-import io.shareddb.engine.mysql.external.OperatorPasswordFile;
+import io.shareddb.engine.mysql.external.ExternalEngineConfig.OperatorPasswordFile;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.mysql.flavor.mariadb.MariaDbExternalDialect;

@@ -5,10 +5,11 @@ import io.shareddb.engine.CommitTimings;
 import io.shareddb.engine.RelayAddress;
 import io.shareddb.engine.mysql.capture.Capture;
 import io.shareddb.engine.mysql.capture.CaptureConfig;
+import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
-import io.shareddb.engine.mysql.managed.EngineBinlogs;
+import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.role.CaptureSession;
 import io.shareddb.engine.spi.AdminCapabilities;
 import io.shareddb.engine.spi.EngineReplication;
@@ -18,6 +19,8 @@ import io.shareddb.log.archive.CommitPoint;
 import io.shareddb.log.archive.LogArchive;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.protocol.transport.EventLoops;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -32,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MySqlReplication implements EngineReplication {
     private static final long CONNECT_TIMEOUT_SECONDS = 5;
+
+    /** The current file, and the previous one, whose end the capture may still be reading. */
+    private static final int BINLOG_FILES_TO_KEEP = 2;
 
     private final MySqlProcess process;
     private final NodeId localId;
@@ -101,9 +107,19 @@ public final class MySqlReplication implements EngineReplication {
         return Optional.ofNullable(timings);
     }
 
+    /**
+     * Deletes all but the newest binlog files. The engine keeps files that are being read or that it needs for crash
+     * recovery.
+     */
     @Override
     public void trimEngineLog() {
-        EngineBinlogs.purge(process.access());
+        try (AdminSession session = AdminSession.open(process.access().administration())) {
+            List<Map<String, @Nullable String>> files = session.rows("SHOW BINARY LOGS");
+            if (files.size() > BINLOG_FILES_TO_KEEP) {
+                String oldest = AdminSession.text(files.get(files.size() - BINLOG_FILES_TO_KEEP), "log_name");
+                session.execute("PURGE BINARY LOGS TO " + Quoting.string(oldest));
+            }
+        }
     }
 
     @Override

@@ -77,4 +77,44 @@ public interface RestoreEngine {
      * @return the errors of the steps that the engine rejected permanently
      */
     List<String> recover() throws IOException;
+
+    /**
+     * The changes that a restore would make now.
+     *
+     * @param onlyRows whether the restore changes only rows. It then runs as one transaction, for which clients wait.
+     *     Any
+     *     other restore makes the proxy reject client writes.
+     * @param obstacles the problems that prevent the restore, as sentences for the user
+     * @param warnings the problems that do not prevent it
+     */
+    record RestorePreview(
+            List<TableChange> tables,
+            List<String> definitions,
+            boolean onlyRows,
+            List<String> obstacles,
+            List<String> warnings) {}
+
+    /**
+     * The changes that a restore has made.
+     *
+     * @param undoSeq a transaction at which the restored tables still had their previous state
+     * @param seq the transaction at which they have the requested state
+     */
+    record RestoreResult(long undoSeq, long seq, List<TableChange> tables, List<String> definitions) {}
+
+    /**
+     * Signals that the earlier state cannot be derived exactly from the log alone. Nothing was changed, and a restore
+     * with a scratch engine is still possible.
+     */
+    final class NotInvertibleException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        public NotInvertibleException(String reason) {
+            super(reason);
+        }
+
+        public NotInvertibleException(Throwable cause) {
+            super(cause.getMessage(), cause);
+        }
+    }
 }

@@ -4,6 +4,7 @@ import io.shareddb.engine.check.Fingerprint.Checksum;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One consistent read of an engine. All methods block. Confined to one thread, except for {@link #yieldToWaiters} and
@@ -49,4 +50,12 @@ public interface ConsistentRead extends AutoCloseable {
 
     @Override
     void close();
+
+    /**
+     * A row in human-readable form. Long values are truncated, and binary values are shown in hexadecimal.
+     *
+     * @param key the values of the primary key by column name, or of all columns if the table has no primary key
+     * @param values the values of the remaining columns
+     */
+    record RowSample(Map<String, @Nullable String> key, Map<String, @Nullable String> values) {}
 }

@@ -15,12 +15,14 @@ import io.shareddb.log.position.TransactionId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -133,6 +135,52 @@ public final class NodeHistory implements AutoCloseable {
             log.warn("the origins of the last transactions are lost: {}", FailureText.of(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /**
+     * Limits the calling thread to 2% of a core while the log is growing, and to half a core otherwise. Throws
+     * {@link CancellationException} when the node stops. Not thread-safe.
+     */
+    private static final class Throttle implements Runnable {
+        private static final long SLICE_NANOS = Duration.ofMillis(10).toNanos();
+        private static final long MAX_PAUSE_NANOS = Duration.ofSeconds(3).toNanos();
+        private static final int BUSY_PAUSE_FACTOR = 48;
+
+        private final LongSupplier logIndex;
+        private final CountDownLatch closed;
+        private long sliceStartNanos = System.nanoTime();
+        private long lastLogIndex;
+
+        Throttle(LongSupplier logIndex, CountDownLatch closed) {
+            this.logIndex = logIndex;
+            this.closed = closed;
+            this.lastLogIndex = logIndex.getAsLong();
+        }
+
+        @Override
+        public void run() {
+            long workedNanos = System.nanoTime() - sliceStartNanos;
+            if (workedNanos < SLICE_NANOS) {
+                return;
+            }
+            pause(workedNanos);
+            if (logIndex.getAsLong() != lastLogIndex) {
+                pause(workedNanos * BUSY_PAUSE_FACTOR);
+            }
+            lastLogIndex = logIndex.getAsLong();
+            sliceStartNanos = System.nanoTime();
+        }
+
+        private void pause(long nanos) {
+            try {
+                if (!closed.await(Math.min(nanos, MAX_PAUSE_NANOS), TimeUnit.NANOSECONDS)) {
+                    return;
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+            throw new CancellationException("the node is stopping");
         }
     }
 }

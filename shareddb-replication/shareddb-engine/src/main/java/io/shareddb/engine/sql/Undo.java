@@ -1,6 +1,6 @@
 package io.shareddb.engine.sql;
 
-import io.shareddb.engine.history.changes.TableCounts;
+import io.shareddb.engine.history.changes.TransactionOverview.TableCounts;
 import io.shareddb.log.archive.TransactionRecord;
 import java.nio.ByteBuffer;
 import java.sql.Connection;

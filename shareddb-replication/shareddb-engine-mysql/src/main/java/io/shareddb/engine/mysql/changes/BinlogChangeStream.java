@@ -14,12 +14,19 @@ import io.shareddb.protocol.wire.MalformedPacketException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes binlog events for one reader of the change stream. Not thread-safe. */
@@ -163,5 +170,148 @@ public final class BinlogChangeStream implements ChangeStream {
             }
         }
         return image;
+    }
+
+    /** Selects the tables whose changes a reader receives. Tables of system databases never match. Immutable. */
+    private static final class TableFilter {
+        private static final String ANY = "*";
+
+        private record Name(String database, String table) {}
+
+        private final List<Name> names;
+
+        private TableFilter(List<Name> names) {
+            this.names = names;
+        }
+
+        /**
+         * Parses a list such as {@code shop.orders,crm.*}. Empty text selects all tables.
+         *
+         * @throws IllegalArgumentException if a name is malformed or belongs to a system database
+         */
+        static TableFilter parse(String text) {
+            return new TableFilter(
+                    text.isEmpty()
+                            ? List.of()
+                            : Arrays.stream(text.split(",", -1))
+                                    .map(TableFilter::parseName)
+                                    .toList());
+        }
+
+        private static Name parseName(String text) {
+            String[] parts = text.strip().split("\\.", 2);
+            if (parts.length < 2
+                    || parts[0].isEmpty()
+                    || parts[1].isEmpty()
+                    || parts[0].contains(ANY)
+                    || (parts[1].contains(ANY) && !parts[1].equals(ANY))) {
+                throw new IllegalArgumentException("tables: " + text + " (expected: database.table or database.*)");
+            }
+            if (LoggedSql.isSystemDatabase(parts[0])) {
+                throw new IllegalArgumentException("tables: " + text + " (expected: no system database)");
+            }
+            return new Name(parts[0], parts[1]);
+        }
+
+        boolean matches(TableMapEvent table) {
+            return !LoggedSql.isSystemDatabase(table.database())
+                    && anyMatch(name -> name.database().equals(table.database())
+                            && (name.table().equals(ANY) || name.table().equals(table.table())));
+        }
+
+        /**
+         * Returns whether the statement may affect a selected table. A false positive does less harm than a missing
+         * statement.
+         */
+        boolean matches(LoggedSql statement) {
+            return anyMatch(
+                    name -> (name.database().equals(statement.database()) || statement.mentions(name.database()))
+                            && (name.table().equals(ANY)
+                                    || statement.subject() == LoggedSql.Subject.DATABASE
+                                    || statement.mentions(name.table())));
+        }
+
+        private boolean anyMatch(Predicate<Name> predicate) {
+            return names.isEmpty() || names.stream().anyMatch(predicate);
+        }
+    }
+
+    /**
+     * The parts of a transaction that were rolled back. Immutable.
+     *
+     * <p>Engines usually remove these parts from the binlog. If the transaction has also created a temporary table or
+     * changed a non-transactional table, they log the parts, followed by the {@code ROLLBACK}. The rows of a
+     * non-transactional table are logged as a separate transaction.
+     */
+    private static final class RolledBackEvents {
+        /** Bounds the memory use of a reader. */
+        static final int MAX_ROLLBACKS = 10_000;
+
+        /** Maps the start of each range to its end, as byte offsets in the transaction. The ranges do not overlap. */
+        private final NavigableMap<Long, Long> ranges;
+
+        private RolledBackEvents(Map<Long, Long> ranges) {
+            this.ranges = new TreeMap<>(ranges);
+        }
+
+        /**
+         * Finds the rolled-back events of a transaction. Returns empty if there are too many rollbacks or a savepoint
+         * is not found. Performs file I/O.
+         */
+        static Optional<RolledBackEvents> of(TransactionRecord transaction) {
+            Set<String> targets = new HashSet<>();
+            int rollbacks = 0;
+            for (EventCursor event = new EventCursor(transaction); event.next(); ) {
+                if (event.type() != EventType.QUERY) {
+                    continue;
+                }
+                LoggedSql statement = event.statement();
+                if (statement.text().equals("ROLLBACK")) {
+                    return Optional.of(new RolledBackEvents(Map.of(0L, event.end())));
+                }
+                if (isRollback(statement) && ++rollbacks <= MAX_ROLLBACKS) {
+                    targets.add(statement.savepoint());
+                }
+            }
+            if (rollbacks > MAX_ROLLBACKS) {
+                return Optional.empty();
+            }
+            return rollbacks == 0
+                    ? Optional.of(new RolledBackEvents(Map.of()))
+                    : resolveSavepoints(transaction, targets);
+        }
+
+        private static Optional<RolledBackEvents> resolveSavepoints(
+                TransactionRecord transaction, Set<String> targets) {
+            Map<String, Long> savepoints = new HashMap<>();
+            NavigableMap<Long, Long> ranges = new TreeMap<>();
+            for (EventCursor event = new EventCursor(transaction); event.next(); ) {
+                if (event.type() != EventType.QUERY) {
+                    continue;
+                }
+                LoggedSql statement = event.statement();
+                if (isRollback(statement)) {
+                    Long from = savepoints.get(statement.savepoint());
+                    if (from == null) {
+                        return Optional.empty();
+                    }
+                    ranges.tailMap(from).clear();
+                    ranges.put(from, event.end());
+                } else if (statement.text().startsWith("SAVEPOINT ") && targets.contains(statement.savepoint())) {
+                    savepoints.put(statement.savepoint(), event.start());
+                }
+            }
+            return Optional.of(new RolledBackEvents(ranges));
+        }
+
+        private static boolean isRollback(LoggedSql statement) {
+            return statement.text().startsWith("ROLLBACK TO ");
+        }
+
+        /** Returns whether {@code event} was rolled back. */
+        boolean contains(EventCursor event) {
+            Map.Entry<Long, Long> range = ranges.floorEntry(event.start());
+            return range != null && event.start() < range.getValue();
+        }
     }
 }

@@ -4,14 +4,24 @@ import io.shareddb.engine.check.Checksummer;
 import io.shareddb.engine.check.ConsistentRead;
 import io.shareddb.engine.check.DatabaseObject;
 import io.shareddb.engine.check.DdlScope;
+import io.shareddb.engine.history.changes.TransactionOverview;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.mysql.history.LoggedDdl;
+import io.shareddb.engine.mysql.history.TransactionDecoder;
 import io.shareddb.engine.mysql.relay.RelayGate;
 import io.shareddb.engine.mysql.sql.DdlScopeParser;
 import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.archive.TransactionArchive;
+import io.shareddb.log.archive.TransactionCursor;
+import io.shareddb.log.archive.TransactionRecord;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
 import java.util.function.ObjLongConsumer;
+import java.util.regex.Pattern;
 
 /**
  * Computes the checksums of a MariaDB or MySQL engine. Thread-safe.
@@ -44,5 +54,72 @@ public record MySqlChecksummer(MySqlProcess process, LogArchive archive, RelayGa
     public void addDdlListener(ObjLongConsumer<DdlScope> listener) {
         archive.addObserver(
                 LoggedDdl.observer(ddl -> listener.accept(DdlScopeParser.parse(ddl.database(), ddl.sql()), ddl.seq())));
+    }
+
+    /**
+     * Finds the changes that a consistent read does not hide: DDL and writes to non-transactional tables. Such changes
+     * can make healthy engines appear to differ. Stateless.
+     */
+    private static final class LaterChanges {
+        private static final long OVERVIEW_BYTES = 1 << 20;
+        private static final int TRUNCATION_THRESHOLD_CHARS = 5000;
+
+        /** Statements that can change a table without naming it. */
+        private static final Pattern INDIRECT_DDL = Pattern.compile("\\b(database|schema|trigger|rename)\\b");
+
+        private static final Pattern TRANSACTION_CONTROL = Pattern.compile("(savepoint|rollback|xa)\\b");
+
+        private LaterChanges() {}
+
+        /**
+         * Returns those of {@code objects} that such a change may have affected after {@code seq}. Reads the log.
+         *
+         * @param nonTransactional the objects for which row changes count as well
+         */
+        static List<DatabaseObject> findAffected(
+                List<DatabaseObject> objects,
+                List<DatabaseObject> nonTransactional,
+                TransactionArchive archive,
+                long seq)
+                throws InterruptedException {
+            Set<DatabaseObject> changed = new HashSet<>();
+            long endSeq = archive.committed().seq();
+            try (TransactionCursor cursor = archive.read(seq + 1)) {
+                for (long lastReadSeq = seq; lastReadSeq < endSeq && changed.size() < objects.size(); lastReadSeq++) {
+                    TransactionRecord next = cursor.next(Duration.ofSeconds(5));
+                    if (next == null) {
+                        return objects;
+                    }
+                    TransactionOverview overview = TransactionDecoder.overview(next, OVERVIEW_BYTES);
+                    nonTransactional.stream()
+                            .filter(table -> mayWrite(overview, table))
+                            .forEach(changed::add);
+                    for (TransactionOverview.LoggedStatement statement : overview.statements()) {
+                        String text = statement.text().toLowerCase(Locale.ROOT);
+                        objects.stream()
+                                .filter(object -> mayAlter(text, object))
+                                .forEach(changed::add);
+                    }
+                }
+            }
+            return List.copyOf(changed);
+        }
+
+        private static boolean mayWrite(TransactionOverview overview, DatabaseObject table) {
+            return !overview.complete()
+                    || overview.tables().stream()
+                            .anyMatch(counts -> counts.name().equals(table.qualifiedName()));
+        }
+
+        private static boolean mayAlter(String statement, DatabaseObject object) {
+            if (TRANSACTION_CONTROL.matcher(statement).lookingAt()) {
+                return false;
+            }
+            return !object.kind().equals("table")
+                    || !object.name().matches("\\w+") // The statement may spell the name differently.
+                    || statement.length() > TRUNCATION_THRESHOLD_CHARS
+                    || statement.contains(object.name().toLowerCase(Locale.ROOT))
+                    || INDIRECT_DDL.matcher(statement).find();
+        }
     }
 }

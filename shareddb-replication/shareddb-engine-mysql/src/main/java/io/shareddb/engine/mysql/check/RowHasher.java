@@ -1,6 +1,6 @@
 package io.shareddb.engine.mysql.check;
 
-import io.shareddb.engine.mysql.client.RowSink;
+import io.shareddb.engine.mysql.client.BulkConnection.RowSink;
 import io.shareddb.log.io.Sha256;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;

@@ -1,8 +1,8 @@
 package io.shareddb.engine.mysql.check;
 
 import io.shareddb.engine.check.Buckets;
-import io.shareddb.engine.check.RowSample;
-import io.shareddb.engine.mysql.client.RowSink;
+import io.shareddb.engine.check.ConsistentRead.RowSample;
+import io.shareddb.engine.mysql.client.BulkConnection.RowSink;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HexFormat;

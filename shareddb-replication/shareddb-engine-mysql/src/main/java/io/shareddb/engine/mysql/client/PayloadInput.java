@@ -1,5 +1,6 @@
 package io.shareddb.engine.mysql.client;
 
+import io.shareddb.engine.mysql.client.BulkConnection.RowSink;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.shareddb.engine.mysql.copy;
 
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.client.BulkConnection;
-import io.shareddb.engine.mysql.client.RowSource;
+import io.shareddb.engine.mysql.client.BulkConnection.RowSource;
 import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.snapshot.ProgressMeter;
 import io.shareddb.engine.snapshot.SnapshotFormatException;
@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -179,5 +180,151 @@ final class TableLoad implements RowSource {
             }
         }
         return endReached ? null : current;
+    }
+
+    /**
+     * Separates the load warnings that indicate altered data from harmless ones. The engine also warns about an
+     * {@code ENUM} value without a label, and about anything that the expression of a generated column raises.
+     * Stateless.
+     */
+    private static final class LoadWarnings {
+        private static final String DATA_TRUNCATED = "1265";
+
+        /** The codes for too few or too many values in a row, and for a duplicate key with or without its name. */
+        private static final Set<String> ROW_LOSS_CODES = Set.of("1261", "1262", "1062", "1586");
+
+        private LoadWarnings() {}
+
+        /** Returns the warnings that indicate lost or altered data, as readable text. */
+        static List<String> findHarmful(SnapshotFrame.Table table, List<List<@Nullable String>> warnings) {
+            List<String> harmful = new ArrayList<>();
+            for (List<@Nullable String> warning : warnings) {
+                String code = String.valueOf(warning.get(1));
+                String message = String.valueOf(warning.get(2));
+                if (ROW_LOSS_CODES.contains(code) || changesValue(table, code, message)) {
+                    harmful.add(code + " " + message);
+                }
+            }
+            return harmful;
+        }
+
+        private static boolean changesValue(SnapshotFrame.Table table, String code, String message) {
+            for (int i = 0; i < table.columns().size(); i++) {
+                String name = Quoting.unquote(table.columns().get(i));
+                boolean mentionsColumn = message.contains("'" + name + "'") || message.contains("`" + name + "`");
+                boolean isUnlabeledEnum =
+                        code.equals(DATA_TRUNCATED) && !table.loads().get(i).isEmpty();
+                if (mentionsColumn && !isUnlabeledEnum) {
+                    return true;
+                }
+            }
+            return false;
+        }
+    }
+
+    /**
+     * Converts the row values of a snapshot to the default text format of {@code LOAD DATA}. Not thread-safe.
+     *
+     * <p>Tabs separate the values, and a line feed ends each row. Tabs, line feeds and backslashes within values are
+     * escaped with a backslash, and {@code \N} represents NULL.
+     */
+    static final class LoadDataEncoder {
+        /** The maximum number of bytes that the end of a value adds in one step. */
+        private static final int RESERVED_BYTES = 4;
+
+        private final int columns;
+        private int column;
+        private int lengthBytes; // The bytes of the next value's length that were read so far.
+        private int length;
+        private int valueRemaining; // The unread bytes of the current value.
+        private long rows;
+
+        LoadDataEncoder(int columns) {
+            this.columns = columns;
+        }
+
+        /** Returns the number of completed rows. */
+        long rows() {
+            return rows;
+        }
+
+        /** Returns whether the encoder is between two rows. */
+        boolean isAtRowBoundary() {
+            return column == 0 && lengthBytes == 0 && valueRemaining == 0;
+        }
+
+        /**
+         * Converts as much of {@code values} as fits.
+         *
+         * @param out the output array of at least 16 bytes, which is filled from the start
+         * @param stopBytes the output size in bytes after which conversion stops at the next row boundary
+         * @return the number of bytes written to {@code out}
+         */
+        int convert(ByteBuffer values, byte[] out, int stopBytes) throws SnapshotFormatException {
+            int position = 0;
+            while (values.hasRemaining() && position < out.length - RESERVED_BYTES) {
+                if (valueRemaining > 0) {
+                    position = copyEscaped(values, out, position);
+                } else {
+                    length = length << 8 | (values.get() & 0xff);
+                    if (++lengthBytes < Integer.BYTES) {
+                        continue;
+                    }
+                    lengthBytes = 0;
+                    if (length < 0) {
+                        throw new SnapshotFormatException("value of " + length + " bytes (expected: at least 0)");
+                    }
+                    valueRemaining = Math.max(0, length - 1);
+                    if (length == 0) {
+                        out[position++] = '\\';
+                        out[position++] = 'N';
+                    }
+                }
+                if (valueRemaining == 0 && lengthBytes == 0) {
+                    length = 0;
+                    if (++column < columns) {
+                        out[position++] = '\t';
+                    } else {
+                        out[position++] = '\n';
+                        column = 0;
+                        rows++;
+                        if (position >= stopBytes) {
+                            return position;
+                        }
+                    }
+                }
+            }
+            return position;
+        }
+
+        private int copyEscaped(ByteBuffer values, byte[] out, int start) {
+            byte[] source = values.array();
+            int offset = values.arrayOffset() + values.position();
+            int available = Math.min(valueRemaining, values.remaining());
+            int limit = out.length - RESERVED_BYTES;
+            int position = start;
+            int consumed = 0;
+            while (consumed < available && position < limit) {
+                byte b = source[offset + consumed++];
+                switch (b) {
+                    case '\n' -> {
+                        out[position++] = '\\';
+                        out[position++] = 'n';
+                    }
+                    case '\t' -> {
+                        out[position++] = '\\';
+                        out[position++] = 't';
+                    }
+                    case '\\' -> {
+                        out[position++] = '\\';
+                        out[position++] = '\\';
+                    }
+                    default -> out[position++] = b;
+                }
+            }
+            values.position(values.position() + consumed);
+            valueRemaining -= consumed;
+            return position;
+        }
     }
 }

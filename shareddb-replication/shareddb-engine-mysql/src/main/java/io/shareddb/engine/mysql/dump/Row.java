@@ -1,7 +1,7 @@
 package io.shareddb.engine.mysql.dump;
 
 import io.shareddb.engine.mysql.admin.Columns;
-import io.shareddb.engine.mysql.client.RowSink;
+import io.shareddb.engine.mysql.client.BulkConnection.RowSink;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Optional;

@@ -1,10 +1,18 @@
 package io.shareddb.engine.mysql.external;
 
 import io.shareddb.engine.Credentials;
+import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.flavor.DataSourceFactory;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.spi.EngineOwner;
 import io.shareddb.engine.spi.ExistingData;
+import io.shareddb.log.io.DurableFiles;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The address of an external engine, and the node that claims it.
@@ -31,5 +39,33 @@ public record ExternalEngineConfig(
     /** Returns the address for messages. */
     String address() {
         return host + ":" + port;
+    }
+
+    /**
+     * Stores the password of the operator's account on an external engine, in a file that only its owner can read. The
+     * operator can therefore still log in after the bootstrap account was changed or dropped.
+     */
+    public record OperatorPasswordFile(Path path) {
+        Optional<Credentials> read() {
+            try {
+                return Files.exists(path)
+                        ? Optional.of(new Credentials(
+                                EngineAccess.OPERATOR,
+                                Files.readString(path, StandardCharsets.UTF_8).strip()))
+                        : Optional.empty();
+            } catch (IOException e) {
+                throw new EngineException("cannot read " + path + ": " + e.getMessage(), e);
+            }
+        }
+
+        /** Writes the password atomically. */
+        void write(Credentials operator) {
+
+            try {
+                DurableFiles.write(path, operator.password() + "\n");
+            } catch (IOException e) {
+                throw new EngineException("cannot write " + path + ": " + e.getMessage(), e);
+            }
+        }
     }
 }

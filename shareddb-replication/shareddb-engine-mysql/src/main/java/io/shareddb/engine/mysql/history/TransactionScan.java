@@ -2,9 +2,9 @@ package io.shareddb.engine.mysql.history;
 
 import io.netty.buffer.ByteBuf;
 import io.shareddb.engine.history.changes.CommitMarker;
-import io.shareddb.engine.history.changes.TableCounts;
 import io.shareddb.engine.history.changes.TransactionOverview;
 import io.shareddb.engine.history.changes.TransactionOverview.LoggedStatement;
+import io.shareddb.engine.history.changes.TransactionOverview.TableCounts;
 import io.shareddb.engine.mysql.changes.EventCursor;
 import io.shareddb.log.archive.TransactionRecord;
 import io.shareddb.protocol.binlog.Checksum;

@@ -1,7 +1,7 @@
 package io.shareddb.engine.mysql.history;
 
-import io.shareddb.engine.history.changes.TableCounts;
 import io.shareddb.engine.history.changes.TransactionOverview;
+import io.shareddb.engine.history.changes.TransactionOverview.TableCounts;
 import io.shareddb.engine.sql.SqlSession;
 import io.shareddb.engine.sql.Undo;
 import io.shareddb.engine.sql.Undo.Check;

@@ -1,12 +1,24 @@
 package io.shareddb.engine.mysql.metadata;
 
-import io.shareddb.engine.metadata.AuditRecords;
-import io.shareddb.engine.metadata.IdempotencyRecords;
-import io.shareddb.engine.metadata.LogoutRecords;
 import io.shareddb.engine.metadata.MetadataStore;
-import io.shareddb.engine.metadata.SecretRecords;
-import io.shareddb.engine.metadata.TokenRecords;
+import io.shareddb.engine.metadata.MetadataStore.AuditRecords;
+import io.shareddb.engine.metadata.MetadataStore.IdempotencyRecords;
+import io.shareddb.engine.metadata.MetadataStore.LogoutRecords;
+import io.shareddb.engine.metadata.MetadataStore.SecretRecords;
+import io.shareddb.engine.metadata.MetadataStore.TokenRecords;
+import io.shareddb.engine.sql.Jdbc;
 import io.shareddb.engine.sql.SqlConnections;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLIntegrityConstraintViolationException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.function.UnaryOperator;
 
 /** Stores the metadata in tables of the replicated database, which the first write creates. Thread-safe. */
 public final class MySqlMetadataStore implements MetadataStore {
@@ -44,5 +56,328 @@ public final class MySqlMetadataStore implements MetadataStore {
     @Override
     public void close() {
         tables.close();
+    }
+
+    /** The table {@code shareddb.tokens}. */
+    private static final class TokenTable implements TokenRecords {
+        private final ClusterTables tables;
+
+        TokenTable(ClusterTables tables) {
+            this.tables = tables;
+        }
+
+        @Override
+        public List<Token> list() {
+            return select("ORDER BY created_millis DESC");
+        }
+
+        @Override
+        public Optional<Token> find(String hash) {
+            return select("WHERE hash = ?", hash).stream().findFirst();
+        }
+
+        private List<Token> select(String condition, Object... values) {
+            String sql = "SELECT id, name, scope, created_by, created_millis, expires_millis, used_millis"
+                    + " FROM shareddb.tokens " + condition;
+            return tables.query(TokenTable::mapToken, sql, values);
+        }
+
+        private static Token mapToken(ResultSet row) throws SQLException {
+            // getLong returns 0 for NULL.
+            return new Token(
+                    row.getString(1),
+                    row.getString(2),
+                    row.getString(3),
+                    row.getString(4),
+                    row.getLong(5),
+                    row.getLong(6),
+                    row.getLong(7));
+        }
+
+        @Override
+        public void add(String hash, Token token) {
+            tables.update(
+                    "INSERT INTO shareddb.tokens (id, name, scope, hash, created_by, created_millis, expires_millis)"
+                            + " VALUES (?, ?, ?, ?, ?, ?, NULLIF(?, 0))",
+                    token.id(),
+                    token.name(),
+                    token.scope(),
+                    hash,
+                    token.createdBy(),
+                    token.createdMillis(),
+                    token.expiresMillis());
+        }
+
+        @Override
+        public void recordUse(String hash, long usedMillis) {
+            tables.writeAsync(connection -> Jdbc.update(
+                    connection, "UPDATE shareddb.tokens SET used_millis = ? WHERE hash = ?", usedMillis, hash));
+        }
+
+        @Override
+        public boolean delete(String id) {
+            return tables.update("DELETE FROM shareddb.tokens WHERE id = ?", id) > 0;
+        }
+    }
+
+    /** The table {@code shareddb.logouts}. */
+    private static final class LogoutTable implements LogoutRecords {
+        private final ClusterTables tables;
+
+        LogoutTable(ClusterTables tables) {
+            this.tables = tables;
+        }
+
+        @Override
+        public void add(String sessionId, long expiresMillis, long nowMillis) {
+            tables.writeAsync(connection -> {
+                Jdbc.update(connection, "DELETE FROM shareddb.logouts WHERE expires_millis < ?", nowMillis);
+                return Jdbc.update(
+                        connection,
+                        "INSERT IGNORE INTO shareddb.logouts (id, expires_millis) VALUES (?, ?)",
+                        sessionId,
+                        expiresMillis);
+            });
+        }
+
+        @Override
+        public Map<String, Long> readLocally() {
+            List<Map.Entry<String, Long>> rows = tables.readLocally(
+                    List.of(),
+                    connection -> Jdbc.query(
+                            connection,
+                            row -> Map.entry(row.getString(1), row.getLong(2)),
+                            "SELECT id, expires_millis FROM shareddb.logouts"));
+            Map<String, Long> expiryById = new HashMap<>();
+            rows.forEach(row -> expiryById.put(row.getKey(), row.getValue()));
+            return expiryById;
+        }
+    }
+
+    /** The table {@code shareddb.requests}. */
+    private static final class IdempotencyTable implements IdempotencyRecords {
+        private final ClusterTables tables;
+
+        IdempotencyTable(ClusterTables tables) {
+            this.tables = tables;
+        }
+
+        @Override
+        public boolean putIfAbsent(String id, byte[] ciphertext, long expiresMillis) {
+            return tables.write(connection -> {
+                try {
+                    String sql = "INSERT INTO shareddb.requests (id, sealed, expires_millis) VALUES (?, ?, ?)";
+                    return Jdbc.update(connection, sql, id, ciphertext, expiresMillis) > 0;
+                } catch (SQLIntegrityConstraintViolationException e) {
+                    return false;
+                }
+            });
+        }
+
+        @Override
+        public Optional<byte[]> find(String id) {
+            // A write transaction runs on the leader. This node may not have the row yet.
+            List<byte[]> rows = tables.write(connection -> Jdbc.query(
+                    connection,
+                    row -> row.getBytes(1),
+                    "SELECT sealed FROM shareddb.requests WHERE id = ? FOR UPDATE",
+                    id));
+            return rows.stream().findFirst();
+        }
+
+        @Override
+        public void update(String id, byte[] ciphertext) {
+            tables.update("UPDATE shareddb.requests SET sealed = ? WHERE id = ?", ciphertext, id);
+        }
+
+        @Override
+        public void delete(String id) {
+            tables.update("DELETE FROM shareddb.requests WHERE id = ?", id);
+        }
+
+        @Override
+        public void deleteExpired(long nowMillis) {
+            tables.writeAsync(connection -> Jdbc.update(
+                    connection, "DELETE FROM shareddb.requests WHERE expires_millis < ? LIMIT 100", nowMillis));
+        }
+    }
+
+    /** The table {@code shareddb.secrets}. */
+    private static final class SecretTable implements SecretRecords {
+        private final ClusterTables tables;
+
+        SecretTable(ClusterTables tables) {
+            this.tables = tables;
+        }
+
+        @Override
+        public List<Summary> list() {
+            String sql =
+                    "SELECT name, version, changed_millis, changed_by, read_millis, read_by FROM shareddb.secrets s"
+                            + " WHERE version = (SELECT MAX(version) FROM shareddb.secrets o WHERE o.name = s.name)"
+                            + " ORDER BY name";
+            return tables.query(SecretTable::mapSummary, sql);
+        }
+
+        private static Summary mapSummary(ResultSet row) throws SQLException {
+            return new Summary(
+                    row.getString(1),
+                    row.getInt(2),
+                    row.getLong(3),
+                    row.getString(4),
+                    row.getLong(5),
+                    row.getString(6));
+        }
+
+        @Override
+        public List<Version> allVersions() {
+            return tables.read(List.of(), connection -> select(connection, ""));
+        }
+
+        @Override
+        public Optional<Version> find(String name, int version) {
+            return tables.read(Optional.empty(), connection -> selectOne(connection, name, version, ""));
+        }
+
+        private static Optional<Version> selectOne(Connection connection, String name, int version, String lockClause)
+                throws SQLException {
+            String condition = " WHERE name = ?" + (version == 0 ? "" : " AND version = " + version);
+            return select(connection, condition + " ORDER BY version DESC LIMIT 1" + lockClause, name).stream()
+                    .findFirst();
+        }
+
+        private static List<Version> select(Connection connection, String condition, Object... values)
+                throws SQLException {
+            String sql = "SELECT name, version, sealed, changed_by, changed_millis, read_millis FROM shareddb.secrets";
+            return Jdbc.query(connection, SecretTable::mapVersion, sql + condition, values);
+        }
+
+        private static Version mapVersion(ResultSet row) throws SQLException {
+            return new Version(
+                    row.getString(1), row.getInt(2), row.getBytes(3), row.getString(4), row.getLong(5), row.getLong(6));
+        }
+
+        @Override
+        public int add(String name, int keptVersions, IntFunction<Content> content) {
+            return tables.write(connection -> {
+                int version = selectOne(connection, name, 0, " FOR UPDATE")
+                                .map(Version::version)
+                                .orElse(0)
+                        + 1;
+                Content added = content.apply(version);
+                Jdbc.update(
+                        connection,
+                        "INSERT INTO shareddb.secrets"
+                                + " (name, version, sealed, changed_by, changed_millis) VALUES (?, ?, ?, ?, ?)",
+                        name,
+                        version,
+                        added.sealed(),
+                        added.changedBy(),
+                        added.changedMillis());
+                deleteUpTo(connection, name, version - keptVersions);
+                return version;
+            });
+        }
+
+        @Override
+        public void replaceCiphertext(String name, int version, byte[] sealed) {
+            tables.update(
+                    "UPDATE shareddb.secrets SET sealed = ? WHERE name = ? AND version = ?", sealed, name, version);
+        }
+
+        @Override
+        public void recordRead(String name, int version, String reader, long readMillis) {
+            tables.writeAsync(connection -> Jdbc.update(
+                    connection,
+                    "UPDATE shareddb.secrets SET read_by = ?, read_millis = ? WHERE name = ? AND version = ?",
+                    reader,
+                    readMillis,
+                    name,
+                    version));
+        }
+
+        @Override
+        public boolean delete(String name) {
+            return tables.write(connection -> deleteUpTo(connection, name, Integer.MAX_VALUE)) > 0;
+        }
+
+        private static int deleteUpTo(Connection connection, String name, int version) throws SQLException {
+            return Jdbc.update(
+                    connection, "DELETE FROM shareddb.secrets WHERE name = ? AND version <= ?", name, version);
+        }
+    }
+
+    /** The tables {@code shareddb.audit} and {@code shareddb.audit_head}. */
+    private static final class AuditTable implements AuditRecords {
+        private final ClusterTables tables;
+
+        AuditTable(ClusterTables tables) {
+            this.tables = tables;
+        }
+
+        @Override
+        public Head head() {
+            return tables.read(Head.NONE, connection -> readHead(connection, ""));
+        }
+
+        @Override
+        public void append(Function<Head, Batch> batch) {
+            tables.write(connection -> {
+                // The row must exist, because concurrent writers wait for its lock.
+                Jdbc.update(
+                        connection,
+                        "INSERT INTO shareddb.audit_head (id, number, hash, seal) VALUES (1, 0, ?, '')"
+                                + " ON DUPLICATE KEY UPDATE id = id",
+                        START_HASH);
+                Batch next = batch.apply(readHead(connection, " FOR UPDATE"));
+                for (Entry entry : next.entries()) {
+                    Jdbc.update(
+                            connection,
+                            "INSERT INTO shareddb.audit (number, entry, hash) VALUES (?, ?, ?)",
+                            entry.number(),
+                            entry.text(),
+                            entry.hash());
+                }
+                return writeHead(connection, next.head());
+            });
+        }
+
+        @Override
+        public void updateHead(UnaryOperator<Head> update) {
+            tables.write(connection -> writeHead(connection, update.apply(readHead(connection, " FOR UPDATE"))));
+        }
+
+        private static Head readHead(Connection connection, String lockClause) throws SQLException {
+            List<Head> rows = Jdbc.query(
+                    connection,
+                    row -> new Head(row.getLong(1), row.getString(2), row.getBytes(3)),
+                    "SELECT number, hash, seal FROM shareddb.audit_head WHERE id = 1" + lockClause);
+            return rows.isEmpty() ? Head.NONE : rows.get(0);
+        }
+
+        private static int writeHead(Connection connection, Head head) throws SQLException {
+            return Jdbc.update(
+                    connection,
+                    "UPDATE shareddb.audit_head SET number = ?, hash = ?, seal = ? WHERE id = 1",
+                    head.number(),
+                    head.hash(),
+                    head.seal());
+        }
+
+        @Override
+        public List<Entry> before(long number, int limit) {
+            return select("number < " + number + " ORDER BY number DESC LIMIT " + limit);
+        }
+
+        @Override
+        public List<Entry> after(long number, int limit) {
+            return select("number > " + number + " ORDER BY number LIMIT " + limit);
+        }
+
+        private List<Entry> select(String condition) {
+            return tables.query(
+                    row -> new Entry(row.getLong(1), row.getString(2), row.getString(3)),
+                    "SELECT number, hash, entry FROM shareddb.audit WHERE " + condition);
+        }
     }
 }

@@ -3,13 +3,25 @@ package io.shareddb.engine.mysql.query;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.mysql.client.EngineErrors;
+import io.shareddb.engine.mysql.sql.SqlTokens;
 import java.sql.SQLException;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * Converts database errors to API problems. The problem code is the error as the MySQL client displays it. Stateless.
  */
 final class SqlProblems {
     private static final String MANUAL_HINT = "; check the manual";
+
+    /** The keywords that can start a MariaDB or MySQL statement. */
+    private static final Set<String> LEADING_KEYWORDS = Set.of("""
+            ALTER ANALYZE BACKUP BEGIN BINLOG CACHE CALL CASE CHANGE CHECK CHECKSUM CLONE COMMIT CREATE DEALLOCATE
+            DECLARE DELETE DESC DESCRIBE DO DROP EXECUTE EXPLAIN FLUSH FOR GET GRANT HANDLER HELP IF IMPORT INSERT
+            INSTALL KILL LOAD LOCK LOOP OPTIMIZE PREPARE PURGE RELEASE RENAME REPAIR REPEAT REPLACE RESET RESIGNAL
+            RESTART REVOKE ROLLBACK SAVEPOINT SELECT SET SHOW SHUTDOWN SIGNAL START STOP TABLE TRUNCATE UNINSTALL
+            UNLOCK UPDATE USE VALUES WHILE WITH XA""".split("\\s", -1));
 
     private SqlProblems() {}
 
@@ -26,7 +38,7 @@ final class SqlProblems {
     /** Throws a syntax error if {@code sql} was rejected as a write but does not start with a statement keyword. */
     static void checkFirstWord(String sql, SQLException error) {
         if (error.getErrorCode() == EngineErrors.READ_ONLY_TRANSACTION) {
-            StatementKeywords.unknownFirstWord(sql).ifPresent(word -> {
+            unknownFirstWord(sql).ifPresent(word -> {
                 throw new ProblemException(new Problem(
                         400,
                         "ERROR " + EngineErrors.SYNTAX_ERROR + " (42000)",
@@ -84,5 +96,36 @@ final class SqlProblems {
                 || errorCode == EngineErrors.OPTION_PREVENTS_STATEMENT
                 || errorCode == EngineErrors.TOO_MANY_CONNECTIONS;
         return retryable ? 503 : 400;
+    }
+
+    /**
+     * Returns the first word of {@code sql}, ignoring comments, if that word cannot start a statement. A read-only
+     * session rejects a mistyped statement like a write, so the result only selects the error message.
+     */
+    private static Optional<String> unknownFirstWord(String sql) {
+        SqlTokens tokens = new SqlTokens(sql, true);
+        while (tokens.advanceWithComments() != SqlTokens.Kind.END) {
+            if (tokens.opensExecutableComment()) {
+                return Optional.empty(); // Engines execute such comments.
+            }
+            if (tokens.kind() == SqlTokens.Kind.COMMENT || tokens.isQuoted()) {
+                continue;
+            }
+            for (int index = tokens.begin(); index < tokens.mark(); index++) {
+                if (Character.isLetter(sql.charAt(index))) {
+                    return Optional.of(wordAt(sql, index))
+                            .filter(word -> !LEADING_KEYWORDS.contains(word.toUpperCase(Locale.ROOT)));
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static String wordAt(String sql, int start) {
+        int end = start;
+        while (end < sql.length() && Character.isLetterOrDigit(sql.charAt(end))) {
+            end++;
+        }
+        return sql.substring(start, end);
     }
 }

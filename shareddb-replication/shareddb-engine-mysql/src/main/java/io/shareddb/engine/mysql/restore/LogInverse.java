@@ -1,14 +1,17 @@
 package io.shareddb.engine.mysql.restore;
 
-import io.shareddb.engine.backup.NotInvertibleException;
+import io.shareddb.engine.backup.RestoreEngine.NotInvertibleException;
 import io.shareddb.engine.backup.TableChange;
 import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.history.changes.TransactionOverview;
+import io.shareddb.engine.mysql.catalog.ForeignKey;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.dump.Row;
+import io.shareddb.engine.mysql.dump.Schema;
 import io.shareddb.engine.mysql.dump.SchemaObject;
 import io.shareddb.engine.mysql.dump.Spool;
 import io.shareddb.engine.mysql.history.TransactionDecoder;
+import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.log.io.Sha256;
 import io.shareddb.protocol.binlog.row.RowsEvent;
 import io.shareddb.protocol.binlog.row.TableMapEvent;
@@ -19,10 +22,15 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -243,6 +251,52 @@ final class LogInverse implements TransactionDecoder.Listener, AutoCloseable {
          */
         int direction(int slot) {
             return Boolean.compare(existed.get(slot), exists.get(slot));
+        }
+    }
+
+    /**
+     * Detects row changes that may have cascaded to other rows through a foreign key. The log does not contain cascaded
+     * changes. Immutable.
+     */
+    private static final class CascadeDetector {
+        private final Set<String> onDelete = new HashSet<>();
+        private final Map<String, Set<String>> onUpdate = new HashMap<>(); // the referenced columns, by parent table
+
+        CascadeDetector(Schema schema) {
+            for (SchemaObject child : schema.objects(SchemaObject.Kind.TABLE)) {
+                for (ForeignKey key : child.definition().foreignKeys()) {
+                    String parent = lower(Quoting.qualified(key.parentDatabase(), key.parentTable()));
+                    if (key.propagatesDelete()) {
+                        onDelete.add(parent);
+                    }
+                    if (key.propagatesUpdate()) {
+                        Set<String> columns = onUpdate.computeIfAbsent(parent, unused -> new HashSet<>());
+                        key.parentColumns().forEach(column -> columns.add(lower(Quoting.identifier(column))));
+                    }
+                }
+            }
+        }
+
+        /** Returns a predicate that tests whether a change of {@code table} may have cascaded. */
+        Predicate<RowsEvent.Change> forTable(TableMapEvent table) {
+            String name = lower(Quoting.qualified(table.database(), table.table()));
+            List<String> columns = LoggedColumns.quotedNames(table);
+            List<Integer> referenced = IntStream.range(0, columns.size())
+                    .filter(index -> onUpdate.getOrDefault(name, Set.of()).contains(lower(columns.get(index))))
+                    .boxed()
+                    .toList();
+            return change -> {
+                List<@Nullable Object> before = change.before();
+                List<@Nullable Object> after = change.after();
+                if (before == null || after == null) {
+                    return after == null && onDelete.contains(name);
+                }
+                return referenced.stream().anyMatch(at -> !Objects.equals(before.get(at), after.get(at)));
+            };
+        }
+
+        private static String lower(String name) {
+            return name.toLowerCase(Locale.ROOT);
         }
     }
 }

@@ -1,10 +1,10 @@
 package io.shareddb.engine.mysql.restore;
 
-import io.shareddb.engine.backup.NotInvertibleException;
 import io.shareddb.engine.backup.RestoreEngine;
+import io.shareddb.engine.backup.RestoreEngine.NotInvertibleException;
+import io.shareddb.engine.backup.RestoreEngine.RestorePreview;
+import io.shareddb.engine.backup.RestoreEngine.RestoreResult;
 import io.shareddb.engine.backup.RestoreException;
-import io.shareddb.engine.backup.RestorePreview;
-import io.shareddb.engine.backup.RestoreResult;
 import io.shareddb.engine.backup.TableChange;
 import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.mysql.client.BulkConnection;

@@ -1,9 +1,9 @@
 package io.shareddb.engine.mysql.restore;
 
 import io.shareddb.engine.backup.RestoreEngine;
+import io.shareddb.engine.backup.RestoreEngine.RestorePreview;
+import io.shareddb.engine.backup.RestoreEngine.RestoreResult;
 import io.shareddb.engine.backup.RestoreException;
-import io.shareddb.engine.backup.RestorePreview;
-import io.shareddb.engine.backup.RestoreResult;
 import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.dump.Account;

@@ -1,7 +1,7 @@
 package io.shareddb.engine.mysql.restore;
 
 import io.shareddb.engine.EngineException;
-import io.shareddb.engine.backup.RestorePreview;
+import io.shareddb.engine.backup.RestoreEngine.RestorePreview;
 import io.shareddb.engine.backup.TableChange;
 import io.shareddb.engine.mysql.catalog.ForeignKey;
 import io.shareddb.engine.mysql.dump.Account;

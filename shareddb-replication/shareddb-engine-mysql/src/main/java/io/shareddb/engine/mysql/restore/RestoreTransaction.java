@@ -1,9 +1,9 @@
 package io.shareddb.engine.mysql.restore;
 
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.backup.RestoreEngine.RestoreResult;
 import io.shareddb.engine.backup.RestoreException;
 import io.shareddb.engine.backup.RestoreException.Outcome;
-import io.shareddb.engine.backup.RestoreResult;
 import io.shareddb.engine.backup.TableChange;
 import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.mysql.client.BulkConnection;

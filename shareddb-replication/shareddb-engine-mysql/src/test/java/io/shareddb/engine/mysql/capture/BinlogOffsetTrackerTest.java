@@ -2,6 +2,7 @@ package io.shareddb.engine.mysql.capture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.shareddb.engine.mysql.capture.CaptureStream.BinlogOffsetTracker;
 import io.shareddb.protocol.binlog.EventHeader;
 import org.junit.jupiter.api.Test;
 

@@ -3,6 +3,7 @@ package io.shareddb.engine.mysql.capture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.capture.Capture.ReconnectPolicy;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.SqlException;
 import io.shareddb.protocol.wire.MalformedPacketException;

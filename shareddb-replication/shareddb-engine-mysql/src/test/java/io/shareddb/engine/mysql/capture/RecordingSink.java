@@ -2,6 +2,7 @@ package io.shareddb.engine.mysql.capture;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.shareddb.engine.mysql.capture.StreamDecoder.EventSink;
 import io.shareddb.protocol.binlog.EventHeader;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;

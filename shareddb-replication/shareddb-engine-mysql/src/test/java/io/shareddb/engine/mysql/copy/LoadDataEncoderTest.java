@@ -3,6 +3,7 @@ package io.shareddb.engine.mysql.copy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.shareddb.engine.mysql.copy.TableLoad.LoadDataEncoder;
 import io.shareddb.engine.snapshot.SnapshotFormatException;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;

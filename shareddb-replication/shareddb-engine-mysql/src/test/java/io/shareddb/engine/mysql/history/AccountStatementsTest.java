@@ -2,6 +2,7 @@ package io.shareddb.engine.mysql.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.shareddb.engine.mysql.history.LoggedStatements.AccountStatements;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;

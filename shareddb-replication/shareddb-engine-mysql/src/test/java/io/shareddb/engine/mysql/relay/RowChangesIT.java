@@ -3,8 +3,8 @@ package io.shareddb.engine.mysql.relay;
 import static io.shareddb.engine.mysql.relay.ReplicationFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.shareddb.engine.history.changes.TableCounts;
 import io.shareddb.engine.history.changes.TransactionOverview;
+import io.shareddb.engine.history.changes.TransactionOverview.TableCounts;
 import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.engine.mysql.TestEngine;
 import io.shareddb.engine.mysql.history.BinlogChange;

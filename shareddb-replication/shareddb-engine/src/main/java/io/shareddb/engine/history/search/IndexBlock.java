@@ -1,7 +1,7 @@
 package io.shareddb.engine.history.search;
 
-import io.shareddb.engine.history.changes.TableCounts;
 import io.shareddb.engine.history.changes.TransactionOverview;
+import io.shareddb.engine.history.changes.TransactionOverview.TableCounts;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInput;

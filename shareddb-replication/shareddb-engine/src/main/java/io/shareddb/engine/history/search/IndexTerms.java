@@ -2,8 +2,8 @@ package io.shareddb.engine.history.search;
 
 import io.shareddb.engine.history.changes.ChangeDecoder;
 import io.shareddb.engine.history.changes.CommitMarker;
-import io.shareddb.engine.history.changes.TableCounts;
 import io.shareddb.engine.history.changes.TransactionOverview;
+import io.shareddb.engine.history.changes.TransactionOverview.TableCounts;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.shareddb.engine.history.search;
 
 import io.shareddb.engine.history.changes.ChangeDecoder;
 import io.shareddb.engine.history.changes.CommitMarker;
-import io.shareddb.engine.history.changes.TableCounts;
 import io.shareddb.engine.history.changes.TransactionOverview;
+import io.shareddb.engine.history.changes.TransactionOverview.TableCounts;
 import io.shareddb.log.archive.LogArchive;
 import io.shareddb.log.archive.TransactionCursor;
 import io.shareddb.log.archive.TransactionRecord;
@@ -324,4 +324,20 @@ public final class TransactionHistory {
             return block;
         }
     }
+
+    /**
+     * One page of search results, newest first.
+     *
+     * @param before the exclusive upper bound on sequence numbers for the next page, or 0 if there are no older
+     *     transactions
+     * @param complete false if the search timed out before the page was full
+     */
+    public record HistoryPage(List<TransactionOverview> transactions, long before, boolean complete) {
+        public HistoryPage {
+            transactions = List.copyOf(transactions);
+        }
+    }
+
+    /** The numbers of transactions and of changed rows in one time interval. */
+    public record HistoryBucket(long transactions, long inserted, long updated, long deleted) {}
 }

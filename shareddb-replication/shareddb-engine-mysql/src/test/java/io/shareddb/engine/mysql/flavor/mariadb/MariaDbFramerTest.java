@@ -1,19 +1,20 @@
 package io.shareddb.engine.mysql.flavor.mariadb;
 
-import static io.shareddb.engine.mysql.flavor.EventRole.BEGIN;
-import static io.shareddb.engine.mysql.flavor.EventRole.END;
-import static io.shareddb.engine.mysql.flavor.EventRole.FORMAT;
-import static io.shareddb.engine.mysql.flavor.EventRole.PART;
-import static io.shareddb.engine.mysql.flavor.EventRole.ROTATE;
-import static io.shareddb.engine.mysql.flavor.EventRole.SKIP;
-import static io.shareddb.engine.mysql.flavor.EventRole.START;
+import static io.shareddb.engine.mysql.flavor.TransactionFramer.EventRole.BEGIN;
+import static io.shareddb.engine.mysql.flavor.TransactionFramer.EventRole.END;
+import static io.shareddb.engine.mysql.flavor.TransactionFramer.EventRole.FORMAT;
+import static io.shareddb.engine.mysql.flavor.TransactionFramer.EventRole.PART;
+import static io.shareddb.engine.mysql.flavor.TransactionFramer.EventRole.ROTATE;
+import static io.shareddb.engine.mysql.flavor.TransactionFramer.EventRole.SKIP;
+import static io.shareddb.engine.mysql.flavor.TransactionFramer.EventRole.START;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.shareddb.engine.EngineException;
-import io.shareddb.engine.mysql.flavor.EventRole;
+import io.shareddb.engine.mysql.flavor.TransactionFramer.EventRole;
+import io.shareddb.engine.mysql.flavor.mariadb.MariaDbCaptureDialect.MariaDbFramer;
 import io.shareddb.protocol.binlog.EventHeader;
 import io.shareddb.protocol.binlog.MariaDbGtid;
 import java.nio.charset.StandardCharsets;

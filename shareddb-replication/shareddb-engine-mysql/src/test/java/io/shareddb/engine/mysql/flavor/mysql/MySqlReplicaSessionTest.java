@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.shareddb.engine.mysql.flavor.ReplicaSession;
+import io.shareddb.engine.mysql.flavor.mysql.MySqlRelayDialect.MySqlReplicaSession;
 import io.shareddb.protocol.binlog.MySqlGtidSet;
 import io.shareddb.protocol.command.ComBinlogDumpGtid;
 import java.time.Duration;
