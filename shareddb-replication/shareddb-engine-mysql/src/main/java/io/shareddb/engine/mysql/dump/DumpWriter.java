@@ -177,7 +177,7 @@ public final class DumpWriter implements SnapshotSink {
                     session.rows("SHOW GRANTS FOR " + account.quoted())
                             .forEach(row -> row.values().forEach(grant -> grants.add(String.valueOf(grant))));
                 } catch (EngineException e) { // The account was dropped concurrently.
-                    log.warn("the dump lacks an account: {}", e.getMessage());
+                    log.warn("omitting an unreadable account from the dump: {}", e.getMessage());
                 }
             }
         }

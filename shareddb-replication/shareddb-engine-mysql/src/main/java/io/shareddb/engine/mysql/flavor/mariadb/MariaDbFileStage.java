@@ -94,7 +94,7 @@ final class MariaDbFileStage implements DataDirectoryCopier {
                     log.info("files copied: position={} lsn={} attempt={}", position.text(), lsnBefore, attempt);
                     return position;
                 }
-                log.info("files changed during the copy: lsn={} before={}", lsnAfter, lsnBefore);
+                log.info("files changed during the copy: lsnAfter={} lsnBefore={}", lsnAfter, lsnBefore);
                 Folders.delete(target);
             }
         }

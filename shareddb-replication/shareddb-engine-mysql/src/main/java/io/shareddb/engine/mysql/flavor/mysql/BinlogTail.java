@@ -86,7 +86,7 @@ public final class BinlogTail {
                 return false;
             }
             log.info(
-                    "truncating unconfirmed transactions from the binlog: file={} bytes={} of={}",
+                    "truncating unconfirmed transactions from the binlog: file={} removedBytes={} fileBytes={}",
                     file.get().getFileName(),
                     channel.size() - end,
                     channel.size());

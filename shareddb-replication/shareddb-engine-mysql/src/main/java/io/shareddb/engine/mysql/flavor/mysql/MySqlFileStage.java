@@ -70,7 +70,7 @@ final class MySqlFileStage implements DataDirectoryCopier {
                     copiedBytes -> progress.accept(new SnapshotProgress(
                             "cloning", Math.min(99, 100.0 * copiedBytes / Math.max(1, totalBytes)), 0, copiedBytes)));
             check(session); // Covers tables that were created during the clone.
-            log.info("engine cloned: position={} or later", position.text());
+            log.info("engine cloned: minimumPosition={}", position.text());
             return position;
         }
     }
