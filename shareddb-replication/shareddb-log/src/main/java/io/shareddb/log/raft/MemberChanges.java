@@ -14,7 +14,9 @@ import io.shareddb.log.AppendException;
 import io.shareddb.log.AppendException.Reason;
 import io.shareddb.log.MemberChange;
 import io.shareddb.log.Members;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
@@ -28,6 +30,7 @@ final class MemberChanges {
     private static final Logger log = LoggerFactory.getLogger(MemberChanges.class);
 
     private final RaftNodeImpl node;
+    private final List<CompletableFuture<Members>> pending = new ArrayList<>();
 
     MemberChanges(RaftNodeImpl node) {
         this.node = node;
@@ -71,6 +74,8 @@ final class MemberChanges {
             return;
         }
         voters.retainAll(all);
+        pending.removeIf(CompletableFuture::isDone);
+        pending.add(future);
         OrderedFuture<Object> replicated = new OrderedFuture<>();
         var unused = replicated.whenComplete((result, failure) -> {
             if (failure == null) {
@@ -93,6 +98,14 @@ final class MemberChanges {
                         replicated)
                 .run();
         log.info("{} changes members: {} {}", node.getLocalEndpoint(), change.kind(), change.node());
+    }
+
+    /** Fails the changes that are not committed yet, because MicroRaft no longer reports their outcome. */
+    void stop() {
+        for (CompletableFuture<Members> future : List.copyOf(pending)) {
+            future.completeExceptionally(new AppendException(
+                    Reason.CLOSED, "the Raft log was closed or its disk failed; the change may still commit"));
+        }
     }
 
     private static MembershipChangeMode mode(MemberChange.Kind kind) {

@@ -620,6 +620,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         pending.clear();
         unwritten.clear();
         barriers.stop(closedException());
+        memberChanges.stop();
         transfers.forEach(transfer -> transfer.future().completeExceptionally(closedException()));
         dependencies.onStopped().accept(closedException());
         publishedState.close();

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.log.AppendException;
+import io.shareddb.log.MemberChange;
+import io.shareddb.log.Members;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -33,6 +35,36 @@ class RaftReplicatedLogStopTest {
         assertClosed(transfer);
     }
 
+    @Test
+    void closeFailsPendingMemberChange() {
+        CompletableFuture<Members> change = startMemberChange();
+
+        node.log().close();
+
+        assertThat(change).isCompletedExceptionally();
+    }
+
+    @Test
+    void diskFailureFailsPendingMemberChange() {
+        CompletableFuture<Members> change = startMemberChange();
+
+        node.disk().failAfter(0, 0);
+        node.receiveVoteRequest(N2, 2, false); // The new term cannot be stored.
+
+        assertClosed(change);
+    }
+
+    private CompletableFuture<Members> startMemberChange() {
+        node.winElection();
+        node.replicateTo(N2);
+        MemberChange removal = new MemberChange(
+                MemberChange.Kind.REMOVE, N3, node.log().state().members().index());
+        CompletableFuture<Members> change = node.log().changeMembers(removal).toCompletableFuture();
+        node.advance(0);
+        assertThat(change).isNotDone();
+        return change;
+    }
+
     private CompletableFuture<Void> startTransfer() {
         node.winElection();
         node.replicateTo(N2);
@@ -43,9 +75,9 @@ class RaftReplicatedLogStopTest {
         return transfer;
     }
 
-    private static void assertClosed(CompletableFuture<Void> transfer) {
-        assertThat(transfer).isDone();
-        assertThatThrownBy(transfer::join).cause().isInstanceOfSatisfying(AppendException.class, e -> assertThat(
+    private static void assertClosed(CompletableFuture<?> future) {
+        assertThat(future).isDone();
+        assertThatThrownBy(future::join).cause().isInstanceOfSatisfying(AppendException.class, e -> assertThat(
                         e.reason())
                 .isEqualTo(AppendException.Reason.CLOSED));
     }
