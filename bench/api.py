@@ -1,10 +1,10 @@
 #!/usr/bin/python3
-"""What watching the management API costs the database.
+"""Measures how much monitoring through the management API slows down writes.
 
     bench/api.py [--rounds 5] [--seconds 8] [--threads 16]
 
-Starts three nodes and measures inserts per second at the leader, in turns without and with watchers: ten clients that
-each poll once a second, and fifty open event streams, spread over the nodes. Prints each round and the median ratio.
+Starts three nodes and measures inserts per second at the leader, alternately without and with monitoring: ten clients
+that poll once a second and fifty open event streams, spread over the nodes. Prints each round and the median ratio.
 Needs sysbench and python3-pymysql.
 """
 import argparse
@@ -66,7 +66,7 @@ def watchers():
         finally:
             done.set()
         for client in clients:
-            client.result()  # a watcher that failed would make the API look cheap
+            client.result()  # a failed client would understate the overhead
 
 
 def sysbench(port, *arguments):

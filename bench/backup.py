@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Backup, restore, branch and preview, beside mariadb-dump and its load in the same run.
+"""Times backup, restore, branch and preview, and compares them with dumping and loading by mariadb-dump.
 
     bench/backup.py [--rows 6000000]
 
@@ -33,7 +33,7 @@ def call(path, body=None):
 
 
 def operate(path, **body):
-    """Seconds until the request, and its operation if it has one, is done."""
+    """Returns the seconds until the request and its operation, if any, have finished."""
     settle()
     began = time.monotonic()
     operation = call(path, body).get("operation", {"state": "done"})
@@ -51,7 +51,7 @@ def shell(command):
 
 
 def commits_per_second(port, work):
-    """Of one client, while work runs."""
+    """Returns the commit rate of one client while work runs."""
     with connect(port) as c, concurrent.futures.ThreadPoolExecutor() as pool:
         running = pool.submit(work)
         time.sleep(1)
@@ -80,7 +80,7 @@ def run(home, rows, processes):
     await_port(plain)
     nodes = {node["state"]: node for node in start(home / "cluster", 3, [], processes).values()}
     leader = int(nodes["LEADING"]["mysql"].rsplit(":", 1)[1])
-    print("| what | Shared DB | beside | ratio |\n|---|--:|--:|--:|")
+    print("| measurement | Shared DB | baseline | ratio |\n|---|--:|--:|--:|")
     fill(leader, CHANGED_ROWS)
     rollback(leader, CHANGED_ROWS)
     fill(leader, rows)

@@ -1,6 +1,7 @@
 #!/bin/sh
-# Breaks a cluster of real processes for as long as one likes and checks what its clients were told.
-# Usage: bench/chaos.sh [--seed N] [--duration 30m] [--faults a,b,…] [--without a,b,…] [--engine-binary PATH]; --help tells the rest.
+# Injects faults into a cluster of real processes, and verifies the results reported to clients.
+# Usage: bench/chaos.sh [--seed N] [--duration 30m] [--faults a,b,…] [--without a,b,…] [--engine-binary PATH]
+# --help lists all options.
 set -eu
 cd "$(dirname "$0")/.."
 mvn -B -q -DskipTests -pl :shareddb-integration-tests -am package dependency:build-classpath \

@@ -1,4 +1,5 @@
--- For sysbench: each event is a client that connects, reads one row and hangs up, as applications do that make a connection for each page.
+-- A sysbench workload in which each event connects, reads one row and disconnects, like an application that opens a
+-- connection for each page.
 
 local driver
 

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Fuzzes one parser with Jazzer. Usage: bench/fuzz.sh codec|lexer|binlog|dump [SECONDS]
-# Jazzer writes a failing input to target/fuzz in the module of integration tests. After the fix, add that input to the
+# Jazzer writes a failing input to target/fuzz in the integration test module. After the fix, add that input to the
 # target's .hex file in src/test/resources/io/shareddb/server/fuzz, which the unit tests replay.
 set -eu
 target=${1:?expected: codec, lexer, binlog or dump}

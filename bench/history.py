@@ -1,10 +1,10 @@
 #!/usr/bin/python3
-"""How long the time machine takes to answer.
+"""Measures the response times of queries for the transaction history.
 
     bench/history.py [--rows 10000000] [--transactions 1000000]
 
 Starts one node, loads rows in transactions of 10,000, then commits single rows. After each phase it times the newest
-page at once, and all questions when the index has caught up. Needs python3-pymysql and the packaged MariaDB.
+page immediately, and all queries once the index has caught up. Needs python3-pymysql and the packaged MariaDB.
 """
 import argparse
 import concurrent.futures
@@ -30,7 +30,7 @@ QUESTIONS = {
 
 
 def measure(name, query):
-    """A search that ran out of time is continued, and counts as one."""
+    """Continues a search that reaches its time limit, and counts all its requests as one search."""
     millis = []
     with node_of(0) as node:
         for _ in range(REPEATS):
@@ -59,7 +59,7 @@ def report(title, node):
 
 
 def commit_rows(count):
-    """The engine loops, since a client would be the bottleneck."""
+    """Runs the loop in the engine, because a client would be the bottleneck."""
     with connect(MYSQL) as connection:
         for _ in range(count // 100):
             ask(connection, "CALL bench.hundred()")

@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
-"""How much memory a node takes with many idle clients.
+"""Measures the memory usage of a node with many idle clients.
 
     bench/idle-clients.py [--clients 5000] [--database app] [--statement "SELECT 1"] [--engine-binary PATH]
 
-Starts one node with the start script's settings, logs clients in one after the other, and prints the operator's and the engine's
-resident memory on the way, after half a minute of nothing, and after every tenth client has asked something. Each client takes a file
-descriptor here and one in the node, so `ulimit -n` must be above their number.
+Starts one node with the start script's settings and logs clients in one at a time. Prints the resident memory of the
+operator and the engine during the logins, after 30 idle seconds, and after every tenth client has sent a query. Each
+client needs one file descriptor here and one in the node, so `ulimit -n` must exceed the number of clients.
 """
 import argparse
 import hashlib
@@ -30,7 +30,7 @@ def free_port():
 
 
 def resident(pid):
-    """Megabytes."""
+    """Returns the resident memory of a process in megabytes."""
     with open(f"/proc/{pid}/status") as status:
         return next(int(line.split()[1]) for line in status if line.startswith("VmRSS")) // 1024
 
@@ -39,7 +39,7 @@ class Client:
     def __init__(self, port, database):
         self.socket = socket.create_connection(("127.0.0.1", port), timeout=60)
         greeting = self.read()
-        at = greeting.index(b"\0", 1) + 5  # behind version and thread id
+        at = greeting.index(b"\0", 1) + 5  # after the version and the thread id
         nonce = greeting[at:at + 8] + greeting[at + 27:at + 39]
         once = hashlib.sha1(PASSWORD.encode()).digest()
         proof = hashlib.sha1(nonce + hashlib.sha1(once).digest()).digest()
@@ -62,7 +62,7 @@ class Client:
         while len(data) < length:
             part = self.socket.recv(length - len(data))
             if not part:
-                raise ConnectionError("the node hung up")
+                raise ConnectionError("the node closed the connection")
             data += part
         return data
 

@@ -1,12 +1,12 @@
 #!/usr/bin/python3
-"""How long one large transaction takes, and how long other clients wait for it.
+"""Measures the duration of one large transaction, and how long it delays other clients.
 
     bench/large.py [--rows 5000000] [--statements "update insert load"] [--dir DIR] [--engine-binary PATH]
 
-Starts three nodes and a plain durable engine of the same kind, fills a table on both, and changes all of it in one statement while another
-client commits one row after the other. Prints seconds of the statement, the longest time that one of the small commits took meanwhile, and the
-peak of resident memory of the operators. 5,000,000 rows are 1.6 GB of binlog for the UPDATE. With --dir the tables stay for the next run. Needs
-python3-pymysql; takes some minutes and 15 GB of disk with the default size.
+Starts three nodes and a plain durable engine of the same kind, and fills a table on both. Then changes all rows in one
+statement while another client commits single rows. Prints the statement's duration, the longest latency of the small
+commits, and the operators' peak resident memory. The UPDATE of 5,000,000 rows writes 1.6 GB of binlog. With --dir, the
+tables are kept for the next run. Needs python3-pymysql; the default size takes several minutes and 15 GB of disk.
 """
 import argparse
 import pathlib
@@ -38,7 +38,7 @@ def connect(port):
 
 
 def start(directory, nodes, engine, processes, *more):
-    """A cluster, once its nodes are ready."""
+    """Starts a cluster and waits until its nodes are ready."""
     with open(directory.with_suffix(".log"), "w") as log:
         processes.append(subprocess.Popen(
             [HOME / "shareddb", "up", "--nodes", str(nodes), "--dir", directory, "--password", PASSWORD, *engine, *more,
@@ -48,7 +48,7 @@ def start(directory, nodes, engine, processes, *more):
         if any(node["state"] == "LEADING" for node in ready.values()):
             return ready
         time.sleep(0.1)
-    sys.exit("large: no node leads")
+    sys.exit("large: the cluster has no leader")
 
 
 def stop(process):
@@ -57,7 +57,7 @@ def stop(process):
 
 
 def plain_engine(home, engine, processes):
-    """The engine of a node of its own, without the node: durable, and nobody acknowledges its commits."""
+    """Runs a separate node's engine without its operator. Commits are durable, but need no acknowledgement."""
     command_file = home / "plain.command"
     if not command_file.exists():
         nodes = start(home / "plain", 1, engine, processes)
@@ -76,7 +76,7 @@ def await_port(port):
             return connect(port).close()
         except pymysql.err.OperationalError:
             time.sleep(0.1)
-    sys.exit(f"large: no engine answers on port {port}")
+    sys.exit(f"large: no engine responds on port {port}")
 
 
 def fill(port, rows):
@@ -99,7 +99,7 @@ def fill(port, rows):
 
 
 class Writer(threading.Thread):
-    """Commits one row after the other and keeps the longest time that one took."""
+    """Commits single rows in a loop and records the longest latency."""
 
     def __init__(self, port):
         super().__init__(daemon=True)
@@ -116,7 +116,7 @@ class Writer(threading.Thread):
 
 
 def measure(port, statement):
-    """Seconds of the statement, seconds that another client waited at most."""
+    """Returns the statement's duration and the longest wait of another client, in seconds."""
     with connect(port) as c:
         ask(c, f"USE {SCHEMA}")
         ask(c, "TRUNCATE copies")
@@ -136,7 +136,7 @@ def binlog_bytes(port):
 
 
 def settle():
-    """Until the followers have applied everything: they would take the next one's processors."""
+    """Waits until the followers have caught up, so that they take no CPU time from the next measurement."""
     while True:
         nodes = cluster().values()
         committed = max((node["committedSeq"] for node in nodes), default=-1)

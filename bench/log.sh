@@ -1,6 +1,7 @@
 #!/bin/sh
-# The replicated log alone: three processes on loopback, entries of 1 KB, fdatasync on every node before it counts, against the bare
-# cost of a quorum in the same run. With entries of 64 KB and more, which is how large transactions pass, it prints MB/s instead.
+# Benchmarks the replicated log alone: three processes on loopback, entries of 1 KB, and fdatasync on every node.
+# The same run measures a minimal quorum write as the baseline. For entries of 64 KB or more, which large transactions
+# produce, it prints MB/s instead.
 # Usage: bench/log.sh [seconds per measurement, 10] [entry bytes, 1024] [tls or plain, tls]
 set -eu
 cd "$(dirname "$0")/.."

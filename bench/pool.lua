@@ -1,12 +1,13 @@
--- For sysbench: an application with a pool on one node. Odd threads write rows, the others read one each, with --consistency. Prints reads and
--- writes for each second and thread kind; the cost of READ_CONSISTENCY is the difference between its values in one run:
+-- A sysbench workload that models an application with a connection pool on one node. Odd threads insert rows, and even
+-- threads read single rows with the given --consistency. Each thread prints its reads or writes per second. To measure
+-- the cost of READ_CONSISTENCY, compare its values in one run:
 --
---   for c in session node; do sysbench bench/pool.lua --mysql-port=3308 --mysql-user=root --mysql-password=... --mysql-db=test \
---     --threads=4 --time=5 --consistency=$c run; done
+--   for c in session node; do sysbench bench/pool.lua --mysql-port=3308 --mysql-user=root --mysql-password=... \
+--     --mysql-db=test --threads=4 --time=5 --consistency=$c run; done
 
 sysbench.cmdline.options = {
-   consistency = {"of reads: eventual, session, node or strong", "node"},
-   pause = {"of a writer after each row, in milliseconds", 5}
+   consistency = {"Read consistency: eventual, session, node or strong", "node"},
+   pause = {"Pause of a writer after each row, in milliseconds", 5}
 }
 
 local ffi = require("ffi")

@@ -1,13 +1,14 @@
 #!/usr/bin/python3
-"""How long a new node takes to fill its engine with a copy of a follower's.
+"""Measures how long a new node takes to load a copy of a follower's engine.
 
     bench/reseed.py [--megabytes 1000] [--dir DIR] [--engine-binary PATH] [--no-baseline] [--check]
 
-Starts two nodes, fills them with tables like sysbench's and one with blobs and several indexes, then adds a third node and prints seconds,
-MB/s, the longest time that a writer waited meanwhile, and the peak of resident memory of donor and receiver. MB are 10^6 bytes of
-the tables without their indexes, as the engine reports them. Then the new node's engine is loaded again from `mariadb-dump | mariadb`, with the same
-options, and its files are copied with `cp`, for the ratios. With --dir the two nodes' data stay, and a second run uses them
-again. --check compares checksums of all tables at the end. Needs python3-pymysql and mariadb-dump (mysqldump beside a given mysqld).
+Starts two nodes, and fills them with tables like sysbench's and one table with blobs and several indexes. Then adds a
+third node and prints the duration, MB/s, the longest wait of a concurrent writer, and the peak resident memory of the
+donor and the receiver. One MB is 10^6 bytes of table data without indexes, as the engine reports it. As baselines, the
+script reloads the new node's engine with `mariadb-dump | mariadb` and the same options, and copies its files with `cp`.
+With --dir, the data of the first two nodes is kept for the next run. --check compares the checksums of all tables at
+the end. Needs python3-pymysql and mariadb-dump (or mysqldump in the directory of the given mysqld).
 """
 import argparse
 import base64
@@ -31,9 +32,10 @@ PASSWORD = "reseed"
 BASE = int(os.environ.get("BENCH_PORT", "24300"))
 MYSQL, UI, API = BASE, BASE + 20, BASE + 40
 SCHEMA = "bench"
-SBTEST, DOCUMENTS = 4, 0.1  # tables; share of the bytes
+SBTEST, DOCUMENTS = 4, 0.1  # number of sysbench tables; the documents' share of the bytes
 BLOB = 40_000
-NOT_PLAIN = ("--read-only=", "--init-file=", "--rpl-semi-sync-master-enabled=")  # accounts are there, nobody acknowledges
+# Options that the plain engine omits: its accounts already exist, and no replica acknowledges its commits.
+NOT_PLAIN = ("--read-only=", "--init-file=", "--rpl-semi-sync-master-enabled=")
 TRANSACTIONS = 10_100
 
 
@@ -63,7 +65,7 @@ def cluster():
 
 
 def await_state(states, seconds, processes):
-    """Nodes by name, once each is in the state that it is to have."""
+    """Waits until each node is in its expected state, and returns the nodes by name."""
     deadline = time.monotonic() + seconds
     while True:
         nodes = cluster()
@@ -71,7 +73,7 @@ def await_state(states, seconds, processes):
             return nodes
         for process in processes:
             if process.poll() is not None:
-                sys.exit(f"reseed: a process ended with {process.returncode}: {shlex.join(map(str, process.args))}")
+                sys.exit(f"reseed: a process exited with {process.returncode}: {shlex.join(map(str, process.args))}")
         if time.monotonic() > deadline:
             sys.exit(f"reseed: after {seconds} s nodes are {[(n['name'], n['state'], n.get('reason')) for n in nodes.values()]}")
         time.sleep(0.1)
@@ -130,7 +132,7 @@ def size(node):
 
 
 class Writer(threading.Thread):
-    """Commits one row after the other through the leader and keeps the longest time that one took."""
+    """Commits single rows through the leader in a loop and records the longest latency."""
 
     def __init__(self, leader):
         super().__init__(daemon=True)
@@ -156,7 +158,7 @@ def forget_peak(pid):
 
 
 def peak(pid):
-    """Megabytes of resident memory, at most since it was forgotten."""
+    """Returns the peak resident memory since the last reset, in megabytes."""
     status = pathlib.Path(f"/proc/{pid}/status").read_text()
     return next(int(line.split()[1]) for line in status.splitlines() if line.startswith("VmHWM")) / 1000
 
@@ -173,7 +175,7 @@ def checksums(node):
 
 
 def baseline(directory, donor, command, megabytes, seconds):
-    """What the new node's engine takes for a dump, and its files for a copy."""
+    """Measures how long it takes to load a dump into the new node's engine, and to copy its files."""
     began = time.monotonic()
     shutil.copytree(directory / "data", directory / "copied", symlinks=True)
     subprocess.run(["sync", "-f", directory / "copied"], check=True)
@@ -193,7 +195,7 @@ def baseline(directory, donor, command, megabytes, seconds):
                 break
             time.sleep(0.2)
         else:
-            sys.exit(f"reseed: the plain engine does not answer; see {directory}/baseline.log")
+            sys.exit(f"reseed: the plain engine does not respond; see {directory}/baseline.log")
         began = time.monotonic()
         source = subprocess.Popen([dump, *login, f"-P{MYSQL + donor - 1}", "--single-transaction", "--hex-blob", SCHEMA],
                                   stdout=subprocess.PIPE)
@@ -275,7 +277,7 @@ def run(home, options, engine, leader, donor, processes):
             shown = node.get("reason")
             say(f"  {time.monotonic() - copying:6.1f} s  {node.get('copyPercent')} %  {shown}")
         if time.monotonic() - began > 900 or receiver.poll() is not None:
-            sys.exit(f"reseed: the new node did not get there: {node}; see {directory}/operator.log")
+            sys.exit(f"reseed: the new node did not reach the expected state: {node}; see {directory}/operator.log")
         if "engine" in node and node["engine"]:
             receiver_engine = node["engine"]["pid"]
         time.sleep(0.25)
