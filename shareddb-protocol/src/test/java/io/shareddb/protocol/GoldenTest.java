@@ -230,7 +230,7 @@ class GoldenTest {
         } catch (MalformedPacketException | SqlException e) {
             // These exceptions are expected for malformed input.
         } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
-            fail(name + " cannot take " + ByteBufUtil.hexDump(original), e);
+            fail(name + " throws an unexpected exception for " + ByteBufUtil.hexDump(original), e);
         }
     }
 }

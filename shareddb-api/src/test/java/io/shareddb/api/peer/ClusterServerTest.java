@@ -416,7 +416,7 @@ class ClusterServerTest {
         source = Optional.of((out, progress) -> {
             out.write(new byte[200_000]);
             out.flush();
-            throw new IOException("the engine went away");
+            throw new IOException("the engine disconnected");
         });
         assertThatThrownBy(() -> {
                     try (InputStream in = client.open(donor, SnapshotFormat.ROWS)) {
@@ -434,7 +434,7 @@ class ClusterServerTest {
             out.flush();
             try {
                 if (!release.await(10, TimeUnit.SECONDS)) {
-                    throw new IOException("never released");
+                    throw new IOException("the test did not release the latch");
                 }
             } catch (InterruptedException e) {
                 throw new IOException(e);

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -333,7 +334,7 @@ class BootstrapTest {
         node.start();
         Membership first = new Membership("one", "shop", List.of(node.member()));
         Membership second = new Membership("two", "shop", List.of(node.member()));
-        Bootstrap bootstrap = java.util.Objects.requireNonNull(node.bootstrap);
+        Bootstrap bootstrap = Objects.requireNonNull(node.bootstrap);
         assertThat(bootstrap.acceptPlan(first)).isEqualTo(first);
         assertThat(bootstrap.acceptPlan(second)).isEqualTo(first);
     }
@@ -476,7 +477,7 @@ class BootstrapTest {
         Node node = nodes.nodes.get(0);
         node.content = Optional.of(content("shop", 1));
         node.start();
-        Bootstrap bootstrap = java.util.Objects.requireNonNull(node.bootstrap);
+        Bootstrap bootstrap = Objects.requireNonNull(node.bootstrap);
         assertThatThrownBy(() -> bootstrap.acceptPlan(new Membership("one", "shop", List.of(node.member()))))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("the engine holds data (expected: none)");

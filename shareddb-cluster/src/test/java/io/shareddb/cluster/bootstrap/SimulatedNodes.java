@@ -120,7 +120,7 @@ final class SimulatedNodes {
         LocalNode localNode() {
             LocalNode opened = local;
             if (opened == null) {
-                throw new IllegalStateException("node" + number + " does not run");
+                throw new IllegalStateException("node" + number + " is not running");
             }
             return opened;
         }

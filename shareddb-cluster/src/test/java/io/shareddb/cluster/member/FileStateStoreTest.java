@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,7 +48,7 @@ class FileStateStoreTest {
         Path file = directory.resolve("node.json");
         byte[] original = Files.readAllBytes(file);
         for (int length = 0; length < original.length; length++) {
-            Files.write(file, java.util.Arrays.copyOf(original, length));
+            Files.write(file, Arrays.copyOf(original, length));
             assertThatThrownBy(() -> store.read("node")).isInstanceOf(StateException.class);
         }
     }

@@ -149,7 +149,7 @@ class MembershipManagerTest {
         return String.valueOf(stage.toCompletableFuture()
                 .handle((done, failure) -> {
                     Throwable cause = failure != null && failure.getCause() != null ? failure.getCause() : failure;
-                    return cause instanceof OperationException ? cause.getMessage() : "no refusal: " + cause;
+                    return cause instanceof OperationException ? cause.getMessage() : "unexpected failure: " + cause;
                 })
                 .join());
     }
@@ -176,7 +176,9 @@ class MembershipManagerTest {
         setReachable(d, NodeState.FOLLOWING);
         log.matchIndexes.put(d.id(), 10L);
         tick(2);
-        assertThat(log.changes).as("its engine or its log is behind").containsExactly("ADD d");
+        assertThat(log.changes)
+                .as("no promotion while the node's engine or log is behind")
+                .containsExactly("ADD d");
         log.matchIndexes.put(d.id(), log.commitIndex - 5);
         tick(3);
         assertThat(log.changes).containsExactly("ADD d", "PROMOTE d");
@@ -304,7 +306,7 @@ class MembershipManagerTest {
         reachableNodes.put(replacement.apiAddress(), replacement);
         join(replacement).join();
         assertThat(refusalMessage(manager.replace(b.id(), "disk")))
-                .as("it does not vote yet")
+                .as("the replacement is not a voter yet")
                 .contains("only 1");
         setReachable(replacement, NodeState.FOLLOWING);
         log.matchIndexes.put(replacement.id(), log.commitIndex);
@@ -360,7 +362,9 @@ class MembershipManagerTest {
         setUnreachable(b, Duration.ofMinutes(5));
         setUnreachable(c, Duration.ofMinutes(5));
         tick(2);
-        assertThat(log.changes).as("the leader alone is no majority of three").isEmpty();
+        assertThat(log.changes)
+                .as("the leader alone is not a quorum of three voters")
+                .isEmpty();
         setReachable(b, NodeState.FOLLOWING);
         setReachable(d, NodeState.FOLLOWING);
         manager(Optional.empty()).tick(node -> true);

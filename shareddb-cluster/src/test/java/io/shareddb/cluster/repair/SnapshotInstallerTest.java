@@ -65,7 +65,7 @@ class SnapshotInstallerTest {
                 peer("leader", NodeState.LEADING, 0, true));
         SnapshotInstaller reseed = new SnapshotInstaller(() -> peers, () -> 0, (donor, form) -> {
             if (donor.name().equals("refuses")) {
-                throw new IOException("has none to give");
+                throw new IOException("the donor has no snapshot");
             }
             return new ByteArrayInputStream(donor.name().getBytes(StandardCharsets.UTF_8));
         });
@@ -75,7 +75,7 @@ class SnapshotInstallerTest {
             progress.accept(new SnapshotProgress("shop.t", 40, 4, 400));
             loaded.add(from + " " + reseed.percent().orElseThrow());
             if (from.equals("dies")) {
-                throw new SnapshotFormatException("snapshot is cut off");
+                throw new SnapshotFormatException("the snapshot is truncated");
             }
             return new ToyFamily().parsePosition("0-1-9");
         };

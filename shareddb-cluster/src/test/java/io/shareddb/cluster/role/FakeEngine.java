@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 
 /**
@@ -60,7 +61,7 @@ final class FakeEngine implements EngineProcess, DataDirectory, Engine, CaptureS
     boolean catchesUp = true;
     boolean refusesTransactions;
     private CompletableFuture<Integer> exited = new CompletableFuture<>();
-    private Optional<java.util.function.Consumer<Throwable>> captureLost = Optional.empty();
+    private Optional<Consumer<Throwable>> captureLost = Optional.empty();
 
     FakeEngine(FakeArchive archive, ManualRoleExecutor thread) {
         this.thread = thread;
@@ -237,7 +238,7 @@ final class FakeEngine implements EngineProcess, DataDirectory, Engine, CaptureS
         recordCall("follow " + from.text());
         requireAlive();
         if (writable) {
-            throw new IllegalStateException("follows while open for writes");
+            throw new IllegalStateException("follow() was called while the engine is writable");
         }
         applied = from.text();
         following = true;
@@ -280,7 +281,7 @@ final class FakeEngine implements EngineProcess, DataDirectory, Engine, CaptureS
         recordCall("prepareToLead " + epoch);
         requireAlive();
         if (following) {
-            throw new IllegalStateException("prepared to lead while following");
+            throw new IllegalStateException("prepareToLead() was called while the engine is following");
         }
     }
 
@@ -295,7 +296,7 @@ final class FakeEngine implements EngineProcess, DataDirectory, Engine, CaptureS
         recordCall("openForWrites");
         requireAlive();
         if (following || !capturing) {
-            throw new IllegalStateException("opened without capture");
+            throw new IllegalStateException("openForWrites() was called while following or without a capture");
         }
         writable = true;
     }
@@ -343,7 +344,7 @@ final class FakeEngine implements EngineProcess, DataDirectory, Engine, CaptureS
     // ---- capture
 
     @Override
-    public CaptureSession connect(long epoch, java.util.function.Consumer<Throwable> onLost) {
+    public CaptureSession connect(long epoch, Consumer<Throwable> onLost) {
         recordCall("connectCapture " + epoch);
         requireAlive();
         capturing = true;

@@ -51,7 +51,7 @@ final class FakeLog implements ReplicatedLog {
         return barrierSucceeds
                 ? CompletableFuture.completedFuture(commitIndex)
                 : CompletableFuture.failedFuture(
-                        new AppendException(AppendException.Reason.NOT_LEADER, "no leader to ask"));
+                        new AppendException(AppendException.Reason.NOT_LEADER, "no leader is known"));
     }
 
     @Override

@@ -82,7 +82,7 @@ final class RoleFixture {
                 () -> new RelayAddress("127.0.0.1", 3399, new Credentials("relay", "secret")),
                 new SnapshotInstaller(() -> peers, () -> 0, (donor, format) -> {
                     if (snapshot.isEmpty()) {
-                        throw new IOException("none to give");
+                        throw new IOException("the donor has no snapshot");
                     }
                     return new ByteArrayInputStream(snapshot.getBytes(StandardCharsets.UTF_8));
                 }),

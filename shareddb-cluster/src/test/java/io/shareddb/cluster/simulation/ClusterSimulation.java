@@ -201,7 +201,7 @@ final class ClusterSimulation {
                 restart(node);
             }
             case 2, 3 -> {
-                trace(node.id() + ": the engine ends");
+                trace(node.id() + ": the engine crashes");
                 node.engine().crash();
             }
             case 4 -> {
@@ -217,7 +217,7 @@ final class ClusterSimulation {
             }
             case 9 -> {
                 NodeId other = nodes.get(random.nextInt(nodes.size())).id();
-                trace(node.id() + " does not reach " + other);
+                trace(node.id() + " cannot reach " + other);
                 network.cut(node.id(), other);
             }
             case 10 -> node.disk().failAfter(random.nextInt(30), random.nextInt(300));
@@ -283,7 +283,7 @@ final class ClusterSimulation {
 
     private void transfer(ModelNode node) {
         if (node.isUp()) {
-            trace(node.id() + " is asked to hand over");
+            trace(node.id() + " is asked to transfer leadership");
             var unused = node.role().transferLeadership(Optional.empty(), random.nextBoolean());
         }
     }
@@ -319,7 +319,7 @@ final class ClusterSimulation {
     private void injectPowerLossOnWrites(ModelNode node) {
         Consumer<String> maybeLosePower = name -> {
             if (!recoveryPhase && node.isUp() && random.nextInt(150) == 0) {
-                trace(node.id() + " ends while it writes " + name);
+                trace(node.id() + " loses power while writing " + name);
                 losePower(node);
                 throw new SimulatedProcess.TerminatedError();
             }
@@ -357,7 +357,7 @@ final class ClusterSimulation {
             Members members = leader.log().orElseThrow().committedMembers();
             boolean whole = lostNodes.stream().noneMatch(members::isVoter); // Otherwise too few voters may remain.
             if (whole && members.isVoter(node.id()) && members.voters().size() > 2) {
-                trace(node.id() + " is to be removed");
+                trace(node.id() + " is being removed");
                 var unused = leader.membership().remove(node.id(), false);
             }
         });
@@ -416,13 +416,15 @@ final class ClusterSimulation {
             }
         });
         boolean served = scheduler.await(this::allNodesServe, RECOVERY_TIMEOUT, POLL_INTERVAL);
-        ledger.check(served, () -> "not every node serves after " + RECOVERY_TIMEOUT + " of peace: " + describe());
+        ledger.check(
+                served,
+                () -> "some nodes are not serving after " + RECOVERY_TIMEOUT + " without faults: " + describe());
         int before = ledger.acknowledgedCount();
         boolean written = scheduler.await(() -> isWriteAcknowledged(before), PROGRESS_TIMEOUT, POLL_INTERVAL);
-        ledger.check(written, () -> "nothing is acknowledged in peace: " + describe());
+        ledger.check(written, () -> "no write was acknowledged after the faults ended: " + describe());
         scheduler.sleep(Duration.ofSeconds(2)); // Let pending client requests finish.
         boolean applied = scheduler.await(this::allEnginesCaughtUp, PROGRESS_TIMEOUT, POLL_INTERVAL);
-        ledger.check(applied, () -> "not every engine has everything, seq " + ledger.lastSeq() + ": " + describe());
+        ledger.check(applied, () -> "some engines have not reached seq " + ledger.lastSeq() + ": " + describe());
         members().forEach(ModelNode::checkArchive);
         ledger.checkAcknowledged();
         members().forEach(node -> ledger.checkContent(node.id(), node.engine().disk()));

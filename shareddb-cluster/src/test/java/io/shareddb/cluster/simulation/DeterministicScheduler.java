@@ -22,7 +22,7 @@ final class DeterministicScheduler {
         private static final long serialVersionUID = 1;
 
         ScheduleEndedError() {
-            super("the schedule is over", null, false, false);
+            super("the schedule has ended", null, false, false);
         }
     }
 
@@ -146,7 +146,7 @@ final class DeterministicScheduler {
     private Worker currentWorker() {
         Worker worker = activeWorker;
         if (worker == null) {
-            throw new IllegalStateException("nobody performs");
+            throw new IllegalStateException("no worker is active");
         }
         return worker;
     }

@@ -61,7 +61,9 @@ final class Ledger {
         for (String key : transaction.keys()) {
             Long previousSeq = seqByKey.putIfAbsent(key, seq);
             check(previousSeq == null, () -> key + " is in seq " + previousSeq + " and " + seq);
-            check(!rolledBack.contains(key), () -> key + " was reported as rolled back, but is seq " + seq);
+            check(
+                    !rolledBack.contains(key),
+                    () -> key + " was reported as rolled back, but was committed as seq " + seq);
         }
     }
 
@@ -77,7 +79,7 @@ final class Ledger {
         for (String key : keys) {
             check(
                     !seqByKey.containsKey(key),
-                    () -> key + " is seq " + seqByKey.get(key) + ", but was reported as rolled back");
+                    () -> key + " was committed as seq " + seqByKey.get(key) + ", but was reported as rolled back");
             rolledBack.add(key);
         }
     }
@@ -125,7 +127,7 @@ final class Ledger {
             Set<String> extra = new HashSet<>(found.keySet());
             extra.removeAll(expected.keySet());
             return "the engine of " + node + " differs from the history of " + history.size() + " transactions: lacks "
-                    + missing + ", has too much " + extra;
+                    + missing + ", has extra " + extra;
         });
     }
 

@@ -325,7 +325,7 @@ final class ModelEngine implements EngineProcess, DataDirectory, Engine {
 
     private void requireResponse(Duration timeout) {
         if (hanging && !await(() -> !hanging, random.nextBoolean() ? CONNECT_TIMEOUT : timeout)) {
-            throw new EngineException("the engine says nothing");
+            throw new EngineException("the engine does not respond");
         }
         if (!alive) {
             throw new EngineException("connection refused");
@@ -403,7 +403,7 @@ final class ModelEngine implements EngineProcess, DataDirectory, Engine {
     @Override
     public void wipe() {
         if (alive) {
-            throw new IllegalStateException("wiped while it runs");
+            throw new IllegalStateException("the engine was wiped while running");
         }
         disk.wipe();
     }
@@ -469,7 +469,7 @@ final class ModelEngine implements EngineProcess, DataDirectory, Engine {
             throw new IncompleteSnapshotException("the loading of a copy was interrupted");
         }
         if (writable) {
-            throw new IllegalStateException(name + " follows while open for writes");
+            throw new IllegalStateException(name + " was told to follow while writable");
         }
         stopApplier();
         origin = FOLLOWER_ORIGIN;
@@ -506,7 +506,7 @@ final class ModelEngine implements EngineProcess, DataDirectory, Engine {
         simulateLatency(10);
         requireResponse(LEADER_READ_TIMEOUT);
         if (following) {
-            throw new IllegalStateException(name + " is prepared to lead while it follows");
+            throw new IllegalStateException(name + " was prepared to lead while following");
         }
         origin = ToyFamily.origin(epoch);
         syncsEveryCommit = true;
@@ -524,7 +524,7 @@ final class ModelEngine implements EngineProcess, DataDirectory, Engine {
         simulateLatency(5);
         requireResponse(LEADER_READ_TIMEOUT);
         if (following) {
-            throw new IllegalStateException(name + " is opened while it follows");
+            throw new IllegalStateException(name + " was opened for writes while following");
         }
         writable = true;
     }
@@ -586,7 +586,7 @@ final class ModelEngine implements EngineProcess, DataDirectory, Engine {
      */
     private void replaceFiles(ModelSnapshot snapshot) {
         if (alive) {
-            throw new IllegalStateException("its files are replaced while it runs");
+            throw new IllegalStateException("the engine's files were replaced while it was running");
         }
         disk.wipe();
         simulateLatency(20);

@@ -268,7 +268,7 @@ final class ModelNode {
     void killOperator() {
         OperatorInstance operator = running;
         if (operator != null) {
-            environment.trace().accept(localMember.id() + ": the operator ends");
+            environment.trace().accept(localMember.id() + ": the operator is killed");
             running = null;
             operator.terminate();
             disk.kill();
@@ -277,7 +277,7 @@ final class ModelNode {
 
     /** Simulates a power loss of the machine. */
     void losePower(MemoryDisk.Tearing tearing) {
-        environment.trace().accept(localMember.id() + ": the power is lost");
+        environment.trace().accept(localMember.id() + ": the machine loses power");
         OperatorInstance operator = running;
         running = null;
         if (operator != null) {
@@ -324,7 +324,7 @@ final class ModelNode {
                 }
             }
         } catch (InterruptedException e) {
-            throw new IllegalStateException("nobody interrupts", e);
+            throw new IllegalStateException("unexpected interrupt", e);
         }
     }
 
@@ -457,7 +457,10 @@ final class ModelNode {
 
         /** Restarts the operator process under a new node id. */
         private void restartWithNewId() {
-            environment.trace().accept(localMember.id() + " begins anew: its log lacks what nobody keeps");
+            environment
+                    .trace()
+                    .accept(localMember.id()
+                            + " restarts with a new id: no node retains the entries that its log lacks");
             environment.time().after(0, () -> {
                 if (running == this) {
                     killOperator();
@@ -538,7 +541,7 @@ final class ModelNode {
             } catch (IllegalStateException e) { // The log starts inside an unfinished transaction.
                 archiveCursor = null;
             } catch (InterruptedException e) {
-                throw new IllegalStateException("nobody interrupts", e);
+                throw new IllegalStateException("unexpected interrupt", e);
             }
         }
 
@@ -563,7 +566,7 @@ final class ModelNode {
             if (hasJoined()) {
                 return;
             }
-            environment.trace().accept(localMember.id() + " is taken in");
+            environment.trace().accept(localMember.id() + " has joined");
             JoinResult.Start start = result.start();
             if (start != null) {
                 try {
@@ -573,7 +576,7 @@ final class ModelNode {
                             start.toLogStart().members(),
                             start.toLogStart().payload());
                 } catch (IOException e) {
-                    throw new IllegalStateException("cannot begin the log of " + localMember.id(), e);
+                    throw new IllegalStateException("cannot initialize the log of " + localMember.id(), e);
                 }
             }
             MemberDirectory.save(store, result.members());
@@ -608,7 +611,7 @@ final class ModelNode {
                 throw new IOException("no copy from " + donor.name());
             }
             if (format == SnapshotFormat.FILES && peer.engine.runningApplierGeneration() == 0) {
-                throw new IOException("the engine of " + donor.name() + " does not follow");
+                throw new IOException("the engine of " + donor.name() + " is not following");
             }
             OperatorInstance donorOperator = peer.running();
             environment.trace().accept(localMember.id() + " gets a copy from " + peer.id());

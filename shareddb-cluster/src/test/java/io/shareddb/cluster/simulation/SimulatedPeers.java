@@ -45,13 +45,13 @@ final class SimulatedPeers implements PeerClient {
         process.schedule(
                 REQUEST_TIMEOUT,
                 () -> response.completeExceptionally(
-                        new PeerException(PeerException.Reason.UNREACHABLE, address + " does not answer")));
+                        new PeerException(PeerException.Reason.UNREACHABLE, address + " does not respond")));
         ModelNode peer = directory.nodeAt(address);
         if (peer == null) {
             process.schedule(
                     Duration.ofMillis(1),
                     () -> response.completeExceptionally(
-                            new PeerException(PeerException.Reason.UNREACHABLE, "nobody is at " + address)));
+                            new PeerException(PeerException.Reason.UNREACHABLE, "no node listens at " + address)));
             return response;
         }
         network.transmit(localId, peer.id(), () -> {
@@ -87,7 +87,7 @@ final class SimulatedPeers implements PeerClient {
 
     @Override
     public CompletionStage<Membership> propose(PeerAddress address, Membership plan) {
-        throw new UnsupportedOperationException("the cluster is formed");
+        throw new UnsupportedOperationException("the cluster is already formed");
     }
 
     @Override

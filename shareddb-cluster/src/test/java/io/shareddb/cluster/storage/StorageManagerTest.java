@@ -292,7 +292,9 @@ class StorageManagerTest {
         freeBytes = 100 * GIGABYTE;
         storage.poll();
         assertThat(storage.shouldStepDown()).isFalse();
-        assertThat(storage.wasRecentlyFull()).as("a moment ago").isTrue();
+        assertThat(storage.wasRecentlyFull())
+                .as("the disk was full a moment ago")
+                .isTrue();
         nowMillis += Duration.ofSeconds(71).toMillis();
         assertThat(storage.wasRecentlyFull()).isFalse();
         freeBytes = GIGABYTE / 2;

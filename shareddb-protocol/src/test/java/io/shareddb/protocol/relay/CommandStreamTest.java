@@ -26,7 +26,7 @@ class CommandStreamTest {
 
         @Override
         public void onLargeCommand(ByteBuf head) {
-            throw new AssertionError("no long command");
+            throw new AssertionError("expected a long command");
         }
 
         @Override
@@ -42,7 +42,7 @@ class CommandStreamTest {
 
         @Override
         public void onAuthResponse(ByteBuf body) {
-            throw new AssertionError("no answer");
+            throw new AssertionError("expected a response");
         }
 
         @Override

@@ -17,6 +17,7 @@ import io.shareddb.protocol.packet.OkPacket;
 import io.shareddb.protocol.wire.Packets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -317,7 +318,7 @@ class ResponseStreamTest {
     @ParameterizedTest
     @EnumSource(ResponseStream.ResponseType.class)
     void randomBytesNeitherHangNorGrow(ResponseStream.ResponseType type) {
-        java.util.Random random = new java.util.Random(5);
+        Random random = new Random(5);
         for (int i = 0; i < 2000; i++) {
             byte[] bytes = new byte[random.nextInt(200)];
             random.nextBytes(bytes);

@@ -30,8 +30,9 @@ class FieldsTest {
         Fields.writeLengthEncodedInt(out, value);
         assertThat(ByteBufUtil.hexDump(out)).isEqualTo(hex);
 
-        for (ByteBuf cut : Golden.truncations(out)) {
-            assertThatThrownBy(() -> Fields.readLengthEncodedInt(cut)).isInstanceOf(MalformedPacketException.class);
+        for (ByteBuf truncated : Golden.truncations(out)) {
+            assertThatThrownBy(() -> Fields.readLengthEncodedInt(truncated))
+                    .isInstanceOf(MalformedPacketException.class);
         }
         assertThat(Fields.readLengthEncodedInt(out)).isEqualTo(value);
         assertThat(out.isReadable()).isFalse();

@@ -277,7 +277,7 @@ public final class InMemoryReplicatedLog implements ReplicatedLog {
 
     @Override
     public CompletionStage<LogStart> currentSnapshot() {
-        return CompletableFuture.failedFuture(new IllegalStateException("one node is all there is"));
+        return CompletableFuture.failedFuture(new IllegalStateException("this log has only one node"));
     }
 
     @Override

@@ -11,6 +11,7 @@ import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -160,8 +161,8 @@ class CommandLineTest {
     }
 
     @Test
-    void upRejectsNodeCountThatDiffersFromTheDirectory() throws java.io.IOException {
-        java.nio.file.Files.createDirectory(directory.resolve("node1"));
+    void upRejectsNodeCountThatDiffersFromTheDirectory() throws IOException {
+        Files.createDirectory(directory.resolve("node1"));
 
         Outcome outcome = run("up", "--dir", directory.toString(), "--nodes", "3");
 

@@ -21,7 +21,8 @@ class ManagementCommandsTest {
             {"name": "shop", "epoch": "7", "leader": "node1",
              "health": {"level": "warn", "sentence": "1 of 2 nodes healthy", "advice": "Look."},
              "nodes": [
-              {"id": "node1", "role": "leader", "state": "LEADING", "votes": true, "mysql": "127.0.0.1:3307", "lagSeconds": 0, "reason": ""},
+              {"id": "node1", "role": "leader", "state": "LEADING", "votes": true, "mysql": "127.0.0.1:3307", \
+            "lagSeconds": 0, "reason": ""},
               {"id": "node2", "role": "none", "state": "STARTING", "votes": null, "reason": "waits for its engine"}]}
             """;
 
@@ -137,7 +138,8 @@ class ManagementCommandsTest {
     @Test
     void queryPrintsExactValuesInEachFormat() {
         api.on("POST /v1/query", 200, """
-                {"columns":[{"name":"id","type":"bigint unsigned"},{"name":"price","type":"decimal(10,2)"},{"name":"pic","type":"blob"}]}
+                {"columns":[{"name":"id","type":"bigint unsigned"},{"name":"price","type":"decimal(10,2)"},\
+                {"name":"pic","type":"blob"}]}
                 ["18446744073709551615","1.10","AQ8="]
                 [2,null,null]
                 {"truncated":false,"millis":1.2,"node":"node2","seq":"77"}

@@ -23,6 +23,7 @@ import io.shareddb.engine.mysql.metadata.MySqlMetadataStore;
 import io.shareddb.log.NodeId;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -104,7 +105,7 @@ class AccessControlTest {
         }
 
         private static int freePort() throws Exception {
-            try (java.net.ServerSocket socket = new java.net.ServerSocket(0)) {
+            try (ServerSocket socket = new ServerSocket(0)) {
                 return socket.getLocalPort();
             }
         }
@@ -258,7 +259,9 @@ class AccessControlTest {
         assertThat(status(nodes.get(0), "GET", "/v1/look", "Cookie", session)).isEqualTo(401);
         long deadline = System.nanoTime() + 5_000_000_000L;
         while (status(nodes.get(1), "GET", "/v1/look", "Cookie", session) != 401) {
-            assertThat(System.nanoTime()).as("the other node hears of it").isLessThan(deadline);
+            assertThat(System.nanoTime())
+                    .as("the logout reaches the other node")
+                    .isLessThan(deadline);
         }
     }
 
@@ -336,7 +339,7 @@ class AccessControlTest {
         assertThat(status(nodes.get(0), "POST", "/v1/operate", "Authorization", token))
                 .isEqualTo(204);
         assertThat(status(nodes.get(1), "POST", "/v1/operate", "Authorization", token))
-                .as("another node has another one")
+                .as("the local token is valid on its own node only")
                 .isEqualTo(401);
     }
 

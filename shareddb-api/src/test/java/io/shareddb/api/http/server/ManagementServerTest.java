@@ -325,7 +325,7 @@ class ManagementServerTest {
                 .flatMap(NetworkInterface::inetAddresses)
                 .filter(address -> address instanceof Inet4Address && !address.isLoopbackAddress())
                 .findFirst();
-        assumeTrue(externalAddress.isPresent(), "this machine has no address but loopback");
+        assumeTrue(externalAddress.isPresent(), "this machine has only a loopback address");
         try (ManagementServer bound = new ManagementServer(
                 new InetSocketAddress(externalAddress.orElseThrow(), 0),
                 ManagementAccess.trustingLocalClients(),
@@ -384,9 +384,11 @@ class ManagementServerTest {
             POST | Host: localhost:PORT; Origin: null                                         | 403
             GET  | Host: localhost:PORT; Sec-Fetch-Site: cross-site; Sec-Fetch-Mode: no-cors  | 403
             GET  | Host: localhost:PORT; Sec-Fetch-Site: same-site; Sec-Fetch-Mode: cors      | 403
-            GET  | Host: localhost:PORT; Sec-Fetch-Site: cross-site; Sec-Fetch-Mode: navigate; Sec-Fetch-Dest: iframe | 403
+            GET  | Host: localhost:PORT; Sec-Fetch-Site: cross-site; Sec-Fetch-Mode: navigate; Sec-Fetch-Dest: \
+            iframe | 403
             # a link on another site
-            GET  | Host: localhost:PORT; Sec-Fetch-Site: cross-site; Sec-Fetch-Mode: navigate; Sec-Fetch-Dest: document | 200
+            GET  | Host: localhost:PORT; Sec-Fetch-Site: cross-site; Sec-Fetch-Mode: navigate; Sec-Fetch-Dest: \
+            document | 200
             """)
     void crossSiteRequestsFromLocalBrowserAreRejected(String method, String headers, int status) throws Exception {
         String response = sendRaw(method, method.equals("GET") ? "/v1/cluster" : "/v1/cluster/switchover", headers);

@@ -70,7 +70,7 @@ class FilesFormatTest {
         for (int length = 0; length < complete.length; length++) {
             byte[] truncated = Arrays.copyOf(complete, length);
             assertThatThrownBy(() -> read(truncated))
-                    .as("cut at %d", length)
+                    .as("truncated at %d", length)
                     .isInstanceOf(SnapshotFormatException.class);
         }
     }
@@ -81,7 +81,9 @@ class FilesFormatTest {
         for (int offset = 0; offset < complete.length; offset++) {
             byte[] damaged = complete.clone();
             damaged[offset] ^= 0x10;
-            assertThatThrownBy(() -> read(damaged)).as("damaged at %d", offset).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> read(damaged))
+                    .as("corrupted at %d", offset)
+                    .isInstanceOf(IOException.class);
         }
     }
 

@@ -40,7 +40,7 @@ class SnapshotFormatTest {
         for (int length = 0; length < complete.length; length++) {
             byte[] truncated = Arrays.copyOf(complete, length);
             assertThatThrownBy(() -> readAll(truncated))
-                    .as("cut at %d", length)
+                    .as("truncated at %d", length)
                     .isInstanceOf(SnapshotFormatException.class);
         }
     }
@@ -52,7 +52,7 @@ class SnapshotFormatTest {
             byte[] damaged = complete.clone();
             damaged[offset] ^= 0x10;
             assertThatThrownBy(() -> readAll(damaged))
-                    .as("damaged at %d", offset)
+                    .as("corrupted at %d", offset)
                     .isInstanceOf(IOException.class);
         }
     }

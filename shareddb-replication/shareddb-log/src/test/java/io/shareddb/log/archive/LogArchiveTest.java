@@ -315,7 +315,7 @@ class LogArchiveTest {
     private static void assertLookupsWork(ArchiveFixture node, int offset) {
         assertThat(node.archive.committed().seq()).isEqualTo(2500);
         assertThat(node.archive.resolve(position("0-2-2100")))
-                .as("index cut or damaged at byte %s", offset)
+                .as("index truncated or corrupted at byte %s", offset)
                 .isEqualTo(new PositionResolution(2101, false, false));
         assertThat(node.archive.positionAt(40)).isEqualTo(position("0-1-40"));
         assertThat(node.archive.formatOf(2)).isEqualTo(ArchiveFixture.bytes("format2"));

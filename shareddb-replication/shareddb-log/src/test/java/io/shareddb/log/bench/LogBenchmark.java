@@ -11,6 +11,7 @@ import io.shareddb.log.tls.NodeTls;
 import io.shareddb.log.transport.NettyLogTransport;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -95,7 +96,7 @@ public final class LogBenchmark implements LogListener {
         try {
             QuorumBaseline.runFollower(port, directory);
         } catch (IOException e) {
-            throw new java.io.UncheckedIOException(e);
+            throw new UncheckedIOException(e);
         }
     }
 
@@ -248,7 +249,7 @@ public final class LogBenchmark implements LogListener {
 
     @Override
     public void onReseedRequired(long firstAvailable) {
-        throw new IllegalStateException("nothing is ever dropped here");
+        throw new IllegalStateException("the benchmark never compacts its log");
     }
 
     @Override

@@ -116,6 +116,6 @@ public final class LogAlone implements LogListener {
 
     @Override
     public void onFatal(Throwable cause) {
-        throw new IllegalStateException("this node is out", cause);
+        throw new IllegalStateException("this node has failed", cause);
     }
 }

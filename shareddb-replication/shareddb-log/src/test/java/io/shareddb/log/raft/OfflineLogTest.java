@@ -87,7 +87,7 @@ class OfflineLogTest {
             initialVoters = cluster.nodes().stream().map(TcpCluster.Node::id).toList();
             NodeId behind = cluster.followers().get(0).id();
             append(leader, "one");
-            TcpCluster.await("all have it", () -> cluster.nodes().stream()
+            TcpCluster.await("all nodes commit the entry", () -> cluster.nodes().stream()
                     .allMatch(node -> node.log().state().commitIndex() >= 2));
             cluster.stop(behind);
             append(leader, "two");
@@ -118,12 +118,12 @@ class OfflineLogTest {
         RecordingListener behind = new RecordingListener();
         try (RaftReplicatedLog one = start("next", survivors.get(0), initialVoters, ahead);
                 RaftReplicatedLog other = start("next", survivors.get(1), initialVoters, behind)) {
-            TcpCluster.await("the one that is ahead leads", () -> ahead.leadingTerm() > 0);
+            TcpCluster.await("the node with the longer log leads", () -> ahead.leadingTerm() > 0);
             one.append(ahead.leadingTerm(), bytes("three"))
                     .toCompletableFuture()
                     .get(10, TimeUnit.SECONDS);
             TcpCluster.await(
-                    "the other one has everything",
+                    "the other node catches up",
                     () -> other.state().commitIndex() == one.state().commitIndex());
             assertThat(one.state().committedMembers().voters()).containsExactlyInAnyOrderElementsOf(survivors);
             assertThat(other.state().committedMembers().all()).containsExactlyInAnyOrderElementsOf(survivors);

@@ -8,6 +8,7 @@ import io.shareddb.log.segment.StallingDisk;
 import io.shareddb.log.tls.NodeTls;
 import io.shareddb.log.transport.NettyLogTransport;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -18,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 
@@ -30,7 +33,7 @@ final class TcpCluster implements AutoCloseable {
 
     private final Path directory;
     private final List<NodeId> voters = new ArrayList<>();
-    private final Map<NodeId, InetSocketAddress> addresses = new java.util.concurrent.ConcurrentHashMap<>();
+    private final Map<NodeId, InetSocketAddress> addresses = new ConcurrentHashMap<>();
     private final Map<NodeId, Node> nodes = new LinkedHashMap<>();
     private final UnaryOperator<LogSettings> settings;
 
@@ -46,8 +49,7 @@ final class TcpCluster implements AutoCloseable {
     }
 
     Node start(NodeId id) throws IOException {
-        InetSocketAddress bind =
-                addresses.getOrDefault(id, new InetSocketAddress(java.net.InetAddress.getLoopbackAddress(), 0));
+        InetSocketAddress bind = addresses.getOrDefault(id, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         NettyLogTransport transport = new NettyLogTransport(new NettyLogTransport.Settings(
                 "test",
                 id,
@@ -93,7 +95,7 @@ final class TcpCluster implements AutoCloseable {
      * election that another node has already started.
      */
     Node leader() {
-        await("a leader of all", () -> agreedLeader().isPresent());
+        await("all nodes agree on a leader", () -> agreedLeader().isPresent());
         return agreedLeader().orElseThrow();
     }
 
@@ -123,7 +125,7 @@ final class TcpCluster implements AutoCloseable {
             if (System.nanoTime() > deadline) {
                 throw new AssertionError("waited " + timeout + " for " + description);
             }
-            java.util.concurrent.locks.LockSupport.parkNanos(1_000_000);
+            LockSupport.parkNanos(1_000_000);
         }
     }
 

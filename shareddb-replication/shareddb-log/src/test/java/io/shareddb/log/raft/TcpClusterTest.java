@@ -131,10 +131,11 @@ class TcpClusterTest {
             }
             for (TcpCluster.Node node : cluster.nodes()) {
                 node.log().compact(150);
-                TcpCluster.await("old segments gone", () -> node.log().state().firstIndex() > 20);
+                TcpCluster.await(
+                        "old segments are deleted", () -> node.log().state().firstIndex() > 20);
             }
             TcpCluster.Node late = cluster.start(follower);
-            TcpCluster.await("demand for a reseed", () -> late.listener().events().stream()
+            TcpCluster.await("the log requests a reseed", () -> late.listener().events().stream()
                     .anyMatch(event -> event.startsWith("reseed ")));
         }
     }
@@ -212,7 +213,7 @@ class TcpClusterTest {
                     .isInstanceOfSatisfying(AppendException.class, e -> assertThat(e.reason())
                             .isEqualTo(AppendException.Reason.UNKNOWN));
 
-            TcpCluster.await("not leader any more", () -> leader.listener().leadingTerm() == 0);
+            TcpCluster.await("the leader steps down", () -> leader.listener().leadingTerm() == 0);
         }
     }
 
@@ -229,7 +230,7 @@ class TcpClusterTest {
             awaitEntries(cluster, List.of("one"));
             cluster.nodes().forEach(node -> node.disk().stallOnce(Duration.ofSeconds(5)));
             append(leader, "two");
-            TcpCluster.await("all have stalled", () -> cluster.nodes().stream()
+            TcpCluster.await("all disks have stalled", () -> cluster.nodes().stream()
                     .allMatch(node -> node.disk().hasStalled()));
             awaitEntries(cluster, List.of("one", "two"));
             append(leader, "three");

@@ -285,7 +285,7 @@ class SegmentLogTest {
                 log.sync();
             }
             assertThat(firstIndexes(log))
-                    .as("a file that grows is left for one that does not")
+                    .as("the log switches from a growing segment to a preallocated one")
                     .hasSize(files.size() + 1);
         }
         try (SegmentLog log = open(disk)) {

@@ -41,7 +41,7 @@ final class SafetyChecker {
         int offset = (int) position.index() - 1;
         check(
                 offset <= entries.size(),
-                () -> node + " delivers entry " + position.index() + ", but nobody delivered the one before");
+                () -> node + " delivers entry " + position.index() + ", but no node has delivered the previous entry");
         if (offset < entries.size()) {
             check(
                     entries.get(offset).equals(entry),
@@ -49,15 +49,19 @@ final class SafetyChecker {
                             + node);
             return;
         }
-        check(!refused.contains(text), () -> text + " was refused as not appended, but is entry " + position.index());
+        check(
+                !refused.contains(text),
+                () -> text + " was rejected as not appended, but was committed as entry " + position.index());
         check(
                 offset == 0 || entries.get(offset - 1).term() <= position.term(),
-                () -> "terms go back at entry " + position.index());
+                () -> "the term decreases at entry " + position.index());
         entries.add(entry);
         hashes.add(hashes.get(offset) * 31 + entry.hashCode());
         if (!text.isEmpty()) {
             Long previous = indexes.putIfAbsent(text, position.index());
-            check(previous == null, () -> text + " is entry " + previous + " and " + position.index());
+            check(
+                    previous == null,
+                    () -> text + " was committed twice, as entries " + previous + " and " + position.index());
         }
     }
 
@@ -85,7 +89,7 @@ final class SafetyChecker {
     }
 
     void recordRejected(String text) {
-        check(!indexes.containsKey(text), () -> text + " is committed, but was refused as not appended");
+        check(!indexes.containsKey(text), () -> text + " is committed, but was rejected as not appended");
         refused.add(text);
     }
 

@@ -176,7 +176,7 @@ final class SimulatedNode implements LogListener {
                 checker.recordRejected(text);
             }
         } else {
-            throw new AssertionError("append failed in an unforeseen way", failure);
+            throw new AssertionError("append failed with an unexpected exception", failure);
         }
     }
 
@@ -198,7 +198,7 @@ final class SimulatedNode implements LogListener {
         Position position = entry.position();
         SafetyChecker.check(
                 position.index() == lastIndex + 1,
-                () -> id + " was told entry " + position.index() + " after entry " + lastIndex);
+                () -> id + " received entry " + position.index() + " after entry " + lastIndex);
         checker.recordCommitted(
                 id, position, StandardCharsets.UTF_8.decode(entry.payload()).toString());
         lastIndex = position.index();
@@ -234,7 +234,7 @@ final class SimulatedNode implements LogListener {
             long missing = index;
             SafetyChecker.check(
                     checker.termOf(index) >= term,
-                    () -> id + " leads in term " + term + " before it was told " + missing);
+                    () -> id + " leads in term " + term + " before it received " + missing);
         }
     }
 

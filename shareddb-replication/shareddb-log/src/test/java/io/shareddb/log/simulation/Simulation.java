@@ -263,7 +263,8 @@ final class Simulation {
             boolean stepped = time.step(Math.min(nextAttemptNanos, deadline));
             handleNodeFailures();
             SafetyChecker.check(
-                    time.nanos() < deadline, () -> "no last entry on all nodes after a minute of peace: " + describe());
+                    time.nanos() < deadline,
+                    () -> "the final entry did not reach all nodes within a minute without faults: " + describe());
             if (!stepped) {
                 nextAttemptNanos += 250 * MILLIS;
                 String text = "last entry " + ++attempts;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.shareddb.testing.Depth;
 import io.shareddb.testing.Seed;
 import io.shareddb.testing.Tags;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -81,8 +83,8 @@ class SimulationTest {
                     failures.put(seed, String.format(Locale.ROOT, "the library logged: %s", logged.get(0)));
                 }
             } catch (RuntimeException | Error e) {
-                java.io.StringWriter trace = new java.io.StringWriter();
-                e.printStackTrace(new java.io.PrintWriter(trace));
+                StringWriter trace = new StringWriter();
+                e.printStackTrace(new PrintWriter(trace));
                 failures.put(seed, trace + " and the library logged " + errors.drain());
             }
         }

@@ -15,6 +15,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -143,7 +144,7 @@ class NettyLogTransportTest {
         assertThat(a.next()).isEqualTo("c: hello");
         assertThat(stranger.received()).isEmpty();
         assertThat(awaitFourWarnings())
-                .as("each says what it found, and what it was told")
+                .as("each node logs its own diagnosis and its peer's")
                 .anyMatch(text -> text.startsWith("a has no connection with node b at")
                         && text.contains("its certificate (CN=b of CN=shareddb authority ")
                         && text.endsWith("is CLUSTER_SECRET the same on all nodes?"))
@@ -290,7 +291,7 @@ class NettyLogTransportTest {
         try (InputStream in = socket.getInputStream()) {
             return in.read() < 0;
         } catch (IOException e) {
-            return !(e instanceof java.net.SocketTimeoutException);
+            return !(e instanceof SocketTimeoutException);
         }
     }
 
@@ -303,7 +304,7 @@ class NettyLogTransportTest {
             try (Socket accepted = silent.accept()) {
                 accepted.setSoTimeout(20_000);
                 assertThat(accepted.getInputStream().readAllBytes())
-                        .as("the greeting, and then the end")
+                        .as("the greeting, followed by the end of the stream")
                         .isNotEmpty();
             }
         }

@@ -24,55 +24,58 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Breaks a cluster of real processes again and again, and checks what its clients were told.",
-            "Writes report.txt and report.json into --dir; keeps the history and the nodes' files when a"
-                    + " promise was broken.",
-            "The same seed gives the same row of faults; what they meet depends on the machine."
+            "Repeatedly injects faults into a cluster of real processes, and verifies the"
+                    + " results reported to clients.",
+            "Writes report.txt and report.json to --dir. Keeps the history and the nodes'"
+                    + " files if a guarantee was violated.",
+            "The same seed gives the same sequence of faults, but their timing depends on" + " the machine."
         },
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:no promise was broken", "1:some promise was broken"})
+        exitCodeList = {"0:no guarantee was violated", "1:a guarantee was violated"})
 final class Chaos implements Callable<Integer> {
-    @Option(names = "--seed", description = "Seed of the schedule. Default: random, printed.")
+    @Option(names = "--seed", description = "Seed of the fault schedule. Default: a random seed, which is printed.")
     private Optional<Long> seed = Optional.empty();
 
     @Option(
             names = "--duration",
             defaultValue = "10m",
-            description = "After this no further fault is begun, for example 90s, 10m, 2h. Default: ${DEFAULT-VALUE}")
+            description = "How long to inject faults, for example 90s, 10m or 2h. Default: ${DEFAULT-VALUE}")
     private String duration;
 
-    @Option(names = "--max-faults", defaultValue = "1000000", description = "The same by number.")
+    @Option(names = "--max-faults", defaultValue = "1000000", description = "Maximum number of faults to inject.")
     private int maxFaults;
 
     @Option(
             names = "--faults",
             split = ",",
             paramLabel = "FAULT",
-            description = "Only these, separated by commas; one named twice comes twice as often. Default: all.")
+            description = "Comma-separated faults to inject. A fault that is listed twice occurs twice as"
+                    + " often. Default: all.")
     private List<String> faults = List.of();
 
-    @Option(names = "--without", split = ",", paramLabel = "FAULT", description = "All but these.")
+    @Option(names = "--without", split = ",", paramLabel = "FAULT", description = "Comma-separated faults to exclude.")
     private List<String> without = List.of();
 
     @Option(
             names = "--per-round",
             defaultValue = "10",
-            description = "Faults after which everything is checked. Default: ${DEFAULT-VALUE}")
+            description = "Number of faults between two full verifications. Default: ${DEFAULT-VALUE}")
     private int perRound;
 
-    @Option(names = "--nodes", defaultValue = "3", description = "Default: ${DEFAULT-VALUE}")
+    @Option(names = "--nodes", defaultValue = "3", description = "Number of nodes. Default: ${DEFAULT-VALUE}")
     private int nodes;
 
-    @Option(names = "--engine-binary", description = "mariadbd or mysqld. Default: the packaged one.")
+    @Option(names = "--engine-binary", description = "Path of mariadbd or mysqld. Default: the packaged engine.")
     private Optional<Path> engine = Optional.empty();
 
     @Option(
             names = "--dir",
             defaultValue = "target/chaos",
-            description = "For everything; emptied first. Default: ${DEFAULT-VALUE} in the module of integration tests")
+            description = "Working directory, which is emptied first."
+                    + " Default: ${DEFAULT-VALUE} in the integration test module")
     private Path directory;
 
-    @Option(names = "--list", description = "Lists the faults and the schedule of the seed, and does nothing.")
+    @Option(names = "--list", description = "Prints the kinds of fault and the seed's schedule, then exits.")
     private boolean list;
 
     @Spec

@@ -49,9 +49,9 @@ class ChaosPartsTest {
         outcomes.recordOutcome("open", Outcome.UNKNOWN);
         assertThat(outcomes.contradictions(List.of("kept", "doubled", "doubled", "dishonest", "open")))
                 .containsExactly(
-                        "happened twice (1): [doubled]",
-                        "acknowledged and lost (1): [lost]",
-                        "reported as rolled back and there (1): [dishonest]");
+                        "applied twice (1): [doubled]",
+                        "acknowledged but lost (1): [lost]",
+                        "reported as rolled back but present (1): [dishonest]");
     }
 
     @Test

@@ -95,7 +95,8 @@ final class ChaosRun {
             cluster.startNodes();
             report.putHeader("kinds", ids(settings.kinds().stream().filter(machines::supports)));
             report.putHeader(
-                    "not possible here", ids(settings.kinds().stream().filter(kind -> !machines.supports(kind))));
+                    "unsupported on this machine",
+                    ids(settings.kinds().stream().filter(kind -> !machines.supports(kind))));
             machines.cluster().awaitHealthy(SYNC_TIMEOUT);
             endNanos = System.nanoTime() + settings.duration().toNanos();
             int round = 0;
@@ -127,7 +128,7 @@ final class ChaosRun {
             try {
                 runWorkloads(machines, database, history);
             } catch (AssertionError | RuntimeException | SQLException | IOException e) {
-                history.recordViolation("the round could not be ended: " + e.getMessage());
+                history.recordViolation("the round could not be completed: " + e.getMessage());
                 log.error("round {}", round, e);
             }
         }
@@ -167,7 +168,7 @@ final class ChaosRun {
     }
 
     private static void prepare(Machines machines, String database, List<Workload> workloads) {
-        Poll.until("database " + database + " is made", Duration.ofMinutes(1), () -> {
+        Poll.until("database " + database + " is created", Duration.ofMinutes(1), () -> {
             int leader = machines.cluster().leader().index();
             try (Connection connection = machines.cluster().node(leader).connect("", "");
                     Statement statement = connection.createStatement()) {
@@ -213,7 +214,7 @@ final class ChaosRun {
             }
         } catch (SQLException | IOException e) {
             history.recordEvent("skipped", fault + ": " + e);
-            log.info("{} could not be done: {}", fault, e.toString());
+            log.info("{} could not be injected: {}", fault, e.toString());
             pause(fault.pause());
             return;
         } finally {
@@ -281,7 +282,7 @@ final class ChaosRun {
                     RECOVERY_TIMEOUT,
                     machines::allReady);
         } catch (AssertionError e) {
-            history.recordViolation("a node needs a human: " + e.getMessage());
+            history.recordViolation("a node did not recover automatically: " + e.getMessage());
         }
     }
 
@@ -299,7 +300,7 @@ final class ChaosRun {
                 String actual = other.getOrDefault(name, "(missing)");
                 if (!expected.equals(actual)) {
                     history.recordViolation(name + " is " + expected + " in the engine of node1, " + actual
-                            + " in that of node" + (node + 1));
+                            + " in the engine of node" + (node + 1));
                 }
             }
         }

@@ -85,7 +85,7 @@ final class DdlWorkload implements Workload {
         expected.forEach((table, exists) -> {
             if (found.contains(table) != exists) {
                 history.recordViolation(
-                        "define: table " + table + (exists ? " is missing" : " is there after it was dropped"));
+                        "define: table " + table + (exists ? " is missing" : " exists although it was dropped"));
             }
         });
     }

@@ -24,6 +24,6 @@ record Fault(
     @Override
     public String toString() {
         return "#" + number + " " + group() + " for " + hold.toMillis() + " ms"
-                + (awaitRecovery ? "" : ", next after " + pause.toMillis() + " ms");
+                + (awaitRecovery ? "" : ", next fault after " + pause.toMillis() + " ms");
     }
 }

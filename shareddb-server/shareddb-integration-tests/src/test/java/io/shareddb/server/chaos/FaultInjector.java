@@ -123,7 +123,7 @@ final class FaultInjector {
                         node, "POST", "/v1/cluster/switchover", "{\"to\":null,\"force\":" + random.nextBoolean() + "}");
             case DRAIN -> {
                 drain(node, true);
-                return () -> Poll.until("the node is drained no more", HEAL_TIMEOUT, () -> {
+                return () -> Poll.until("the node is no longer drained", HEAL_TIMEOUT, () -> {
                     drain(node, false);
                     return true;
                 });
@@ -184,7 +184,7 @@ final class FaultInjector {
                             statement.execute(firstStatement);
                             statement.execute(FatalStatement.READ + " FROM DUAL" + suffix);
                         } catch (SQLException e) {
-                            log.debug("a statement that ends engines: {}", e.getMessage());
+                            log.debug("the fatal statement failed: {}", e.getMessage());
                         }
                     }
                 },
@@ -193,7 +193,7 @@ final class FaultInjector {
         client.start();
         return () -> {
             fatal.close();
-            log.info("engines ended by a statement: {}", fatal.crashCount());
+            log.info("engines crashed by the fatal statement: {}", fatal.crashCount());
         };
     }
 

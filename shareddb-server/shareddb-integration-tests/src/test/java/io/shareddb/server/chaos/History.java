@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -61,7 +62,7 @@ final class History implements AutoCloseable {
         }
 
         /** Records a failure and returns the transaction outcome that the error implies. */
-        Outcome failed(java.sql.SQLException e, boolean commitRequested) {
+        Outcome failed(SQLException e, boolean commitRequested) {
             Outcome outcome = Outcome.of(e, commitRequested);
             recordOutcome(outcome, e.getErrorCode() + " (" + e.getSQLState() + ") " + e.getMessage());
             return outcome;

@@ -52,7 +52,7 @@ record InterruptedRestore(TestCluster cluster, int leader, String operation, Lis
             }
             InterruptedRestore restore = new InterruptedRestore(cluster, leader, operation, earlier, later);
             Poll.until(
-                    "the restore writes",
+                    "the restore starts writing",
                     TIMEOUT,
                     () -> !restore.state().equals("running")
                             || !Rows.column(statement, SHOW_STAGING_DATABASES).isEmpty());
@@ -70,7 +70,7 @@ record InterruptedRestore(TestCluster cluster, int leader, String operation, Lis
     }
 
     void assertAtomic() {
-        String reportedState = Poll.value(() -> "the restore ends", TIMEOUT, () -> Optional.of(state())
+        String reportedState = Poll.value(() -> "the restore finishes", TIMEOUT, () -> Optional.of(state())
                 .filter(state -> !state.equals("running")));
         List<String> found = Poll.value(() -> "clients write again", TIMEOUT, () -> {
             try (Connection connection = cluster.node(
@@ -85,7 +85,7 @@ record InterruptedRestore(TestCluster cluster, int leader, String operation, Lis
         });
         log.info("restore: told='{}' applied={}", reportedState, found.equals(earlier));
         if (!found.equals(earlier) && (reportedState.equals("done") || !found.equals(later))) {
-            throw new AssertionError("a restore that is '" + reportedState + "' left " + found);
+            throw new AssertionError("a restore in state '" + reportedState + "' left " + found);
         }
     }
 }

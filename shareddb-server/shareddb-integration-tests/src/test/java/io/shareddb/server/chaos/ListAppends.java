@@ -3,6 +3,7 @@ package io.shareddb.server.chaos;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -88,7 +89,7 @@ final class ListAppends implements Workload {
             String longer = previous.length() > items.length() ? previous : items;
             String shorter = previous.length() > items.length() ? items : previous;
             if (!longer.startsWith(shorter)) {
-                history.recordViolation(found + " where somebody read …" + tail(previous));
+                history.recordViolation(found + " but another read returned …" + tail(previous));
             }
             return longer;
         });
@@ -100,7 +101,7 @@ final class ListAppends implements Workload {
 
     @Override
     public void check(Statement statement) throws SQLException {
-        List<String> found = new java.util.ArrayList<>();
+        List<String> found = new ArrayList<>();
         for (String row : Rows.column(statement, "SELECT CONCAT(id, ':', items) FROM lists")) {
             int colon = row.indexOf(':');
             String items = row.substring(colon + 1);

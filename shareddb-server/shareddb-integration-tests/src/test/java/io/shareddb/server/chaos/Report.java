@@ -97,8 +97,8 @@ final class Report {
                 "%n%-44s %5s %28s %28s",
                 "fault",
                 "count",
-                "no write, ms p50/p99/max",
-                "recovered, ms p50/max"));
+                "downtime, ms p50/p99/max",
+                "recovery, ms p50/max"));
         downtimeMillis.forEach((group, values) -> {
             List<Long> recovered = recoveryMillis.getOrDefault(group, List.of());
             lines.add(String.format(

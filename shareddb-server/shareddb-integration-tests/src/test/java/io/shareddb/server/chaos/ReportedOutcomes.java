@@ -40,13 +40,13 @@ final class ReportedOutcomes {
                 duplicates.add(name);
             }
         }
-        addContradiction(contradictions, "happened twice", duplicates);
+        addContradiction(contradictions, "applied twice", duplicates);
         Set<String> lost = new HashSet<>(committed);
         lost.removeAll(seen);
-        addContradiction(contradictions, "acknowledged and lost", lost);
+        addContradiction(contradictions, "acknowledged but lost", lost);
         Set<String> unexpected = new HashSet<>(rolledBack);
         unexpected.retainAll(seen);
-        addContradiction(contradictions, "reported as rolled back and there", unexpected);
+        addContradiction(contradictions, "reported as rolled back but present", unexpected);
         return contradictions;
     }
 

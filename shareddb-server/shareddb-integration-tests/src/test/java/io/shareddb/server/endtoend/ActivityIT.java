@@ -85,7 +85,7 @@ class ActivityIT {
 
     private static JsonNode awaitItem(int node, String path, Predicate<JsonNode> condition) {
         JsonNode[] last = new JsonNode[1];
-        return Poll.value(() -> path + " has it; " + last[0], TIMEOUT, () -> {
+        return Poll.value(() -> path + " returns the expected item; " + last[0], TIMEOUT, () -> {
             last[0] = get(node, path);
             return find(last[0], condition);
         });

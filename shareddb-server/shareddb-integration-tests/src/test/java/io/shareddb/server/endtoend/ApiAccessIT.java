@@ -170,7 +170,7 @@ class ApiAccessIT {
                 sendForJson(leader, "POST", "/v1/tokens", "{\"name\":\"shop\",\"scope\":\"secrets\",\"days\":1}", ROOT);
         String bearer = "Bearer " + token.path("token").asText();
         for (TestNode node : cluster.nodes()) {
-            Poll.until("node " + node.index() + " has it", Duration.ofSeconds(10), () -> send(
+            Poll.until("node " + node.index() + " accepts the token", Duration.ofSeconds(10), () -> send(
                             node.index(), "GET", "/v1/secrets/KEY", "", bearer)
                     .body()
                     .contains(SECRET_VALUE));
@@ -191,7 +191,7 @@ class ApiAccessIT {
         send(follower, "DELETE", "/v1/tokens/" + token.path("id").asText(), "", ROOT);
         for (TestNode node : cluster.nodes()) {
             Poll.until(
-                    "node " + node.index() + " refuses it",
+                    "node " + node.index() + " rejects the token",
                     Duration.ofSeconds(10),
                     () -> send(node.index(), "GET", "/v1/secrets/KEY", "", bearer)
                                     .statusCode()
@@ -203,9 +203,10 @@ class ApiAccessIT {
     @Order(1) // Runs first, so that no audit entries of other tests are pending.
     void auditLogRecordsChangesAndDetectsTampering() throws Exception {
         sendForJson(follower, "PUT", "/v1/secrets/audited", "{\"value\":\"" + SECRET_VALUE + "\"}", ROOT);
-        Poll.until("the log has it", Duration.ofSeconds(10), () -> send(leader, "GET", "/v1/audit", "", ROOT)
-                .body()
-                .contains("PUT /v1/secrets/audited"));
+        Poll.until(
+                "the audit log has the request",
+                Duration.ofSeconds(10),
+                () -> send(leader, "GET", "/v1/audit", "", ROOT).body().contains("PUT /v1/secrets/audited"));
         String export = send(leader, "GET", "/v1/audit/export", "", ROOT).body();
         AuditChain.Result verification = AuditChain.verify(new StringReader(export));
         assertThat(verification.problem()).isNull();

@@ -43,7 +43,7 @@ record BackupClient(ApiClient api) {
     JsonNode awaitCompletion(ApiClient.Response started) {
         assertThat(started.json().has("operation")).as(started.text()).isTrue();
         String path = "/v1/operations/" + started.json().at("/operation/id").asText();
-        return Poll.value(() -> "it ends: " + started.text(), TIMEOUT, () -> Optional.of(
+        return Poll.value(() -> "the operation finishes: " + started.text(), TIMEOUT, () -> Optional.of(
                         api.get(path).json())
                 .filter(operation -> operation.hasNonNull("endedAt")));
     }

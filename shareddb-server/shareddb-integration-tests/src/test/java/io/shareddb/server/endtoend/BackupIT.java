@@ -382,7 +382,7 @@ class BackupIT {
             assertThatThrownBy(() -> write.execute("INSERT INTO t VALUES (0, 1)"))
                     .hasMessageContaining("A restore is");
         }
-        Poll.until("the health tells of it", BackupClient.TIMEOUT, () -> backups.api()
+        Poll.until("the cluster's health reports the restore", BackupClient.TIMEOUT, () -> backups.api()
                 .get("/v1/cluster")
                 .json()
                 .at("/health/sentence")

@@ -88,7 +88,7 @@ class BucketIT {
                     .truncatedTo(ChronoUnit.MINUTES)
                     .toString();
             backups.api().send("PUT", "/v1/backups/schedule", "{'at':'" + later + "','verify':false}");
-            Poll.until("the first backup is made at once", BackupClient.TIMEOUT, () -> backups.list()
+            Poll.until("the first backup is created immediately", BackupClient.TIMEOUT, () -> backups.list()
                     .toString()
                     .contains("s3://bucket/prefix/"));
             try (Connection connection = cluster.leader().connect("");

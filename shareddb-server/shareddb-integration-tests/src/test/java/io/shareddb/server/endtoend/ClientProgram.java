@@ -33,7 +33,7 @@ final class ClientProgram {
                 .start();
         if (!process.waitFor(120, TimeUnit.SECONDS)) {
             process.destroyForcibly();
-            throw new AssertionError("the client did not end within 120 s: " + Files.readString(output));
+            throw new AssertionError("the client did not exit within 120 s: " + Files.readString(output));
         }
         return new Outcome(process.exitValue(), Files.readString(output));
     }

@@ -105,7 +105,7 @@ class ClusterApiIT {
         }
 
         void await(String text) {
-            Poll.until(() -> text + " is told; " + lines, TIMEOUT, () -> List.copyOf(lines).stream()
+            Poll.until(() -> text + " appears in the event stream; " + lines, TIMEOUT, () -> List.copyOf(lines).stream()
                     .anyMatch(line -> line.contains(text)));
         }
 
@@ -126,11 +126,11 @@ class ClusterApiIT {
         int successor = (leader + 1) % cluster.nodes().size();
         int third = (leader + 2) % cluster.nodes().size();
         String body = "{\"to\":\"" + nodeName(successor) + "\"}";
-        Poll.until(
-                "the preview allows it", TIMEOUT, () -> send(third, "POST", "/v1/cluster/switchover?dryRun=true", body)
-                        .body()
-                        .path("allowed")
-                        .asBoolean()); // A node learns of its peers' recovery with a short delay.
+        Poll.until("the preview allows the switchover", TIMEOUT, () -> send(
+                        third, "POST", "/v1/cluster/switchover?dryRun=true", body)
+                .body()
+                .path("allowed")
+                .asBoolean()); // A node learns of its peers' recovery with a short delay.
         assertThat(get(third, "/v1/cluster").path("leader").asText()).isEqualTo(nodeName(leader));
 
         try (EventCollector listener = new EventCollector(leader, "")) {
@@ -152,7 +152,7 @@ class ClusterApiIT {
             listener.await(nodeName(successor) + " became the leader (switchover from " + nodeName(leader) + ")");
         }
         for (TestNode node : cluster.nodes()) {
-            JsonNode event = Poll.value(() -> "the event is at each node", TIMEOUT, () -> Optional.of(
+            JsonNode event = Poll.value(() -> "every node has the event", TIMEOUT, () -> Optional.of(
                             get(node.index(), "/v1/events?kind=leader")
                                     .path("items")
                                     .path(0))
@@ -212,7 +212,7 @@ class ClusterApiIT {
 
     /** Connects with retries, because sessions of earlier tests may still be closing. */
     private static Connection connectWithRetry(int node) {
-        return Poll.value(() -> "there is room for one connection", TIMEOUT, () -> {
+        return Poll.value(() -> "the node accepts a connection", TIMEOUT, () -> {
             try {
                 return Optional.of(cluster.node(node).connect(""));
             } catch (SQLException e) {
@@ -235,9 +235,9 @@ class ClusterApiIT {
                 .set(Setting.NODE_KIND, "witness")
                 .start();
         String body = "{\"address\":\"127.0.0.1:" + fourth.apiPort() + "\"}";
-        Response started =
-                Poll.value(() -> "it can be added", TIMEOUT, () -> Optional.of(send(apiNode, "POST", "/v1/nodes", body))
-                        .filter(response -> response.status() == 202));
+        Response started = Poll.value(() -> "the request to add the node is accepted", TIMEOUT, () -> Optional.of(
+                        send(apiNode, "POST", "/v1/nodes", body))
+                .filter(response -> response.status() == 202));
         assertThat(awaitCompletion(apiNode, started).path("result").path("node").asText())
                 .isEqualTo("node4");
         Response removed = send(apiNode, "DELETE", "/v1/nodes/node4", "");
@@ -254,7 +254,7 @@ class ClusterApiIT {
                 .isEqualTo(409);
         Response started = send(leader, "POST", "/v1/nodes/" + nodeName(node) + "/reseed", "");
         assertThat(awaitCompletion(leader, started).path("state").asText()).isEqualTo("done");
-        Poll.until("it is in the history", TIMEOUT, () -> texts(
+        Poll.until("the event is recorded", TIMEOUT, () -> texts(
                         get(leader, "/v1/events").path("items"))
                 .contains(nodeName(node) + " was reseeded"));
     }
@@ -268,7 +268,7 @@ class ClusterApiIT {
         long operator = cluster.node(stopped).operatorPid();
         Processes.suspend(operator);
         try {
-            Poll.until("it is missed", TIMEOUT, () -> get(apiNode, "/v1/cluster")
+            Poll.until("the cluster's health reports the unreachable node", TIMEOUT, () -> get(apiNode, "/v1/cluster")
                     .path("health")
                     .path("sentence")
                     .asText()
@@ -285,13 +285,13 @@ class ClusterApiIT {
             JsonNode preview = send(apiNode, "POST", "/v1/nodes/" + nodeName(stopped) + "/drain?dryRun=true", "")
                     .body();
             assertThat(preview.path("allowed").asBoolean(true)).isFalse();
-            Poll.until("it is in the history", TIMEOUT, () -> texts(
+            Poll.until("the event is recorded", TIMEOUT, () -> texts(
                             get(apiNode, "/v1/events").path("items"))
                     .contains(nodeName(stopped) + " is unreachable"));
         } finally {
             Processes.kill(operator); // The supervisor restarts the operator.
         }
-        Poll.until("it is back and knows what happened", TIMEOUT, () -> texts(
+        Poll.until("the restarted node has the event", TIMEOUT, () -> texts(
                         get(stopped, "/v1/events").path("items"))
                 .contains(nodeName(stopped) + " is unreachable"));
     }

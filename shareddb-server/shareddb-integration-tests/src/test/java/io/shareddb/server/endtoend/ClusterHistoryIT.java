@@ -70,8 +70,8 @@ class ClusterHistoryIT {
     @Order(Integer.MAX_VALUE) // Runs last, because it kills nodes.
     @Tag(Tags.RANDOM)
     void outcomeOfAnInterruptedCommitIsCorrectAcrossLeaderChanges() throws Exception {
-        int cuts = Depth.rounds("shareddb.cuts", 200, 10_000);
-        new InterruptedCommits(cluster).run(cuts, Math.max(1, cuts / 1000), number -> {
+        int interruptions = Depth.rounds("shareddb.cuts", 200, 10_000);
+        new InterruptedCommits(cluster).run(interruptions, Math.max(1, interruptions / 1000), number -> {
             cluster.awaitReady();
             TestNode leader = cluster.leader();
             switch (number % 3) {

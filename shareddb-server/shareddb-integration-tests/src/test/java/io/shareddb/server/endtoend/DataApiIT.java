@@ -252,7 +252,7 @@ class DataApiIT {
                             .getBytes(StandardCharsets.US_ASCII));
             Poll.until("the statement runs", Duration.ofSeconds(20), () -> count(running) > 0);
         }
-        Poll.until("the statement is ended", Duration.ofSeconds(20), () -> count(running) == 0);
+        Poll.until("the statement is cancelled", Duration.ofSeconds(20), () -> count(running) == 0);
     }
 
     private static int count(String query) throws Exception {

@@ -61,7 +61,7 @@ class DiskIT {
                 disk.removeFiller();
 
                 statement.execute("DROP TABLE large");
-                Poll.until(() -> "writes go on: " + node.status(), Duration.ofMinutes(1), () -> {
+                Poll.until(() -> "writes resume: " + node.status(), Duration.ofMinutes(1), () -> {
                     statement.execute("INSERT INTO small (v) VALUES (1)");
                     return true;
                 });
@@ -126,6 +126,6 @@ class DiskIT {
                 }
             }
         }
-        throw new AssertionError("1,000 rows of 1 MB found room");
+        throw new AssertionError("the disk was not full after 1,000 rows of 1 MB");
     }
 }

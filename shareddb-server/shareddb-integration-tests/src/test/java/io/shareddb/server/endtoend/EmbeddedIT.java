@@ -68,15 +68,17 @@ class EmbeddedIT {
                     assertThat(Engines.column(statement, "SELECT @@have_ssl")).containsExactly("YES");
                 }
             }
-            Poll.until("the other node reads it", Duration.ofMinutes(1), () -> {
+            Poll.until("the other node reads the data", Duration.ofMinutes(1), () -> {
                 try (Connection connection = connect(two, "first");
                         Statement statement = connection.createStatement()) {
                     return Engines.column(statement, "SELECT v FROM t").equals(List.of("42"));
                 }
             });
         }
-        Poll.until(() -> "threads ended: " + leakedThreads(before), Duration.ofSeconds(30), () -> leakedThreads(before)
-                .isEmpty());
+        Poll.until(
+                () -> "the threads have ended: " + leakedThreads(before),
+                Duration.ofSeconds(30),
+                () -> leakedThreads(before).isEmpty());
         assertThat(ProcessHandle.current()
                         .children()
                         .map(child -> child.info().commandLine().orElse("")))
@@ -88,7 +90,7 @@ class EmbeddedIT {
     void embeddingExampleWorks() throws Exception {
         assertThat(EmbeddedNode.greet(directory, FreePorts.allocate(4))).isEqualTo("hello from a node");
         assertThat(DriverManager.getLoginTimeout())
-                .as("a setting of the whole JVM")
+                .as("the JVM-wide login timeout")
                 .isZero();
     }
 

@@ -146,7 +146,7 @@ class ExternalClusterIT {
 
     private static List<Connection> exhaustConnections(ExternalServer engine) throws SQLException {
         List<Connection> connections = new ArrayList<>();
-        Poll.until("all connections are taken", TIMEOUT, () -> {
+        Poll.until("the engine's connection limit is reached", TIMEOUT, () -> {
             try {
                 connections.add(DriverManager.getConnection(engine.url(), "app", "app"));
                 return false;

@@ -68,13 +68,19 @@ class ExternalEngineIT {
             cluster.node(2).set(Setting.RELAY_HOST, "localhost");
             cluster.startNodes();
             engines.get(1).start();
-            Poll.until(() -> "it says what it waits for: " + cluster.node(2).status(), TIMEOUT, () -> cluster.node(2)
-                    .reason()
-                    .contains("waiting for its engine: cannot log in to the engine at 127.0.0.1:"
-                            + engines.get(2).port()));
-            Poll.until(() -> "another says so, too: " + cluster.node(0).status(), TIMEOUT, () -> cluster.node(0)
-                    .reason()
-                    .contains("the engine has not been examined yet on node3"));
+            Poll.until(
+                    () -> "the node reports that it is waiting for its engine: "
+                            + cluster.node(2).status(),
+                    TIMEOUT,
+                    () -> cluster.node(2)
+                            .reason()
+                            .contains("waiting for its engine: cannot log in to the engine at 127.0.0.1:"
+                                    + engines.get(2).port()));
+            Poll.until(
+                    () -> "a peer reports the unexamined engine: "
+                            + cluster.node(0).status(),
+                    TIMEOUT,
+                    () -> cluster.node(0).reason().contains("the engine has not been examined yet on node3"));
             boolean released = new CountDownLatch(1).await(START_DELAY_SECONDS, TimeUnit.SECONDS);
             assertThat(released).isFalse();
             engines.get(2).start();
@@ -94,7 +100,7 @@ class ExternalEngineIT {
             }
             if (cluster.leader().index() != 2) {
                 assertThat(replicationSourceHost(engines.get(2)))
-                        .as("where it was told to fetch from")
+                        .as("the engine's replication source host")
                         .isEqualTo("localhost");
             }
 
@@ -179,7 +185,7 @@ class ExternalEngineIT {
             engine.move("127.0.0.2", port);
             Files.writeString(hosts, "127.0.0.1 localhost\n127.0.0.2 engine.test\n");
             engine.start();
-            Poll.until(() -> "it writes again: " + node.status(), TIMEOUT, () -> {
+            Poll.until(() -> "the node accepts writes again: " + node.status(), TIMEOUT, () -> {
                 try (Connection connection = node.connect("");
                         Statement statement = connection.createStatement()) {
                     statement.execute("REPLACE INTO d.t VALUES (2)");

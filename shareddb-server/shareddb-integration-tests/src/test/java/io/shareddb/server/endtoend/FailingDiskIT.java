@@ -75,7 +75,7 @@ class FailingDiskIT {
                     // term.
 
                     Poll.until(
-                            () -> "it says why; " + cluster.describe(),
+                            () -> "the node exits or reports the full disk; " + cluster.describe(),
                             TIMEOUT,
                             () -> node.lastExitCode().isPresent()
                                     || node.reason().matches(".*its disk is (nearly )?full.*"));
@@ -104,7 +104,7 @@ class FailingDiskIT {
             for (int node = 0; node < 3; node++) {
                 Path image = directory.resolve("node" + (node + 1) + ".disk");
                 Optional<SmallDisk> disk = SmallDisk.mount(home.resolve("node" + (node + 1)), image, 1_500);
-                assertThat(disk).as("may mount a file system from a file").isPresent();
+                assertThat(disk).as("permission to mount a file system image").isPresent();
                 disks.add(disk.get());
             }
             try (TestCluster cluster = startOnSmallDisks(home)) {
@@ -115,7 +115,7 @@ class FailingDiskIT {
                 try (RowWriters writers = RowWriters.start(cluster, "broken", WRITERS)) {
                     writers.awaitAcknowledged(500, TIMEOUT);
 
-                    Poll.until("the operator ends", TIMEOUT, () -> node.lastExitCode()
+                    Poll.until("the operator exits", TIMEOUT, () -> node.lastExitCode()
                             .isPresent());
                     disks.get(node.index()).replace();
                     assertRecovered(writers);

@@ -143,7 +143,7 @@ class FailureIT {
     void nodeWhoseEngineHangsServesThroughTheLeader() throws Exception {
         TestNode follower = cluster.follower();
         try {
-            Poll.until(() -> "it does not read there; " + cluster.describe(), RECOVERY_TIMEOUT, () -> {
+            Poll.until(() -> "the follower reads through the leader; " + cluster.describe(), RECOVERY_TIMEOUT, () -> {
                 // The pid is read again each time, because the engine may have been restarted.
                 Processes.suspend(follower.enginePid());
                 return follower.httpStatus("/readyz") != 200;
@@ -159,10 +159,11 @@ class FailureIT {
         TestNode follower = cluster.follower();
         long formerPid = follower.enginePid();
         Processes.kill(formerPid);
-        long engine = Poll.value(() -> "its engine is started again; " + cluster.describe(), RECOVERY_TIMEOUT, () -> {
-            long currentPid = follower.enginePid();
-            return currentPid == 0 || currentPid == formerPid ? Optional.empty() : Optional.of(currentPid);
-        });
+        long engine =
+                Poll.value(() -> "the follower's engine is restarted; " + cluster.describe(), RECOVERY_TIMEOUT, () -> {
+                    long currentPid = follower.enginePid();
+                    return currentPid == 0 || currentPid == formerPid ? Optional.empty() : Optional.of(currentPid);
+                });
         Processes.suspend(engine);
         try {
             assertServes(follower, "not_started");
@@ -212,7 +213,7 @@ class FailureIT {
             log.info("the large write failed: {}", e.getMessage());
         }
         Poll.until(
-                "the operator ends with exit code 5",
+                "the operator exits with code 5",
                 RECOVERY_TIMEOUT,
                 () -> node.lastExitCode().orElse(0) == 5);
         assertThat(Files.readString(node.layout().operatorLog()))
@@ -273,7 +274,7 @@ class FailureIT {
             statement.execute("UPDATE errant.t SET v = 20 WHERE id = 2");
         }
         Processes.kill(follower.operatorPid());
-        Poll.until("operator is started again", RECOVERY_TIMEOUT, () -> follower.httpStatus("/livez") == 200);
+        Poll.until("the operator is restarted", RECOVERY_TIMEOUT, () -> follower.httpStatus("/livez") == 200);
         cluster.awaitReady();
         cluster.assertEnginesEqual();
     }

@@ -78,7 +78,7 @@ final class InterruptedCommits {
             for (int number = 0; number < faults; number++) {
                 int threshold = interruptions * (number + 1) / (faults + 1);
                 Poll.until(
-                        threshold + " cuts",
+                        threshold + " interrupted commits",
                         ROUND_TIMEOUT,
                         () -> unanswered.get() >= threshold || clients.stream().anyMatch(Future::isDone));
                 fault.inject(number);
@@ -189,7 +189,7 @@ final class InterruptedCommits {
             }
         }
         System.out.printf(
-                "%d outcomes, %d of cut commits, %d rolled back%n",
+                "%d outcomes, %d of interrupted commits, %d rolled back%n",
                 outcomes.size(), unanswered.get(), outcomes.size() - present.size());
     }
 }

@@ -44,7 +44,7 @@ final class Launcher {
         if (!process.waitFor(60, TimeUnit.SECONDS)) {
             process.destroyForcibly();
             throw new AssertionError(
-                    "did not end within 60 s: " + List.of(arguments) + "\n" + Files.readString(output));
+                    "did not exit within 60 s: " + List.of(arguments) + "\n" + Files.readString(output));
         }
         return new Outcome(process.exitValue(), Files.readString(output));
     }

@@ -51,7 +51,7 @@ class MembershipIT {
     }
 
     private static void awaitFollowing(TestNode node, boolean votes) {
-        Poll.until(() -> "it follows, votes=" + votes + "; " + node.status(), TIMEOUT, () -> {
+        Poll.until(() -> "the node is following, votes=" + votes + "; " + node.status(), TIMEOUT, () -> {
             JsonNode status = node.status();
             return status.path("state").asText().equals("FOLLOWING")
                     && status.path("votes").asBoolean(!votes) == votes
@@ -60,7 +60,7 @@ class MembershipIT {
     }
 
     private static void awaitRows(TestNode node, int count) {
-        Poll.until("it has the rows", TIMEOUT, () -> {
+        Poll.until("the node has the rows", TIMEOUT, () -> {
             try (Connection connection = node.connect("load_test");
                     Statement statement = connection.createStatement()) {
                 return Engines.column(statement, "SELECT COUNT(*) >= " + count + " FROM members")
@@ -88,7 +88,7 @@ class MembershipIT {
             fourth.stop();
             fourth.setPorts(FreePorts.allocate(4)).start();
             awaitFollowing(fourth, true);
-            Poll.until("the leader knows where it is", TIMEOUT, () -> listNodes().stream()
+            Poll.until("the leader knows the node's new address", TIMEOUT, () -> listNodes().stream()
                     .anyMatch(node -> node.path("name").asText().equals("node4")
                             && fourth.url().endsWith(node.path("ui").asText())
                             && node.path("state").asText().equals("FOLLOWING")));
@@ -103,7 +103,7 @@ class MembershipIT {
             assertThat(runCli("node", "remove", "--yes", "replica1").exitCode()).isZero();
             awaitRemoved(replica);
             // The list lags, because the leader polls its peers.
-            Poll.until("three are listed", TIMEOUT, () -> listNodes().size() == 3);
+            Poll.until("three nodes are listed", TIMEOUT, () -> listNodes().size() == 3);
             fourth.stop();
             replica.stop();
 
@@ -113,7 +113,7 @@ class MembershipIT {
     }
 
     private static void awaitRemoved(TestNode node) {
-        Poll.until(() -> "it says that it was removed; " + node.status(), TIMEOUT, () -> {
+        Poll.until(() -> "the node reports that it was removed; " + node.status(), TIMEOUT, () -> {
             JsonNode status = node.status();
             return status.path("state").asText().equals("FAILED")
                     && status.path("reason").asText().contains("was removed from the cluster");
@@ -131,7 +131,7 @@ class MembershipIT {
             FileTrees.delete(lost.layout().directory());
             lost.start();
             Poll.until(
-                    () -> "it is back under another id; " + cluster.describe(),
+                    () -> "the node rejoins with a new id; " + cluster.describe(),
                     TIMEOUT,
                     () -> !lost.status().path("memberId").asText().equals(formerId)
                             && lost.state().equals("FOLLOWING")
@@ -146,10 +146,12 @@ class MembershipIT {
             TestNode leader = cluster.leader();
             Launcher.Outcome removal = runCli("node", "remove", "--yes", leader.name());
             assertThat(removal.exitCode()).as(removal.output()).isZero();
-            Poll.until(() -> "the former leader says so; " + cluster.describe(), TIMEOUT, () -> leader.reason()
-                    .contains("was removed"));
             Poll.until(
-                    () -> "two are left; " + cluster.describe(),
+                    () -> "the former leader reports that it was removed; " + cluster.describe(),
+                    TIMEOUT,
+                    () -> leader.reason().contains("was removed"));
+            Poll.until(
+                    () -> "two nodes remain; " + cluster.describe(),
                     TIMEOUT,
                     () -> listNodes().size() == 2);
             try (Connection connection = cluster.leader().connect("load_test");

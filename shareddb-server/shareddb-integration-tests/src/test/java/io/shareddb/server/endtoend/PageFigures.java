@@ -30,7 +30,8 @@ import picocli.CommandLine.Option;
         name = "bench/pages.sh",
         mixinStandardHelpOptions = true,
         showDefaultValues = true,
-        description = "Measures the pages of a running cluster. Leaves the database page_figures there (1 GB a node).")
+        description = "Benchmarks the web UI of a running cluster. Leaves the database page_figures"
+                + " behind (1 GB per node).")
 @SuppressWarnings("FieldCanBeFinal") // Picocli sets the fields.
 final class PageFigures implements Callable<Integer> {
     private static final int RUNS = 7;
@@ -47,16 +48,16 @@ final class PageFigures implements Callable<Integer> {
         MEMORY
     }
 
-    @Option(names = "--admin-port", description = "Of any node.")
+    @Option(names = "--admin-port", description = "Admin port of any node.")
     private int uiPort = 8008;
 
-    @Option(names = "--mysql-ports", split = ",", description = "Of all nodes.")
+    @Option(names = "--mysql-ports", split = ",", description = "Client ports of all nodes.")
     private List<Integer> mysqlPorts = new ArrayList<>(List.of(3307, 3308, 3309));
 
-    @Option(names = "--password-file", description = "Holds the password of root.")
+    @Option(names = "--password-file", description = "File that contains the password of root.")
     private Path passwordFile = Path.of("shareddb-data", "password");
 
-    @Option(names = "--parts", split = ",", description = "What to do. LARGE needs FILL once.")
+    @Option(names = "--parts", split = ",", description = "Parts to run. LARGE requires an earlier run of FILL.")
     private List<Part> parts = new ArrayList<>(List.of(Part.values()));
 
     @Option(names = "--minutes", description = "How long the overview stays open.")
@@ -147,7 +148,7 @@ final class PageFigures implements Callable<Integer> {
         double bytes = toDouble(
                 page.evaluate("performance.getEntries().reduce((sum, one) => sum + (one.transferSize ?? 0), 0)"));
         System.out.printf(Locale.ROOT, "first page: %.0f kB%n", bytes / 1000);
-        report("first page, again", load);
+        report("first page, warm cache", load);
     }
 
     private void measureLargeTables(Browser browser) {

@@ -96,7 +96,7 @@ final class PaymentWriters implements AutoCloseable {
     void awaitAcknowledged(int count) {
         int target = acknowledged.size() + count;
         Poll.until(
-                () -> target + " payments acknowledged, not " + acknowledged.size(),
+                () -> target + " payments are acknowledged; so far: " + acknowledged.size(),
                 TIMEOUT,
                 () -> acknowledged.size() >= target);
     }
@@ -115,7 +115,7 @@ final class PaymentWriters implements AutoCloseable {
     /** Stops the clients and waits until they have finished. */
     void stop() {
         stopped.countDown();
-        Poll.until("clients end", TIMEOUT, () -> threads.stream().noneMatch(Thread::isAlive));
+        Poll.until("the clients stop", TIMEOUT, () -> threads.stream().noneMatch(Thread::isAlive));
     }
 
     @Override

@@ -141,13 +141,15 @@ class RecoveryIT {
                 staleNode.layout().directory());
         staleNode.start();
         staleNode.await(
-                "is refused",
+                "is rejected by the cluster",
                 status -> status.path("state").asText().equals("FAILED")
                         && status.path("reason").asText().contains("was left behind"));
         assertThat(staleNode.status().path("reason").asText()).contains("empty its data directory");
         staleNode.stop();
         staleNode.start();
-        staleNode.await("still knows", own -> own.path("reason").asText().contains("was left behind"));
+        staleNode.await(
+                "remembers that it was left behind",
+                own -> own.path("reason").asText().contains("was left behind"));
     }
 
     private static void assertReportsLostQuorum(TestNode survivor) throws Exception {
@@ -170,6 +172,8 @@ class RecoveryIT {
             });
             assertThat(Engines.column(statement, eventual)).isNotEmpty();
         }
-        survivor.await("says why", status -> status.path("reason").asText().contains("1 of 3 voters reachable"));
+        survivor.await(
+                "reports the lost quorum",
+                status -> status.path("reason").asText().contains("1 of 3 voters reachable"));
     }
 }

@@ -8,6 +8,8 @@ import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.Poll;
+import java.io.ByteArrayInputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.CallableStatement;
@@ -16,6 +18,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.sql.Types;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -166,8 +169,8 @@ class ReplicationIT {
         }
         statement
                 .unwrap(com.mysql.cj.jdbc.JdbcStatement.class)
-                .setLocalInfileInputStream(new java.io.ByteArrayInputStream(
-                        lines.toString().getBytes(java.nio.charset.StandardCharsets.UTF_8)));
+                .setLocalInfileInputStream(
+                        new ByteArrayInputStream(lines.toString().getBytes(StandardCharsets.UTF_8)));
         statement.execute("LOAD DATA LOCAL INFILE 'lines' INTO TABLE t (c, s) SET u = UUID(), r = RAND()");
     }
 
@@ -195,7 +198,7 @@ class ReplicationIT {
                 lend.setInt(1, 7);
                 lend.setInt(2, 1);
                 lend.setInt(3, 1);
-                lend.registerOutParameter(4, java.sql.Types.BIGINT);
+                lend.registerOutParameter(4, Types.BIGINT);
                 lend.execute();
                 assertThat(lend.getLong(4)).isEqualTo(4);
             }
@@ -286,7 +289,7 @@ class ReplicationIT {
             return null;
         });
         Poll.until(
-                () -> "connections and threads are as before: " + before + ", now " + resourceCounts(),
+                () -> "connection and thread counts return to " + before + ", now " + resourceCounts(),
                 Duration.ofSeconds(30),
                 () -> {
                     List<Integer> now = resourceCounts();

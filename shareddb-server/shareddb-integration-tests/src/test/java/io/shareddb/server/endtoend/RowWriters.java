@@ -214,12 +214,12 @@ final class RowWriters implements AutoCloseable {
         missing.removeAll(found.keySet());
         assertThat(missing).as("acknowledged rows that are missing; %s", this).isEmpty();
         assertThat(found)
-                .as("rows that are there twice; %s", this)
+                .as("duplicated rows; %s", this)
                 .allSatisfy((row, count) -> assertThat(count).as("%s", row).isEqualTo(1));
         Map<Row, String> unexpected = new HashMap<>(rolledBack);
         unexpected.keySet().retainAll(found.keySet());
         assertThat(unexpected)
-                .as("rows that were reported rolled back and are there")
+                .as("rows that exist although they were reported as rolled back")
                 .isEmpty();
     }
 

@@ -118,7 +118,7 @@ class Screenshots {
                 LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
             }
         } catch (SQLException e) {
-            throw new IllegalStateException("the shop lost its database", e);
+            throw new IllegalStateException("the sample application lost its database connection", e);
         }
     }
 }

@@ -104,7 +104,7 @@ class SecuredApiIT {
             send("POST", "/v1/query", "{\"write\":true,\"sql\":\"DROP USER " + accounts + "\"}", localToken);
 
             Poll.until(
-                    "it is not ready",
+                    "the node is not ready",
                     TIMEOUT,
                     () -> send("GET", "/readyz", "", localToken).statusCode() == 503);
             assertThat(send("GET", "/livez", "", localToken).statusCode()).isEqualTo(200);

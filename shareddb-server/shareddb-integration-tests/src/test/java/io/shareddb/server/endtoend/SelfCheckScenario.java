@@ -119,7 +119,7 @@ record SelfCheckScenario(TestCluster cluster) {
                         .status())
                 .isEqualTo(200);
         Poll.until(
-                "a check has run by itself",
+                "a scheduled check has run",
                 TIMEOUT,
                 () -> api().get("/v1/check").json().path("outcome").asText().equals("equal"));
         assertThat(api().send("PATCH", "/v1/settings", "{'CHECK_INTERVAL':null,'CHECK_DDL_DELAY':null}")
@@ -200,7 +200,7 @@ record SelfCheckScenario(TestCluster cluster) {
 
     private void awaitAllHealthy() {
         Poll.until(
-                "the leader knows that all are healthy",
+                "the leader knows that all nodes are healthy",
                 TIMEOUT,
                 () -> api().send("POST", "/v1/check?dryRun=true", "{}").text().contains("3 nodes"));
     }
@@ -211,7 +211,7 @@ record SelfCheckScenario(TestCluster cluster) {
         ApiClient.Response started = api().send("POST", "/v1/check", "{'repair':" + repair + "}");
         assertThat(started.status()).as(started.text()).isEqualTo(202);
         String path = "/v1/operations/" + started.json().at("/operation/id").asText();
-        JsonNode finished = Poll.value(() -> "the check ends; " + cluster.describe(), TIMEOUT, () -> Optional.of(
+        JsonNode finished = Poll.value(() -> "the check finishes; " + cluster.describe(), TIMEOUT, () -> Optional.of(
                         api().get(path).json())
                 .filter(operation -> operation.hasNonNull("endedAt")));
         assertThat(finished.path("state").asText()).as("%s", finished).isEqualTo("done");

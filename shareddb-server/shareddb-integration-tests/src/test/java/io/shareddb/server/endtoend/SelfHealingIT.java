@@ -72,7 +72,7 @@ class SelfHealingIT {
 
     private static void awaitNewMemberId(int node, String former) {
         Poll.until(
-                () -> "it serves under another id; " + cluster.describe(),
+                () -> "the node serves with a new id; " + cluster.describe(),
                 RECOVERY_TIMEOUT,
                 () -> !memberId(node).equals(former)
                         && isServing(node)
@@ -144,7 +144,7 @@ class SelfHealingIT {
                     },
                     nodes);
             for (int node : nodes) {
-                Poll.until(() -> "it says what is wrong; " + cluster.describe(), RECOVERY_TIMEOUT, () -> {
+                Poll.until(() -> "the node reports the damage; " + cluster.describe(), RECOVERY_TIMEOUT, () -> {
                     String reason = reason(node);
                     return cluster.node(node).state().equals("FAILED")
                             && reason.contains(damaged[node] + " is damaged at offset ")
@@ -185,9 +185,11 @@ class SelfHealingIT {
             int logLength = Files.readString(log).length();
             damageAndRestart(
                     index -> DamagedFiles.truncateTablespace(cluster.node(index).layout()), node);
-            Poll.until(() -> "it says so; " + cluster.describe(), RECOVERY_TIMEOUT, () -> reason(node)
-                    .contains("the engine failed to start"));
-            Poll.until(() -> "it follows again; " + cluster.describe(), RECOVERY_TIMEOUT, () -> isServing(node));
+            Poll.until(
+                    () -> "the node reports that its engine failed to start; " + cluster.describe(),
+                    RECOVERY_TIMEOUT,
+                    () -> reason(node).contains("the engine failed to start"));
+            Poll.until(() -> "the node follows again; " + cluster.describe(), RECOVERY_TIMEOUT, () -> isServing(node));
             assertThat(memberId(node)).isEqualTo(former);
             assertThat(Files.readString(log).substring(logLength)).contains("loaded: form=FILES");
             assertRecovered(writers);

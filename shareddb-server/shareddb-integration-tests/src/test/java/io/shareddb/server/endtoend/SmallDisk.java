@@ -37,7 +37,7 @@ public final class SmallDisk implements AutoCloseable {
         Files.createDirectories(path);
         assertThat(Processes.tryRun(
                         "mount", "-t", "tmpfs", "-o", "size=" + megabytes + "m", "shareddb-test", path.toString()))
-                .as("may mount a file system")
+                .as("permission to mount a file system")
                 .isTrue();
         return new SmallDisk(path, Optional.empty(), megabytes);
     }
@@ -121,7 +121,7 @@ public final class SmallDisk implements AutoCloseable {
     public void cutPower() {
         String shutDown = "open(D, '<', $ARGV[0]) && ioctl(D, 0x8004587D, $flags = pack('I', 2)) or die $!";
         assertThat(Processes.tryRun("perl", "-e", shutDown, path.toString()))
-                .as("shuts down %s", path)
+                .as("shutdown of the file system at %s", path)
                 .isTrue();
     }
 
@@ -156,6 +156,6 @@ public final class SmallDisk implements AutoCloseable {
     /** Unmounts the file system, waiting briefly for processes that still use it. */
     @Override
     public void close() {
-        Poll.until(path + " is no more mounted", UNMOUNT_TIMEOUT, () -> Processes.tryRun("umount", path.toString()));
+        Poll.until(path + " is unmounted", UNMOUNT_TIMEOUT, () -> Processes.tryRun("umount", path.toString()));
     }
 }

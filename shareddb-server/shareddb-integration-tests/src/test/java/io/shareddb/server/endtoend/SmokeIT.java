@@ -70,7 +70,7 @@ class SmokeIT {
         for (TestNode node : cluster.nodes()) {
             Poll.until(() -> node + " accepts a connection:\n" + up.output(), TIMEOUT, () -> {
                 assertThat(Processes.isAlive(up.pid()))
-                        .as("up runs:\n%s", up.output())
+                        .as("'shareddb up' is running:\n%s", up.output())
                         .isTrue();
                 new Socket(InetAddress.getLoopbackAddress(), node.mysqlPort()).close();
                 return true;
@@ -446,7 +446,7 @@ class SmokeIT {
 
         Processes.kill(up.pid());
 
-        Poll.until("operators and engines have ended", TIMEOUT, () -> processes.stream()
+        Poll.until("operators and engines have exited", TIMEOUT, () -> processes.stream()
                 .noneMatch(Processes::isAlive));
     }
 

@@ -82,7 +82,7 @@ class TransferIT {
             long before = leader.operatorPid();
             long startNanos = System.nanoTime();
             Processes.terminate(before);
-            Poll.until("it is started again", RECOVERY_TIMEOUT, () -> leader.operatorPid() != before);
+            Poll.until("the operator is restarted", RECOVERY_TIMEOUT, () -> leader.operatorPid() != before);
             writers.awaitAcknowledged(300, RECOVERY_TIMEOUT);
             writers.stop();
             log.info(
@@ -107,7 +107,8 @@ class TransferIT {
                 () -> "another node leads; " + cluster.describe(),
                 RECOVERY_TIMEOUT,
                 () -> drained.httpStatus("/primary") == 503 && cluster.leader() != drained);
-        Poll.until("it says so", RECOVERY_TIMEOUT, () -> drained.state().equals("DRAINING"));
+        Poll.until("the node reports that it is draining", RECOVERY_TIMEOUT, () -> drained.state()
+                .equals("DRAINING"));
         assertThat(drained.httpStatus("/readyz")).isEqualTo(503);
         assertThat(runCli("cluster", "switchover", name).exitCode()).isEqualTo(7);
         assertThat(runCli("node", "resume", name).exitCode()).isZero();
@@ -130,7 +131,7 @@ class TransferIT {
         awaitGlobalsOnAllEngines("123 ANSI_QUOTES 400000");
         TestNode restarted = cluster.follower();
         restarted.killEngine();
-        Poll.until("its engine runs again", RECOVERY_TIMEOUT, () -> !globalsOnAllEngines()
+        Poll.until("the engine is restarted", RECOVERY_TIMEOUT, () -> !globalsOnAllEngines()
                 .contains("down"));
         cluster.awaitHealthy();
         assertThat(runCli("cluster", "switchover", restarted.name()).exitCode()).isZero();

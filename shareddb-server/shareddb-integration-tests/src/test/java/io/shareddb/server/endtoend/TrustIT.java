@@ -21,7 +21,7 @@ class TrustIT {
                 cluster.addNode().set(Setting.CLUSTER_SECRET, "another one").start();
         for (TestNode node : cluster.nodes()) {
             Poll.until(
-                    "both logs say why",
+                    "both nodes log the reason",
                     Duration.ofSeconds(60),
                     () -> hasLineContaining(
                                     untrustedNode.layout().operatorLog(),

@@ -58,7 +58,7 @@ class TruthfulHealthIT {
         TestNode follower = cluster.follower();
         follower.kill();
         follower.start();
-        Poll.until("its port opens", Duration.ofMinutes(1), () -> {
+        Poll.until("the follower's client port opens", Duration.ofMinutes(1), () -> {
             try (Socket socket = new Socket(follower.host(), follower.mysqlPort())) {
                 return socket.isConnected();
             } catch (ConnectException e) {

@@ -55,7 +55,7 @@ class TutorialIT {
                         .formatted(firstPort, firstPort + 3, firstPort + 6),
                 upOutput);
         try {
-            Poll.until(() -> "up is ready", TIMEOUT, () -> {
+            Poll.until(() -> "'shareddb up' is ready", TIMEOUT, () -> {
                 assertThat(up.isAlive()).as(Files.readString(upOutput)).isTrue();
                 return Files.readString(upOutput).contains("reset-password");
             });
@@ -109,7 +109,7 @@ class TutorialIT {
         Process process = start(SHELL_TEMPLATE.formatted(commands), output);
         if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
-            throw new AssertionError("did not end: " + commands + "\n" + Files.readString(output));
+            throw new AssertionError("did not exit: " + commands + "\n" + Files.readString(output));
         }
         log.info("$ {}\n{}", commands, Files.readString(output));
         return new Launcher.Outcome(process.exitValue(), Files.readString(output));

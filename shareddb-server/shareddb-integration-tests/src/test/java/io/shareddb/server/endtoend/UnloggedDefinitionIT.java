@@ -101,7 +101,9 @@ class UnloggedDefinitionIT {
                         .isEqualTo(1);
             }
             assertThat(node.status().path("committedSeq").asLong()).isEqualTo(seq + 1);
-            assertThat(seq).as("database, table, and what was added").isGreaterThanOrEqualTo(3);
+            assertThat(seq)
+                    .as("transactions for the database, the table and its change")
+                    .isGreaterThanOrEqualTo(3);
         }
     }
 
@@ -139,7 +141,7 @@ class UnloggedDefinitionIT {
             assertThat(ddlResult
                             .handle((unused, failure) -> failure != null)
                             .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
-                    .as("the client was not told that it is done")
+                    .as("the DDL statement was not acknowledged to the client")
                     .isTrue();
         }
     }

@@ -68,8 +68,10 @@ final class UpProcess implements AutoCloseable {
 
     /** Waits for the last line that the command prints after a start. */
     void awaitReady() {
-        Poll.until(() -> "up is ready:\n" + output() + cluster.describe(), TIMEOUT, () -> {
-            assertThat(process.isAlive()).as("up runs:\n%s", output()).isTrue();
+        Poll.until(() -> "'shareddb up' is ready:\n" + output() + cluster.describe(), TIMEOUT, () -> {
+            assertThat(process.isAlive())
+                    .as("'shareddb up' is running:\n%s", output())
+                    .isTrue();
             return output().contains("reset-password");
         });
         cluster.awaitHealthy();
@@ -81,12 +83,14 @@ final class UpProcess implements AutoCloseable {
         List<ProcessHandle> children = process.descendants().toList();
         process.destroy();
         try {
-            Poll.until("up has stopped", TIMEOUT, () -> !process.isAlive());
+            Poll.until("'shareddb up' has stopped", TIMEOUT, () -> !process.isAlive());
         } catch (AssertionError e) {
             process.destroyForcibly();
             children.forEach(ProcessHandle::destroyForcibly);
             throw e;
         }
-        assertThat(output()).as("the output of up has no stack trace").doesNotContain("\n\tat ");
+        assertThat(output())
+                .as("the output of 'shareddb up' has no stack trace")
+                .doesNotContain("\n\tat ");
     }
 }

@@ -132,7 +132,7 @@ class WebUiIT {
                         .forEach(violation -> problems.add(view + " " + theme + ": " + violation));
             }
             browser.resize(Browser.PHONE_WIDTH);
-            browser.clippedText().forEach(text -> problems.add(view + " on a phone cuts: " + text));
+            browser.clippedText().forEach(text -> problems.add(view + " has clipped text at phone width: " + text));
             browser.resize(Browser.DESKTOP_WIDTH);
             browser.problems().forEach(browserError -> problems.add(view + ": " + browserError));
         }

@@ -109,6 +109,8 @@ class WitnessIT {
                     .containsKey("table `pair`.`numbers`");
         }
         String log = Files.readString(witness.layout().operatorLog());
-        assertThat(log).as("it was elected for its log").contains("transfers leadership to");
+        assertThat(log)
+                .as("the witness was elected because its log was the longest")
+                .contains("transfers leadership to");
     }
 }

@@ -133,7 +133,9 @@ class BackendPoolIT {
                 assertThat(ProxyEngine.queryValue(connection, sql)).isEqualTo(before);
             }
             awaitNoSessions(proxy);
-            assertThat(reuseCount(proxy)).as("it was the same connection").isGreaterThan(reusesBefore);
+            assertThat(reuseCount(proxy))
+                    .as("the backend connection was reused")
+                    .isGreaterThan(reusesBefore);
         }
     }
 

@@ -8,6 +8,7 @@ import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.proxy.config.AddressAllowList;
 import io.shareddb.proxy.config.ProxyConfig;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -15,6 +16,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
@@ -132,7 +134,7 @@ class BadInputIT {
         try (RawClient client = RawClient.loggedIn(proxy.port())) {
             byte[] part = new byte[0xffffff];
             part[0] = CommandCode.QUERY;
-            java.util.Arrays.fill(part, 1, part.length, (byte) ' ');
+            Arrays.fill(part, 1, part.length, (byte) ' ');
             client.send(0, part);
             client.send(1, part);
             client.write(new byte[] {-1, -1, -1, 2});
@@ -152,7 +154,7 @@ class BadInputIT {
                 client.send(0, new byte[] {(byte) command});
                 try {
                     client.readPacket();
-                } catch (java.net.SocketTimeoutException e) {
+                } catch (SocketTimeoutException e) {
                     // Some commands have no response.
                 }
             }

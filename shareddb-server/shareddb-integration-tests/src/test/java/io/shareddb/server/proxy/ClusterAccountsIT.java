@@ -262,7 +262,7 @@ class ClusterAccountsIT {
                         .hasSize(1_000_000);
             }
             assertThat(canLogIn(port, tlsAccount))
-                    .as("with the connections that were given back")
+                    .as("login while the pool has idle connections of the account")
                     .isFalse();
         }
         execute(cluster.leader().mysqlPort(), ROOT, "DROP USER careful@'%'");

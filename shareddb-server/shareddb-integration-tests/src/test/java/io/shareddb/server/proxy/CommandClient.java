@@ -202,7 +202,7 @@ final class CommandClient implements AutoCloseable {
                     break;
                 }
             } catch (MalformedPacketException e) {
-                throw new IOException("answer to command " + command + ": " + response, e);
+                throw new IOException("response to command " + command + ": " + response, e);
             }
         }
         return response;

@@ -69,7 +69,7 @@ class CommandLineClientIT {
                 .start();
         if (!process.waitFor(60, TimeUnit.SECONDS)) {
             process.destroyForcibly();
-            throw new AssertionError("client does not end: " + Files.readString(out));
+            throw new AssertionError("the client did not exit: " + Files.readString(out));
         }
         return Files.readString(out);
     }

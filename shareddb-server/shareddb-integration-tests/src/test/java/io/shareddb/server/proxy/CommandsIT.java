@@ -110,7 +110,7 @@ class CommandsIT {
         try (CommandClient client = connect(port, profile)) {
             transcript.add("ping " + client.request(CommandCode.PING, ""));
             transcript.add("fields " + client.request(CommandCode.FIELD_LIST, "t\0%"));
-            transcript.add("no fields " + client.request(CommandCode.FIELD_LIST, "nothing\0"));
+            transcript.add("fields of unknown table " + client.request(CommandCode.FIELD_LIST, "nothing\0"));
             transcript.add(
                     "statistics " + client.request(CommandCode.STATISTICS, "").size());
             transcript.add("processes "
@@ -120,15 +120,15 @@ class CommandsIT {
                                     .getUnsignedByte(0)
                             == ErrPacket.HEADER));
             transcript.add("refresh " + client.request(CommandCode.REFRESH, bytes("10")));
-            transcript.add("several are off " + client.query("SELECT 1; SELECT 2"));
+            transcript.add("multi-statements disabled " + client.query("SELECT 1; SELECT 2"));
             transcript.add("on " + client.request(CommandCode.SET_OPTION, bytes("0000")));
-            transcript.add(
-                    "several " + client.query("SELECT 1; SELECT a FROM t WHERE id = 9; DO 1; SELECT 'x', NULL, 3.5"));
-            transcript.add("stops " + client.query("SELECT 1; SELECT nonsense; SELECT 2"));
+            transcript.add("multi-statements "
+                    + client.query("SELECT 1; SELECT a FROM t WHERE id = 9; DO 1; SELECT 'x', NULL, 3.5"));
+            transcript.add("multi-statements with an error " + client.query("SELECT 1; SELECT nonsense; SELECT 2"));
             transcript.add("off " + client.request(CommandCode.SET_OPTION, bytes("0100")));
-            transcript.add("off again " + client.query("SELECT 1; SELECT 2"));
+            transcript.add("multi-statements disabled again " + client.query("SELECT 1; SELECT 2"));
             transcript.add("use " + client.request(CommandCode.INIT_DB, "mysql") + client.query("SELECT DATABASE()"));
-            transcript.add("no use " + client.request(CommandCode.INIT_DB, "nowhere")
+            transcript.add("use unknown database " + client.request(CommandCode.INIT_DB, "nowhere")
                     + client.request(CommandCode.INIT_DB, "test"));
             transcript.add("procedure " + client.query("CALL p(7, @o)") + client.query("SELECT @o"));
             transcript.add("empty " + client.query("SELECT * FROM t WHERE id < 0"));
@@ -159,7 +159,7 @@ class CommandsIT {
                         statementBody(id, "00 01000000" + count + "00 00 01000000 03 74776f")));
         transcript.add("cursor " + client.request(CommandCode.STMT_EXECUTE, statementBody(id, "01 01000000" + values)));
         transcript.add("fetch " + client.request(CommandCode.STMT_FETCH, statementBody(id, "01000000")));
-        transcript.add("rest " + client.request(CommandCode.STMT_FETCH, statementBody(id, "05000000")));
+        transcript.add("fetch remaining " + client.request(CommandCode.STMT_FETCH, statementBody(id, "05000000")));
         client.sendCommand(CommandCode.STMT_SEND_LONG_DATA, statementBody(id, "0100 7477"));
         client.sendCommand(CommandCode.STMT_SEND_LONG_DATA, statementBody(id, "0100 6f"));
         transcript.add("long data "
@@ -177,10 +177,10 @@ class CommandsIT {
                         statementBody(
                                 procedure, "00 01000000" + count + "02 01 0300" + name + "0300" + name + "05000000")));
         List<ReceivedPacket> plain = client.request(CommandCode.STMT_PREPARE, "DO 1");
-        transcript.add("nothing to bind "
+        transcript.add("execute without parameters "
                 + client.request(CommandCode.STMT_EXECUTE, statementBody(statementId(plain), "00 01000000")));
-        transcript.add("prepare nothing " + withoutId(plain));
-        transcript.add("wrong " + client.request(CommandCode.STMT_PREPARE, "SELECT nonsense"));
+        transcript.add("prepare without parameters " + withoutId(plain));
+        transcript.add("prepare invalid " + client.request(CommandCode.STMT_PREPARE, "SELECT nonsense"));
     }
 
     @ParameterizedTest
@@ -201,8 +201,8 @@ class CommandsIT {
      * engine sends a result's flags only at the end of the result. For clients that expect this EOF, MySQL sends the
      * flags for OUT parameters in no other packet.
      */
-    private static List<String> maskUnknownFlags(List<String> conversation) {
-        return conversation.stream()
+    private static List<String> maskUnknownFlags(List<String> transcript) {
+        return transcript.stream()
                 .map(line -> EOF_AFTER_DEFINITIONS.matcher(line).replaceAll("$1$2 status"))
                 .map(line ->
                         line.startsWith("out parameters") ? EOF.matcher(line).replaceAll("$1 status") : line)
@@ -228,7 +228,7 @@ class CommandsIT {
                 return text.substring(offset + "session_tied_by".length() + 1);
             }
         }
-        throw new AssertionError("no row for it");
+        throw new AssertionError("the status has no row session_tied_by");
     }
 
     @Test

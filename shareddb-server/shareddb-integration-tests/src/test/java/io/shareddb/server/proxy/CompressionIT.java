@@ -213,7 +213,8 @@ class CompressionIT {
             String perl = """
                     use utf8;
                     use DBI;
-                    my $c = DBI->connect("DBI:MariaDB:host=127.0.0.1;port=%d;database=test;mariadb_compression=1", '%s', %s, {RaiseError => 1});
+                    my $c = DBI->connect("DBI:MariaDB:host=127.0.0.1;port=%d;database=test;mariadb_compression=1", \
+                    '%s', %s, {RaiseError => 1});
                     $c->do("INSERT INTO t (a) VALUES (?)", undef, "perl" x 100000);
                     print length($c->selectrow_array("SELECT a FROM t WHERE id = LAST_INSERT_ID()"));
                     """.formatted(proxy.port(), ProxyEngine.CLIENT.user(), password);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.shareddb.engine.mysql.EngineUnderTest;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,7 +46,7 @@ class FencedVariablesIT {
                     statement.execute("PREPARE roundabout FROM @off");
                     assertThatThrownBy(() -> statement.execute("EXECUTE roundabout"))
                             .hasMessageContaining("sql_log_bin");
-                    assertThatThrownBy(() -> statement.execute("SELECT 1")).isInstanceOf(java.sql.SQLException.class);
+                    assertThatThrownBy(() -> statement.execute("SELECT 1")).isInstanceOf(SQLException.class);
                 }
             }
         }

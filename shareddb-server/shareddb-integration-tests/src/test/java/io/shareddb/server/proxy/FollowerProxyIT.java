@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.CallableStatement;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -1018,7 +1019,7 @@ class FollowerProxyIT {
     @Test
     void peerLoginRequiresTheClusterKey() throws Exception {
         try (TestProxy stranger = new TestProxy(); ) {
-            assertThatThrownBy(() -> java.sql.DriverManager.getConnection(
+            assertThatThrownBy(() -> DriverManager.getConnection(
                             "jdbc:mysql://127.0.0.1:" + leader.port() + "/?sslMode=DISABLED",
                             PeerCredentials.USER,
                             "another key"))

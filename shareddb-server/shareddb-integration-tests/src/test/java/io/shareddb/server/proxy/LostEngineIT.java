@@ -92,7 +92,7 @@ class LostEngineIT {
         return new RunningStatement(description, connection, CompletableFuture.supplyAsync(() -> {
             try {
                 action.run(connection);
-                return new SQLException("it ended by itself");
+                return new SQLException("the statement finished without an error");
             } catch (SQLException e) {
                 return e;
             }
@@ -172,7 +172,7 @@ class LostEngineIT {
                     new RunningStatement("prepared again", connection, CompletableFuture.supplyAsync(() -> {
                         try {
                             statement.execute();
-                            return new SQLException("it was executed");
+                            return new SQLException("the statement was executed");
                         } catch (SQLException e) {
                             return e;
                         }

@@ -64,7 +64,7 @@ class MariaDbConnectorIT {
         }
     }
 
-    static Stream<ConnectionTarget> places() {
+    static Stream<ConnectionTarget> targets() {
         return Arrays.stream(OPTIONS)
                 .flatMap(options -> Stream.of(
                         new ConnectionTarget("leader", leader, options),
@@ -126,7 +126,7 @@ class MariaDbConnectorIT {
     }
 
     @ParameterizedTest
-    @MethodSource("places")
+    @MethodSource("targets")
     void readsAreLocalAfterALoginThatChangesSettings(ConnectionTarget target) throws Exception {
         try (Connection connection = target.connect()) {
             assertThat(pinReasons(connection)).isEmpty();
@@ -151,7 +151,7 @@ class MariaDbConnectorIT {
     }
 
     @ParameterizedTest
-    @MethodSource("places")
+    @MethodSource("targets")
     void supportsPreparedStatementsBatchesAndTransactions(ConnectionTarget target) throws Exception {
         try (Connection connection = target.connect();
                 var read = connection.prepareStatement("SELECT CONCAT(name, ?) FROM w");
@@ -199,7 +199,7 @@ class MariaDbConnectorIT {
     }
 
     @ParameterizedTest
-    @MethodSource("places")
+    @MethodSource("targets")
     void statementIsNotExecutedAfterAFailedPrepare(ConnectionTarget target) throws Exception {
         try (Connection connection = target.connect();
                 var first = connection.prepareStatement("SELECT name FROM w WHERE name <> ?")) {
@@ -220,7 +220,7 @@ class MariaDbConnectorIT {
     }
 
     @ParameterizedTest
-    @MethodSource("places")
+    @MethodSource("targets")
     void proceduresReturnResultsAndOutParameters(ConnectionTarget target) throws Exception {
         try (Connection connection = target.connect();
                 CallableStatement call = connection.prepareCall("{CALL p(?, ?)}")) {

@@ -42,7 +42,7 @@ final class Programs {
                 .start();
         if (!process.waitFor(60, TimeUnit.SECONDS)) {
             process.destroyForcibly();
-            throw new AssertionError(command.get(0) + " does not end: " + Files.readString(out));
+            throw new AssertionError(command.get(0) + " did not exit: " + Files.readString(out));
         }
         return new Result(process.exitValue(), Files.readString(out));
     }

@@ -86,7 +86,7 @@ public final class RawClient implements AutoCloseable {
     byte[] expectPacket() throws IOException {
         byte[] body = readPacket();
         if (body == null) {
-            throw new AssertionError("hung up on instead of answered");
+            throw new AssertionError("the server closed the connection instead of responding");
         }
         return body;
     }

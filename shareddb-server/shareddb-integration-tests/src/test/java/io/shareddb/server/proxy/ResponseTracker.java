@@ -161,7 +161,7 @@ final class ResponseTracker {
     private ResponsePart inspect(ByteBuf body, int firstByte) {
         if (expected == Expected.NOTHING) {
             throw new MalformedPacketException(
-                    "the server sent a packet that nobody asked for: starts with 0x" + Integer.toHexString(firstByte));
+                    "the server sent an unsolicited packet that starts with 0x" + Integer.toHexString(firstByte));
         }
         if (expected == Expected.TEXT) {
             expected = Expected.NOTHING;

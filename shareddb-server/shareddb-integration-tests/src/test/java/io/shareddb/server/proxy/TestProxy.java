@@ -116,7 +116,7 @@ final class TestProxy implements AutoCloseable {
         try {
             while (!condition.call()) {
                 if (System.nanoTime() > deadlineNanos) {
-                    throw new AssertionError("not within 10 s");
+                    throw new AssertionError("the condition was not met within 10 s");
                 }
                 LockSupport.parkNanos(Duration.ofMillis(2).toNanos());
             }

@@ -338,7 +338,8 @@ class TlsIT {
             String script = """
                     use utf8;
                     use DBI;
-                    my $c = DBI->connect("DBI:MariaDB:host=127.0.0.1;port=%d;database=test;mariadb_ssl=1;mariadb_ssl_ca_file=%s", '%s', %s, {RaiseError => 1});
+                    my $c = DBI->connect("DBI:MariaDB:host=127.0.0.1;port=%d;database=test;mariadb_ssl=1;\
+                    mariadb_ssl_ca_file=%s", '%s', %s, {RaiseError => 1});
                     $c->do("INSERT INTO t (a) VALUES ('d')");
                     print $c->selectrow_array("SHOW STATUS LIKE 'Ssl_version'"), "";
                     """.formatted(proxy.port(), pemFile("own"), ProxyEngine.CLIENT.user(), quotedPassword());

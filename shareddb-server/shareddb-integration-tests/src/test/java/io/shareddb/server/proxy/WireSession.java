@@ -148,7 +148,7 @@ final class WireSession implements AutoCloseable {
         try {
             return response.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
-            throw new AssertionError("no answer within " + TIMEOUT_SECONDS + " s to " + command, e);
+            throw new AssertionError("no response within " + TIMEOUT_SECONDS + " s to " + command, e);
         }
     }
 

@@ -90,7 +90,8 @@ class ManagementClientTest {
     @Test
     void errorMessageContainsDetailAndRemedy() throws Exception {
         String problem = """
-                {"status": 409, "code": "last-copy", "title": "Not now", "detail": "node2 is down", "remedy": "Start it."}
+                {"status": 409, "code": "last-copy", "title": "Not now", "detail": "node2 is down", "remedy": "Start \
+                it."}
                 """;
         try (StubApiServer api = new StubApiServer().on("DELETE /v1/nodes/node%201", 409, problem)) {
             assertThatThrownBy(() -> client(api.url())

@@ -29,7 +29,8 @@ class OutputTest {
     @Test
     void tableFormatsValuesAndCsvPrintsThemRaw() throws Exception {
         JsonNode response = json("""
-                {"items": [{"name": "a, \\"b\\"", "disk": {"free": 171300000000}}, {"name": "", "disk": {"free": null}}]}
+                {"items": [{"name": "a, \\"b\\"", "disk": {"free": 171300000000}}, {"name": "", "disk": {"free": \
+                null}}]}
                 """);
 
         output(OutputFormat.table, "").printList(response, response.path("items"), COLUMNS);

@@ -9,6 +9,7 @@ import io.shareddb.engine.spi.EngineConfig;
 import io.shareddb.node.layout.ClusterSecretFile;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
@@ -233,7 +234,7 @@ class NodeConfigTest {
         Path file = Files.writeString(
                 directory.resolve("node.conf"),
                 "cluster-name = file\nDB_USER = file\nINIT_DB_NAME = file\nexpected = 1\n",
-                java.nio.charset.StandardCharsets.UTF_8);
+                StandardCharsets.UTF_8);
         Map<String, String> environment = new HashMap<>(SINGLE_NODE);
         environment.putAll(Map.of(
                 "CONFIG_FILE", file.toString(), "SHAREDDB_CLUSTER_NAME", "environment", "DB_USER", "environment"));

@@ -104,7 +104,7 @@ class StreamDecoderTest {
             RecordingSink recorded = new RecordingSink();
             EmbeddedChannel splitChannel = new EmbeddedChannel(new StreamDecoder(recorded));
             splitChannel.writeInbound(stream.copy(0, split), stream.copy(split, stream.readableBytes() - split));
-            assertThat(recorded.events).as("cut at %s", split).containsExactly("4", "a3", "a2", "10!");
+            assertThat(recorded.events).as("split at %s", split).containsExactly("4", "a3", "a2", "10!");
             assertThat(recorded.contents.get(3)).isEqualTo(ByteBufUtil.decodeHexDump(XID.substring(6)));
             splitChannel.finishAndReleaseAll();
         }

@@ -65,7 +65,7 @@ class ManagedEngineIT {
             long warmReadyNanos = System.nanoTime();
             assertThat(engine.query("SHOW DATABASES")).contains(List.of("kept"));
             log.info(
-                    "start: anew={}ms again={}ms",
+                    "start: first={}ms restart={}ms",
                     (coldReadyNanos - coldStartNanos) / 1_000_000,
                     (warmReadyNanos - warmStartNanos) / 1_000_000);
             engine.process().kill();

@@ -52,7 +52,7 @@ class PowerLossCheckTest {
         boot("first").beforeStart();
         boot("first").beforeDdl();
         assertThat(boot("first").beforeStart())
-                .as("a restart of the process alone")
+                .as("a process restart without a reboot")
                 .isEmpty();
         assertThat(boot("second").beforeStart()).get().asString().contains("schema change");
 

@@ -168,7 +168,7 @@ class BinlogServerTest {
         replica.dump("");
         assertThat(List.of(replica.next(), replica.next(), replica.next())).containsExactly("rotate", "format", "list");
         assertThat(replica.next()).isEqualTo("event 162 46");
-        assertThat(replica.next()).as("it still hears from us").isEqualTo("heartbeat 46");
+        assertThat(replica.next()).as("the replica still receives heartbeats").isEqualTo("heartbeat 46");
         assertThat(awaitedPositions.take()).isEqualTo("0-101-1");
         assertThat(relay.lastSentSeq()).isEqualTo(1);
         applied = "0-101-1";
@@ -177,10 +177,12 @@ class BinlogServerTest {
             message = replica.next();
         }
         assertThat(message).isEqualTo("event 162 88");
-        assertThat(replica.next()).as("nobody waits for a definition").isEqualTo("event 162 130");
+        assertThat(replica.next())
+                .as("the relay does not wait for DDL to be applied")
+                .isEqualTo("event 162 130");
         assertThat(relay.lastSentSeq()).isEqualTo(3);
         applied = "0-101-3";
-        await("the last one", () -> relay.lastSentSeq() == 4);
+        await("the last transaction to be sent", () -> relay.lastSentSeq() == 4);
         assertThat(awaitedPositions).doesNotContain("0-101-2");
     }
 
@@ -215,7 +217,7 @@ class BinlogServerTest {
         assertThat(replica.next()).isEqualTo("rotate");
         replica.setAutoRead(false);
         long[] lastPoll = {-1, 0};
-        await("the relay to wait", () -> {
+        await("the relay to stall", () -> {
             lastPoll[1] =
                     relay.lastSentSeq() == lastPoll[0] ? lastPoll[1] + 1 : 0; // consecutive polls without progress
             lastPoll[0] = relay.lastSentSeq();

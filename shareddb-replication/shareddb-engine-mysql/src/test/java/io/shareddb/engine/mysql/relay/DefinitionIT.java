@@ -491,7 +491,7 @@ class DefinitionIT {
                                     + " WHERE variable_scope LIKE 'SESSION%'")
                             .stream()
                             .map(row -> row.get(0)))
-                    .as("find out whether it shapes definitions or values, see %s", resourceName)
+                    .as("check whether each new variable affects DDL or values; see %s", resourceName)
                     .isNotEmpty()
                     .isSubsetOf(listed);
         }

@@ -388,7 +388,7 @@ class ReplicationIT {
                 fixture.awaitApplied(c);
                 if (!EngineUnderTest.isMySql()) { // MySQL counts heartbeats only with performance_schema
                     int heartbeats = heartbeats(c);
-                    await("a heartbeat, whose place must fit", () -> heartbeats(c) > heartbeats);
+                    await("a heartbeat with a valid binlog position", () -> heartbeats(c) > heartbeats);
                 }
             }
             fixture.awaitApplied(a == leader ? b : a);

@@ -41,12 +41,16 @@ class SessionReferencesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-                    SELECT * FROM information_schema.PROCESSLIST                          | SELECT * FROM (x) AS PROCESSLIST
-                    select id from `information_schema`.`processlist` where id = 1        | select id from (x) AS `processlist` where id = 1
+                    SELECT * FROM information_schema.PROCESSLIST                          \
+                    | SELECT * FROM (x) AS PROCESSLIST
+                    select id from `information_schema`.`processlist` where id = 1        \
+                    | select id from (x) AS `processlist` where id = 1
                     SELECT p.id FROM information_schema.processlist p                     | SELECT p.id FROM (x) p
                     SELECT p.id FROM information_schema.processlist AS p, t               | SELECT p.id FROM (x) AS p, t
-                    SELECT information_schema.processlist.id FROM information_schema.processlist | SELECT processlist.id FROM (x) AS processlist
-                    SHOW CREATE TABLE information_schema.processlist                      | SHOW CREATE TABLE information_schema.processlist
+                    SELECT information_schema.processlist.id FROM information_schema.processlist \
+                    | SELECT processlist.id FROM (x) AS processlist
+                    SHOW CREATE TABLE information_schema.processlist                      \
+                    | SHOW CREATE TABLE information_schema.processlist
                     """)
     void replacesEngineProcessListWithClusterProcessList(String sql, String expected) {
         assertThat(SessionReferences.withProcessList(sql, true, "(x)")).isEqualTo(expected);

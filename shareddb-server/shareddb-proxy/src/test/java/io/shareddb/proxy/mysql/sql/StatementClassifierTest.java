@@ -319,7 +319,8 @@ class StatementClassifierTest {
                     SET character_set_results = NULL                            | ANY    | character_set_results
                     SET SESSION sql_mode = 'ANSI', @@session.time_zone = '+0:00' | ANY   | sql_mode,time_zone
                     SET @@lock_wait_timeout := -1;                              | ANY    | lock_wait_timeout
-                    SET max_statement_time = 0.5, foreign_key_checks = off      | ANY    | max_statement_time,foreign_key_checks
+                    SET max_statement_time = 0.5, foreign_key_checks = off      | ANY    \
+                    | max_statement_time,foreign_key_checks
                     SET autocommit = 1                                          | ANY    | autocommit
                     SET autocommit = 0                                          | LEADER | autocommit
                     SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED      | ANY    | SETS_ISOLATION

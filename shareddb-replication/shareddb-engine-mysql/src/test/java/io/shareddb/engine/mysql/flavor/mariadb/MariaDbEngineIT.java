@@ -10,6 +10,7 @@ import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.engine.mysql.TestEngine;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.testing.Tags;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -135,7 +136,7 @@ class MariaDbEngineIT {
 
             engine.process().kill();
             assertThatThrownBy(() -> insert.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
-                    .hasRootCauseInstanceOf(java.io.IOException.class);
+                    .hasRootCauseInstanceOf(IOException.class);
             assertThat(engine.process().start()).isFalse();
             Engine restarted = engine.administration();
             restarted.prepare();

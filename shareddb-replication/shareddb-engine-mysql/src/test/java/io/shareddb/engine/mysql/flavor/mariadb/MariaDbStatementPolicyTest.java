@@ -12,6 +12,7 @@ import io.shareddb.engine.mysql.sql.RefusalTableCheck;
 import io.shareddb.engine.mysql.sql.TextTooLargeException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -246,7 +247,7 @@ class MariaDbStatementPolicyTest {
     /** Checks that the policy terminates on random text and gives the same result for a builder and a string. */
     @Test
     void terminatesOnRandomText() {
-        java.util.Random random = new java.util.Random(7);
+        Random random = new Random(7);
         String alphabet = "'\"`@\\/*!-# \n;()=,.MmSET sql_log_bin=0 RESET MASTER";
         for (int i = 0; i < 20_000; i++) {
             StringBuilder sql = new StringBuilder("reset ");

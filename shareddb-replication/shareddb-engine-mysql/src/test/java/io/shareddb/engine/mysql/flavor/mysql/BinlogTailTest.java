@@ -8,6 +8,7 @@ import io.shareddb.protocol.binlog.EventHeader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -68,7 +69,7 @@ class BinlogTailTest {
     void tornEventsAreTruncated() throws IOException {
         for (int size = PREAMBLE_BYTES; size < PREAMBLE_BYTES + 2 * TRANSACTION_BYTES; size++) {
             Path file = writeBinlog(true);
-            Files.write(file, java.util.Arrays.copyOf(Files.readAllBytes(file), size));
+            Files.write(file, Arrays.copyOf(Files.readAllBytes(file), size));
             truncate(UUID + ":1-4");
             assertThat(Files.size(file)).isEqualTo(PREAMBLE_BYTES);
         }

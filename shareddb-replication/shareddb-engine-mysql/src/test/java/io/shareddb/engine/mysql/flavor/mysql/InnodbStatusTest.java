@@ -16,7 +16,8 @@ class InnodbStatusTest {
                 MySQL thread id 25, OS thread handle 140140751058624, query id 1306 localhost root updating
                 update t.a set v=5 where id=10
                 ------- TRX HAS BEEN WAITING 1 SEC FOR THIS LOCK TO BE GRANTED:
-                RECORD LOCKS space id 3 page no 4 n bits 72 index PRIMARY of table `t`.`a` trx id 1627 lock_mode X locks rec but not gap waiting
+                RECORD LOCKS space id 3 page no 4 n bits 72 index PRIMARY of table `t`.`a` trx id 1627 lock_mode X \
+                locks rec but not gap waiting
                 Record lock, heap no 4 PHYSICAL RECORD: n_fields 4; compact format; info bits 0
                  0: len 4; hex 8000000a; asc     ;;
 
@@ -27,7 +28,8 @@ class InnodbStatusTest {
                 TABLE LOCK table `t`.`a` trx id 1623 lock mode IX
                 RECORD LOCKS space id 3 page no 4 n bits 72 index PRIMARY of table `t`.`a` trx id 1623 lock_mode X
                 Record lock, heap no 2 PHYSICAL RECORD: n_fields 4; compact format; info bits 0
-                RECORD LOCKS space id 3 page no 4 n bits 72 index PRIMARY of table `t`.`a` trx id 1623 lock_mode X locks rec but not gap
+                RECORD LOCKS space id 3 page no 4 n bits 72 index PRIMARY of table `t`.`a` trx id 1623 lock_mode X \
+                locks rec but not gap
                 Record lock, heap no 4 PHYSICAL RECORD: n_fields 4; compact format; info bits 0
                 ---TRANSACTION 1611, ACTIVE 9 sec
                 RECORD LOCKS space id 3 page no 5 n bits 72 index PRIMARY of table `t`.`a` trx id 1611 lock_mode X

@@ -12,6 +12,7 @@ import io.shareddb.engine.mysql.TestEngine;
 import io.shareddb.engine.mysql.admin.NamedLock;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.testing.Tags;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -58,8 +59,8 @@ class MySqlEngineIT {
 
             engine.process().kill();
             assertThatThrownBy(() -> insert.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
-                    .hasRootCauseInstanceOf(java.io.IOException.class);
-            assertThatThrownBy(create::join).hasRootCauseInstanceOf(java.io.IOException.class);
+                    .hasRootCauseInstanceOf(IOException.class);
+            assertThatThrownBy(create::join).hasRootCauseInstanceOf(IOException.class);
             assertThat(engine.process().start()).isFalse();
             Engine restarted = engine.administration();
             restarted.prepare();

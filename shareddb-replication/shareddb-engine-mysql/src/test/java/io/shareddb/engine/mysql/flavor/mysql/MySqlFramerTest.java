@@ -24,8 +24,7 @@ class MySqlFramerTest {
      * A GTID event recorded from MySQL 9.7, without its checksum. It starts an INSERT transaction of 277 bytes with the
      * GTID 16cd9db7-e6d2-11f1-87aa-02fc00000001:28.
      */
-    // The header; the event has 79 bytes.
-    private static final String GTID_EVENT = "c288036b 21 66000000 4f000000 4ce69f01 0000"
+    private static final String GTID_EVENT = "c288036b 21 66000000 4f000000 4ce69f01 0000" // The header; 79 bytes.
             + "00 16cd9db7e6d211f187aa02fc00000001 1c00000000000000 02 0100000000000000 1a00000000000000"
             + "da4783ade66006 fc1501 50620100";
 
