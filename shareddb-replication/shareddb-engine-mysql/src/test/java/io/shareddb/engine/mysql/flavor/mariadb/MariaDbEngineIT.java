@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -131,8 +132,7 @@ class MariaDbEngineIT {
             String connectionId = engine.queryValue(
                     "SELECT id FROM information_schema.processlist WHERE info LIKE 'INSERT%' AND user='root'");
             engine.execute(engine.process().flavor().sessions().killStatement(Long.parseLong(connectionId), true));
-            assertThatThrownBy(() -> insert.get(200, TimeUnit.MILLISECONDS))
-                    .isInstanceOf(java.util.concurrent.TimeoutException.class);
+            assertThatThrownBy(() -> insert.get(200, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
 
             engine.process().kill();
             assertThatThrownBy(() -> insert.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
