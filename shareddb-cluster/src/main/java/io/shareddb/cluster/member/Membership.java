@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param clusterName the display name, which also keeps nodes of different clusters apart
  * @param members the initial voters of the Raft log, ordered by id and without duplicates
  * @param adopted the member whose database starts the transaction history, or null if the cluster started empty
- * @param replaces the ids of the clusters that this one succeeds, and whose lost members must not return; empty if
- *     missing. See {@link io.shareddb.cluster.recovery}.
+ * @param replaces the ids of the earlier clusters that this one replaces, whose lost members must not rejoin; null is
+ *     treated as empty. See {@link io.shareddb.cluster.recovery}.
  */
 public record Membership(
         String clusterId,
@@ -36,7 +36,7 @@ public record Membership(
             }
         }
         if (clusterId.isBlank() || members.isEmpty()) {
-            throw new IllegalArgumentException("membership: needs a cluster id and at least one member");
+            throw new IllegalArgumentException("a membership requires a cluster id and at least one member");
         }
         if (adopted != null && !ids.contains(adopted)) {
             throw new IllegalArgumentException("adopted: " + adopted + " (expected: a member)");
@@ -66,8 +66,8 @@ public record Membership(
     }
 
     /** Returns whether the transaction history starts with the database of the member with this name or host. */
-    public boolean adopts(String label) {
-        return members.stream().anyMatch(member -> member.id().equals(adopted) && member.hasNameOrHost(label));
+    public boolean adopts(String nameOrHost) {
+        return members.stream().anyMatch(member -> member.id().equals(adopted) && member.hasNameOrHost(nameOrHost));
     }
 
     public Optional<Member> member(NodeId id) {

@@ -104,7 +104,7 @@ final class LeadershipTransfer {
     private boolean clean = true;
     private int attempt;
     private long phaseSinceNanos;
-    private Clients.@Nullable Work clientActivity;
+    private Clients.@Nullable Activity clientActivity;
     private boolean activityPollInFlight;
     private final ArrayDeque<NodeId> successors = new ArrayDeque<>();
     private CompletableFuture<NodeId> result = new CompletableFuture<>();
@@ -349,7 +349,7 @@ final class LeadershipTransfer {
         if (phase == Phase.PAUSED && phaseExceeds(RETRY_DELAY)) {
             quiesce();
         } else if (phase == Phase.QUIESCING) {
-            Clients.Work activity = clientActivity;
+            Clients.Activity activity = clientActivity;
             clientActivity = null;
             if (!writable || (activity != null && isQuiet(activity))) {
                 closeWrites(writable);
@@ -367,7 +367,7 @@ final class LeadershipTransfer {
         }
     }
 
-    private boolean isQuiet(Clients.Work activity) {
+    private boolean isQuiet(Clients.Activity activity) {
         boolean ignoreOpenTransactions =
                 attempt > ATTEMPTS_AWAITING_TRANSACTIONS && phaseExceeds(TRANSACTION_GRACE_PERIOD);
         return activity.executing() == 0 && (activity.inTransaction() == 0 || ignoreOpenTransactions);
@@ -380,7 +380,7 @@ final class LeadershipTransfer {
         activityPollInFlight = true;
         dependencies
                 .clients()
-                .work()
+                .activity()
                 .whenComplete((activity, failure) -> executor.execute(() -> {
                     activityPollInFlight = false;
                     clientActivity = activity;

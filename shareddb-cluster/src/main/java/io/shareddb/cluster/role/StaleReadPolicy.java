@@ -64,7 +64,7 @@ public final class StaleReadPolicy {
             return "";
         }
         String reads = refusesReads().isPresent()
-                ? "writes are refused, and so are reads unless their consistency is eventual" + " (STALE_READS=refuse)"
+                ? "writes are refused, and so are reads unless their consistency is eventual (STALE_READS=refuse)"
                 : "writes are refused, and reads may return stale data";
         return "no leader for " + elapsed.get().toSeconds() + " s"
                 + members.get().map(this::describeVoters).orElse("") + ": " + reads;

@@ -93,7 +93,7 @@ public final class OneNode {
             Consumer<RoleView> proxy) {
         Leadership leadership = new Leadership();
         LogArchive archive = new LogArchive(directory.resolve("archive"), List.of(engine.family()), log, leadership);
-        RoleDependencies parts = new RoleDependencies(
+        RoleDependencies dependencies = new RoleDependencies(
                 own.id(),
                 engine,
                 log,
@@ -107,7 +107,7 @@ public final class OneNode {
                 clients,
                 Optional.ofNullable(membership.adopted()),
                 ""); // Without a boot id, a leading engine syncs each commit.
-        NodeRole role = new NodeRole(parts, RoleSettings.defaults(), new SingleThreadRoleExecutor("node1"));
+        NodeRole role = new NodeRole(dependencies, RoleSettings.defaults(), new SingleThreadRoleExecutor("node1"));
         LeaderlessTimer absence = new LeaderlessTimer(System::nanoTime);
         leadership.passTo(role);
         role.addListener(absence);
@@ -115,7 +115,7 @@ public final class OneNode {
         role.start(); // role.close() transfers leadership and stops the engine.
         return new RoleStatus(
                 role,
-                parts,
+                dependencies,
                 new StaleReadPolicy(own.id(), absence, Optional.of(Duration.ofSeconds(10)), members, peers));
     }
 

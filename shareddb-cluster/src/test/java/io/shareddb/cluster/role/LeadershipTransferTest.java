@@ -3,7 +3,7 @@ package io.shareddb.cluster.role;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.cluster.peer.OperationException;
-import io.shareddb.engine.role.Clients.Work;
+import io.shareddb.engine.role.Clients.Activity;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
@@ -39,15 +39,15 @@ class LeadershipTransferTest {
     @Test
     void drainsClientsAndFencesEngineBeforeTransfer() {
         lead();
-        node.work = new Work(2, 1);
+        node.activity = new Activity(2, 1);
         List<Boolean> writableWhileBusy = new ArrayList<>();
-        node.onWork = () -> writableWhileBusy.add(view().writable() && view().switching());
+        node.onActivityQuery = () -> writableWhileBusy.add(view().writable() && view().switching());
         var leader = transferLeadership(false);
         node.executor.advance(Duration.ofMillis(30));
         assertThat(writableWhileBusy).isNotEmpty().doesNotContain(false);
         assertThat(node.engine.calls).isEmpty();
 
-        node.work = new Work(0, 0);
+        node.activity = new Activity(0, 0);
         node.awaitFollowing();
 
         assertThat(leader).isCompletedWithValue(RoleFixture.PEER_ID);
@@ -60,7 +60,7 @@ class LeadershipTransferTest {
     @Test
     void continuousClientActivityPreventsTransfer() {
         lead();
-        node.work = new Work(1, 0);
+        node.activity = new Activity(1, 0);
         var leader = transferLeadership(false);
         assertThat(node.executor.advanceUntil(leader::isDone, Duration.ofSeconds(10)))
                 .isTrue();
@@ -79,7 +79,7 @@ class LeadershipTransferTest {
     @Test
     void forcedTransferInterruptsClientActivity() {
         lead();
-        node.work = new Work(1, 0);
+        node.activity = new Activity(1, 0);
         var leader = transferLeadership(true);
         node.awaitFollowing();
         assertThat(leader).isCompletedWithValue(RoleFixture.PEER_ID);
@@ -88,7 +88,7 @@ class LeadershipTransferTest {
     @Test
     void transferProceedsAfterWaitingForOpenTransactions() {
         lead();
-        node.work = new Work(0, 3);
+        node.activity = new Activity(0, 3);
         var leader = transferLeadership(false);
         node.executor.advance(Duration.ofMillis(1_500));
         assertThat(leader).isNotDone();
@@ -133,7 +133,7 @@ class LeadershipTransferTest {
     @Test
     void engineCrashCompletesPendingTransfer() {
         lead();
-        node.work = new Work(1, 0);
+        node.activity = new Activity(1, 0);
         var leader = transferLeadership(false);
         node.executor.advance(Duration.ofMillis(10));
         node.engine.crash();

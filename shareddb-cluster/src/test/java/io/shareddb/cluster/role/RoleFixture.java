@@ -37,8 +37,8 @@ final class RoleFixture {
     final MemoryStateStore store = new MemoryStateStore();
     final List<RoleView> views = new ArrayList<>();
     final List<PeerStatus> peers = new ArrayList<>();
-    Clients.Work work = new Clients.Work(0, 0);
-    Runnable onWork = () -> {};
+    Clients.Activity activity = new Clients.Activity(0, 0);
+    Runnable onActivityQuery = () -> {};
     int lostStatements;
     boolean logStarted;
     String bootId = "";
@@ -63,16 +63,16 @@ final class RoleFixture {
         }
 
         @Override
-        public CompletionStage<Work> work() {
-            onWork.run();
-            return CompletableFuture.completedFuture(work);
+        public CompletionStage<Activity> activity() {
+            onActivityQuery.run();
+            return CompletableFuture.completedFuture(activity);
         }
     };
 
     /** Creates a new role on the same persistent state, as a restart of the operator does. */
     NodeRole newRole() {
         executor.close(); // Pending tasks of the previous role are lost with its process.
-        RoleDependencies parts = new RoleDependencies(
+        RoleDependencies dependencies = new RoleDependencies(
                 LOCAL_ID,
                 engine,
                 log,
@@ -91,7 +91,7 @@ final class RoleFixture {
                 clients,
                 adopted,
                 bootId);
-        role = new NodeRole(parts, RoleSettings.defaults(), executor);
+        role = new NodeRole(dependencies, RoleSettings.defaults(), executor);
         role.addListener(views::add);
         return role;
     }

@@ -392,7 +392,7 @@ final class ModelNode {
                     local, poller::statuses, peers::remove, this::stepDown, why -> restartWithNewId());
             proxy = new ModelProxy(
                     localMember.id(), engine, archive, environment.ledger(), process, environment.random());
-            RoleDependencies parts = new RoleDependencies(
+            RoleDependencies dependencies = new RoleDependencies(
                     localMember.id(),
                     engine,
                     log,
@@ -407,14 +407,14 @@ final class ModelNode {
                     Optional.empty(),
                     "boot-" + bootCount);
             role = new NodeRole(
-                    parts,
+                    dependencies,
                     settings(config.replayLimit()),
                     new SimulatedRoleExecutor(process, environment.time(), environment.random()));
             LeaderlessTimer absence = new LeaderlessTimer(environment.time()::nanos);
             role.addListener(absence);
             status = new RoleStatus(
                     role,
-                    parts,
+                    dependencies,
                     new StaleReadPolicy(
                             localMember.id(), absence, Optional.empty(), membership::members, poller::statuses));
             storage = new StorageManager(

@@ -235,13 +235,13 @@ final class ModelProxy implements Clients {
     }
 
     @Override
-    public CompletionStage<Work> work() {
-        CompletableFuture<Work> result = new CompletableFuture<>();
+    public CompletionStage<Activity> activity() {
+        CompletableFuture<Activity> result = new CompletableFuture<>();
         process.schedule(SimulatedProcess.micros(100), () -> {
             int idle = (int) activeWrites.stream()
                     .filter(write -> write.phase == Phase.IN_TRANSACTION)
                     .count();
-            result.complete(new Work(activeWrites.size() - idle, idle));
+            result.complete(new Activity(activeWrites.size() - idle, idle));
         });
         return result;
     }

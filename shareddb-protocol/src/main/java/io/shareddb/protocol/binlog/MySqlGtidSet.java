@@ -126,7 +126,7 @@ public record MySqlGtidSet(SortedMap<GtidSource, GtidIntervals> sources) {
             long start = parseNumber(dash < 0 ? part : part.substring(0, dash));
             long end = dash < 0 ? start : parseNumber(part.substring(dash + 1));
             if (start < 1 || end == Long.MAX_VALUE) {
-                throw new IllegalArgumentException("gtid set: '" + part + "' (expected: numbers of 1 to 2^63 - 2)");
+                throw new IllegalArgumentException("gtid set: '" + part + "' (expected: numbers from 1 to 2^63 - 2)");
             }
             if (end >= start) {
                 rangesBySource.computeIfAbsent(source, key -> new ArrayList<>()).add(new Range(start, end + 1));

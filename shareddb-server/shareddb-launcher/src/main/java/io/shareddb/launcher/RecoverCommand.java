@@ -59,7 +59,7 @@ import picocli.CommandLine.Spec;
             "The command contacts the other nodes, and shows its plan and the transactions that may"
                     + " be lost. It changes nothing without --yes.",
             "After the recovery, the survivors form a new cluster, which refuses the lost nodes."
-                    + " Other nodes join with empty data directories. See" + " docs/how-to/recover-from-quorum-loss.md."
+                    + " Other nodes join with empty data directories. See docs/how-to/recover-from-quorum-loss.md."
         },
         exitCodeList = {Help.OK, Help.USAGE, Help.CANNOT_START, Help.REFUSED})
 final class RecoverCommand implements Callable<Integer> {

@@ -77,7 +77,7 @@ class SizeLimitsTest {
         return uses;
     }
 
-    /** A sealed type and its subtypes are one concept, so the type may name them. */
+    /** A sealed type must list its subtypes, so its references to them do not count toward a cycle. */
     private static boolean permits(JavaClass type, JavaClass subtype) {
         return subtype.isAssignableTo(type.getName()) && type.reflect().isSealed();
     }

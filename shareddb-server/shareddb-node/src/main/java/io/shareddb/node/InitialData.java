@@ -38,7 +38,7 @@ final class InitialData implements AutoCloseable {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
     private static final String RECOVERY_ADVICE =
-            " (if a file of INIT_SQL_DIR failed, start over with empty nodes and engines, or run" + " DROP DATABASE "
+            " (if a file of INIT_SQL_DIR failed, start over with empty nodes and engines, or run DROP DATABASE "
                     + InitialLoader.MARKER_DATABASE + " to keep the partial data)";
 
     private enum State {

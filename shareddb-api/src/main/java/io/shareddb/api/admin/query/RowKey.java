@@ -38,10 +38,10 @@ public record RowKey(List<Field> columns, List<String> values) {
      * @throws ProblemException if the table has no key, or the number of values does not match the key
      */
     public static RowKey of(TableStructure table, String encoded, UnaryOperator<String> decoder) {
-        String readOnly = table.readOnly();
-        if (readOnly != null) {
+        String readOnlyReason = table.readOnlyReason();
+        if (readOnlyReason != null) {
             throw new ProblemException(
-                    new Problem(409, "no-key", "The rows of this table cannot be edited individually", readOnly));
+                    new Problem(409, "no-key", "The rows of this table cannot be edited individually", readOnlyReason));
         }
         List<Field> columns = table.key().stream().map(table::column).toList();
         List<String> parts = columns.size() == 1 ? List.of(encoded) : Arrays.asList(encoded.split(",", -1));

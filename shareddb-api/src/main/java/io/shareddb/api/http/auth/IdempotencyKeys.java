@@ -39,7 +39,7 @@ public final class IdempotencyKeys {
             "outcome-unknown",
             "The outcome of this request is unknown",
             "an earlier request with this key is still running, or its response could not be stored",
-            "Retry later. If the error persists, check whether the change was applied before you" + " use a new key.");
+            "Retry later. If the error persists, check whether the change was applied before you use a new key.");
 
     private final IdempotencyRecords records;
     private final AeadCipher cipher;

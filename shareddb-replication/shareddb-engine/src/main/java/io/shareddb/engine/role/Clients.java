@@ -14,7 +14,7 @@ public interface Clients {
      * @param executing the number of client commands that the engine is executing
      * @param inTransaction the number of other sessions with an open transaction
      */
-    record Work(int executing, int inTransaction) {}
+    record Activity(int executing, int inTransaction) {}
 
     /** Returns the number of sessions that have committed through this node since the previous call. */
     int pollWriterCount();
@@ -29,7 +29,7 @@ public interface Clients {
      * Returns the current activity. Commands that begin after this call see the role that was current at the time of
      * the call. If a new role is published first, each command is therefore either counted or subject to the new role.
      */
-    CompletionStage<Work> work();
+    CompletionStage<Activity> activity();
 
     /**
      * Called before sessions start writing to {@code engine}, which is about to become the leader. This is the only

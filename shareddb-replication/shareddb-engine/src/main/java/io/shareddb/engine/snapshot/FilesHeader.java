@@ -87,7 +87,7 @@ public record FilesHeader(
     private static int readCount(DataInputStream in) throws IOException {
         int count = in.readInt();
         if (count < 0 || count > in.available()) {
-            throw new SnapshotFormatException("list of " + count + " (expected: 0 to " + in.available() + ")");
+            throw new SnapshotFormatException("list size: " + count + " (expected: 0 to " + in.available() + ")");
         }
         return count;
     }

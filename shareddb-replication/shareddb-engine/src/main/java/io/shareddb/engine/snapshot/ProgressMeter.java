@@ -23,14 +23,14 @@ public final class ProgressMeter {
     }
 
     private final Map<Integer, TableProgress> activeTables = new HashMap<>(); // Guarded by this.
-    private long bytesEstimated; // Guarded by this.
+    private long estimatedBytes; // Guarded by this.
     private double bytesDone; // Guarded by this.
     private long rows; // Guarded by this.
 
     /** Resets the meter when a snapshot starts or restarts. */
     public synchronized void begin(long estimatedTotalBytes) {
         activeTables.clear();
-        bytesEstimated = estimatedTotalBytes;
+        estimatedBytes = estimatedTotalBytes;
         bytesDone = 0;
         rows = 0;
     }
@@ -68,6 +68,6 @@ public final class ProgressMeter {
         for (TableProgress table : activeTables.values()) {
             bytes += table.bytes();
         }
-        return bytesEstimated <= 0 ? 0 : Math.min(100, 100 * bytes / bytesEstimated);
+        return estimatedBytes <= 0 ? 0 : Math.min(100, 100 * bytes / estimatedBytes);
     }
 }

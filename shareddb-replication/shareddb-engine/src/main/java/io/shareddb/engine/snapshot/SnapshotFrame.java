@@ -40,9 +40,9 @@ public sealed interface SnapshotFrame {
      * @param family the name of the engine's {@link io.shareddb.engine.EngineFamily}
      * @param engineVersion the version of the source engine
      * @param position the exact position of the snapshot, in the text format of the flavor
-     * @param bytesEstimated the engine's estimate of the total size of all tables
+     * @param estimatedBytes the engine's estimate of the total size of all tables
      */
-    record Header(String family, String engineVersion, String position, long bytesEstimated) implements SnapshotFrame {
+    record Header(String family, String engineVersion, String position, long estimatedBytes) implements SnapshotFrame {
         @Override
         public <R> R accept(Visitor<R> visitor) throws IOException {
             return visitor.header(this);
@@ -62,8 +62,8 @@ public sealed interface SnapshotFrame {
     /**
      * An SQL statement to execute.
      *
-     * @param kind the kind of object. A {@code VIEW} may refer to later views, a {@code GRANT} may refer to later
-     *     views, and a view needs the grants of its definer.
+     * @param kind the kind of object. Views and grants may refer to views that come later in the snapshot, and a view
+     *     needs the grants of its definer.
      * @param name the name of the created object, for messages
      * @param database the default database, or empty
      * @param sqlMode the SQL mode of the session
@@ -96,16 +96,17 @@ public sealed interface SnapshotFrame {
      * @param id identifies the table in the row frames of this snapshot
      * @param size the estimated size of the table
      * @param columns the quoted names of the columns that have values
-     * @param loads the conversion for each column's values: empty for none, or an expression with {@code ?} in place of
-     *     the value
+     * @param conversions the conversion for each column's values: empty for none, or an expression with {@code ?} in
+     *     place of the value
      */
-    record Table(int id, String database, String name, TableSize size, List<String> columns, List<String> loads)
+    record Table(int id, String database, String name, TableSize size, List<String> columns, List<String> conversions)
             implements SnapshotFrame {
         public Table {
             columns = List.copyOf(columns);
-            loads = List.copyOf(loads);
-            if (columns.size() != loads.size()) {
-                throw new IllegalArgumentException("loads: " + loads.size() + " (expected: " + columns.size() + ")");
+            conversions = List.copyOf(conversions);
+            if (columns.size() != conversions.size()) {
+                throw new IllegalArgumentException(
+                        "conversions: " + conversions.size() + " (expected: " + columns.size() + ")");
             }
         }
 
@@ -155,7 +156,7 @@ public sealed interface SnapshotFrame {
         if (frame instanceof Header header) {
             out.writeByte(1);
             writeStrings(out, header.family(), header.engineVersion(), header.position());
-            out.writeLong(header.bytesEstimated());
+            out.writeLong(header.estimatedBytes());
         } else if (frame instanceof Restart restart) {
             out.writeByte(2);
             writeStrings(out, restart.reason());
@@ -178,7 +179,7 @@ public sealed interface SnapshotFrame {
             out.writeLong(table.size().bytes());
             out.writeInt(table.columns().size());
             writeStrings(out, table.columns().toArray(String[]::new));
-            writeStrings(out, table.loads().toArray(String[]::new));
+            writeStrings(out, table.conversions().toArray(String[]::new));
         } else if (frame instanceof Rows rows) {
             out.writeByte(5);
             out.writeInt(rows.table());
@@ -231,7 +232,7 @@ public sealed interface SnapshotFrame {
         try {
             return Statement.Kind.valueOf(name);
         } catch (IllegalArgumentException e) {
-            throw new SnapshotFormatException("statement kind " + name + " is not known", e);
+            throw new SnapshotFormatException("unknown statement kind: " + name, e);
         }
     }
 
@@ -253,7 +254,7 @@ public sealed interface SnapshotFrame {
 
     private static List<String> readStrings(DataInputStream in, int count) throws IOException {
         if (count < 0 || count > in.available()) {
-            throw new SnapshotFormatException("list of " + count + " (expected: 0 to " + in.available() + ")");
+            throw new SnapshotFormatException("list size: " + count + " (expected: 0 to " + in.available() + ")");
         }
         List<String> texts = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {

@@ -91,8 +91,8 @@ public record TableStructure(
     }
 
     /** Returns the reason why individual rows cannot be edited, or null if they can. */
-    @JsonProperty
-    public @Nullable String readOnly() {
+    @JsonProperty("readOnly")
+    public @Nullable String readOnlyReason() {
         if (!kind.equals("table")) {
             return "the object is a " + kind;
         }

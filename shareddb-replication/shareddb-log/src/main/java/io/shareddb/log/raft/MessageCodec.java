@@ -160,7 +160,7 @@ final class MessageCodec {
         try {
             InboundMessage message = read(in.readByte(), new Endpoint(from), in);
             if (in.isReadable()) {
-                throw new IllegalArgumentException(in.readableBytes() + " bytes too many");
+                throw new IllegalArgumentException(in.readableBytes() + " unexpected trailing bytes");
             }
             return message;
         } catch (IndexOutOfBoundsException e) {
@@ -337,7 +337,7 @@ final class MessageCodec {
             int kind = in.readUnsignedByte();
             int length = in.readInt();
             if (length < 0 || length > MAX_PAYLOAD_BYTES || length > in.readableBytes()) {
-                throw new IllegalArgumentException("payload of " + length + " bytes");
+                throw new IllegalArgumentException("invalid payload length: " + length);
             }
             byte[] payload = new byte[length];
             in.readBytes(payload);
@@ -349,7 +349,7 @@ final class MessageCodec {
     private static int readTerm(ByteBuf in) {
         int term = in.readInt();
         if (term < 0) {
-            throw new IllegalArgumentException("term " + term);
+            throw new IllegalArgumentException("term: " + term + " (expected: >= 0)");
         }
         return term;
     }
@@ -357,7 +357,7 @@ final class MessageCodec {
     private static long readNonNegativeLong(ByteBuf in) {
         long number = in.readLong();
         if (number < 0) {
-            throw new IllegalArgumentException("negative number " + number);
+            throw new IllegalArgumentException("value: " + number + " (expected: >= 0)");
         }
         return number;
     }

@@ -56,7 +56,7 @@ record Hello(String cluster, NodeId from, NodeId to) {
         }
         Hello hello = new Hello(readString(in), new NodeId(readString(in)), new NodeId(readString(in)));
         if (in.hasRemaining()) {
-            throw new IllegalArgumentException(in.remaining() + " bytes too many");
+            throw new IllegalArgumentException(in.remaining() + " unexpected trailing bytes");
         }
         return hello;
     }

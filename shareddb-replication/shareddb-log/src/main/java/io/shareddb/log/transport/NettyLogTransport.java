@@ -167,7 +167,7 @@ public final class NettyLogTransport implements LogTransport {
         return (InetSocketAddress) bound.localAddress();
     }
 
-    /** Takes over a connection that the shared port has accepted and deregistered. Any thread. */
+    /** Takes over a connection that the shared port has accepted and deregistered. May be called from any thread. */
     private void adopt(Channel channel) {
         loop.register(channel).addListener(registered -> {
             if (registered.isSuccess() && !closed) {

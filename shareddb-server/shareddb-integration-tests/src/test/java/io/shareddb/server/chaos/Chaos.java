@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
                     + " results reported to clients.",
             "Writes report.txt and report.json to --dir. Keeps the history and the nodes'"
                     + " files if a guarantee was violated.",
-            "The same seed gives the same sequence of faults, but their timing depends on" + " the machine."
+            "The same seed gives the same sequence of faults, but their timing depends on the machine."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:no guarantee was violated", "1:a guarantee was violated"})

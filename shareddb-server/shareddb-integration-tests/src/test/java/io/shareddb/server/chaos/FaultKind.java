@@ -34,7 +34,7 @@ enum FaultKind {
     DRAIN("a node is drained and later returned to service"),
     REMOVE("a follower is removed, loses all its files, and joins again as a new node"),
     BACKUP("a node creates and verifies a backup while later faults are injected"),
-    RESTORE("a database is restored to an earlier state; usually a process is killed during" + " the restore"),
+    RESTORE("a database is restored to an earlier state; usually a process is killed during the restore"),
     FILL_DISK("a node's disk is filled, and the space is freed later"),
     FAIL_DISK("all reads and writes on a node's disk fail; later the disk is replaced with an empty one"),
     CUT_POWER("a node loses all writes that were not synced, and boots again"),

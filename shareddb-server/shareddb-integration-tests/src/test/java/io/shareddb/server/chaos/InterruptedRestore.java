@@ -18,7 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A restore that rolls back rows and DDL in a separate database, and that other faults may interrupt. */
-record InterruptedRestore(TestCluster cluster, int leader, String operation, List<String> earlier, List<String> later) {
+record InterruptedRestore(
+        TestCluster cluster, int leader, String operation, List<String> targetState, List<String> originalState) {
     private static final Logger log = LoggerFactory.getLogger(InterruptedRestore.class);
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final String DATABASE = "restored";
@@ -28,7 +29,7 @@ record InterruptedRestore(TestCluster cluster, int leader, String operation, Lis
     static InterruptedRestore start(TestCluster cluster, Random random)
             throws IOException, SQLException, InterruptedException {
         int leader = cluster.findLeader()
-                .orElseThrow(() -> new IOException("no node leads"))
+                .orElseThrow(() -> new IOException("the cluster has no leader"))
                 .index();
         try (Connection connection = cluster.node(leader).connect("", "&allowMultiQueries=true");
                 Statement statement = connection.createStatement()) {
@@ -39,9 +40,9 @@ record InterruptedRestore(TestCluster cluster, int leader, String operation, Lis
                 INSERT INTO children VALUES (1); CREATE VIEW seen AS SELECT id FROM children;
                 CREATE TRIGGER shift BEFORE INSERT ON parents FOR EACH ROW SET NEW.id = NEW.id + 100""");
             String seq = Rows.column(statement, "SELECT @@shareddb_seq").get(0);
-            List<String> earlier = DatabaseState.of(connection, DATABASE);
+            List<String> targetState = DatabaseState.of(connection, DATABASE);
             statement.execute("DELETE FROM parents WHERE id = 2; ALTER TABLE children ADD n INT; DROP VIEW seen");
-            List<String> later = DatabaseState.of(connection, DATABASE);
+            List<String> originalState = DatabaseState.of(connection, DATABASE);
             String response = cluster.node(leader)
                     .send("POST", "/v1/restore", "{\"toSeq\":\"" + seq + "\",\"only\":[\"restored\"]}")
                     .body();
@@ -50,7 +51,7 @@ record InterruptedRestore(TestCluster cluster, int leader, String operation, Lis
             if (operation.isEmpty()) {
                 throw new IOException(response);
             }
-            InterruptedRestore restore = new InterruptedRestore(cluster, leader, operation, earlier, later);
+            InterruptedRestore restore = new InterruptedRestore(cluster, leader, operation, targetState, originalState);
             Poll.until(
                     "the restore starts writing",
                     TIMEOUT,
@@ -83,8 +84,8 @@ record InterruptedRestore(TestCluster cluster, int leader, String operation, Lis
                 return Optional.of(all);
             }
         });
-        log.info("restore: told='{}' applied={}", reportedState, found.equals(earlier));
-        if (!found.equals(earlier) && (reportedState.equals("done") || !found.equals(later))) {
+        log.info("restore: reported='{}' applied={}", reportedState, found.equals(targetState));
+        if (!found.equals(targetState) && (reportedState.equals("done") || !found.equals(originalState))) {
             throw new AssertionError("a restore in state '" + reportedState + "' left " + found);
         }
     }

@@ -176,7 +176,7 @@ final class StatementGenerator {
         } else if (kind < 76) {
             String call = pick(AGGREGATES);
             return "SELECT e, " + (call.endsWith(" ") ? call : call + "(") + pick(COLUMNS)
-                    + ") AS a FROM g GROUP BY e HAVING a IS NOT NULL" + " ORDER BY e";
+                    + ") AS a FROM g GROUP BY e HAVING a IS NOT NULL ORDER BY e";
         } else if (kind < 80) {
             return "SELECT a.id, b." + pick(COLUMNS) + " FROM g a LEFT JOIN g b ON a.i = b.i + " + literal()
                     + " WHERE a.id < 9 ORDER BY a.id, b.id";

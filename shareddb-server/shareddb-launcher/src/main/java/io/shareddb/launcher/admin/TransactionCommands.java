@@ -265,7 +265,7 @@ final class TransactionCommands {
             name = "stream",
             description = {
                 "Print the committed row changes in commit order.",
-                "If a node fails, the command continues on the next node in --url and prints no change" + " twice."
+                "If a node fails, the command continues on the next node in --url and prints no change twice."
             })
     static final class StreamChanges extends ApiCommand {
         private static final List<Column> COLUMNS = List.of(

@@ -12,12 +12,14 @@ import java.util.Optional;
  * @param name the cluster name; nodes with a different name are refused
  * @param size the number of nodes to wait for at the first start, at least 1
  * @param peers the cluster addresses of the other nodes; may include this node
- * @param discovery the source of nodes in addition to {@code peers}
+ * @param discovery how to discover nodes that are not listed in {@code peers}
  * @param leaderTimeout the time without contact after which the leader is considered failed
  * @param kind whether this node is a full node, a replica or a witness
- * @param replaceAfter the time without contact after which a voter is removed, if enough voters remain; empty for never
- * @param adopt the name of the node whose data a new cluster adopts; empty for the only node that has data
- * @param engineSyncs whether the leader's engine syncs each commit, even though a quorum has it in the Raft log
+ * @param replaceAfter the time without contact after which a voter is removed, if enough voters remain; if empty,
+ *     voters are never removed automatically
+ * @param adopt the name of the node whose data a new cluster adopts; if empty, the cluster adopts the data of the
+ *     only node that has any
+ * @param engineSyncsCommits whether the leader's engine syncs each commit, even though a quorum has it in the Raft log
  */
 public record ClusterConfig(
         String name,
@@ -28,7 +30,7 @@ public record ClusterConfig(
         NodeKind kind,
         Optional<Duration> replaceAfter,
         String adopt,
-        boolean engineSyncs) {
+        boolean engineSyncsCommits) {
     public ClusterConfig {
         peers = List.copyOf(peers);
     }

@@ -16,11 +16,11 @@ public enum Setting {
     CONFIG_FILE(
             Group.NODE,
             "",
-            "A file of settings with one name=value per line. Options and environment variables override" + " it."),
+            "A file of settings with one name=value per line. Options and environment variables override it."),
     NODE_NAME(
             Group.NODE,
             "",
-            "The name of this node in the status, in events and in the web UI. The default is the host" + " name."),
+            "The name of this node in the status, in events and in the web UI. The default is the host name."),
     DATA_DIR(
             Group.NODE,
             "./data",
@@ -223,7 +223,7 @@ public enum Setting {
     INTERACTIVE_TIMEOUT(
             Group.LIMITS,
             "8h",
-            "The idle time after which the node disconnects an interactive client, such as the mariadb" + " program."),
+            "The idle time after which the node disconnects an interactive client, such as the mariadb program."),
     SLOW_READER_TIMEOUT(
             Group.LIMITS, "1m", "The time after which the node disconnects a client that does not read its result."),
     ENGINE_IDLE_TIMEOUT(Group.LIMITS, "10s", "The time for which an idle session keeps its connection to the engine."),

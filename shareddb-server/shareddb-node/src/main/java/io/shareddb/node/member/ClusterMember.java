@@ -278,7 +278,7 @@ public final class ClusterMember implements AutoCloseable {
                 poller::statuses,
                 clients,
                 Optional.ofNullable(membership.adopted()),
-                config.cluster().engineSyncs() ? "" : MachineBoot.id());
+                config.cluster().engineSyncsCommits() ? "" : MachineBoot.id());
     }
 
     /**

@@ -271,10 +271,10 @@ public final class MySqlProxy implements ClientEndpoint {
             }
 
             @Override
-            public CompletionStage<Work> work() {
+            public CompletionStage<Activity> activity() {
                 // Each session answers on its event loop, so any command that starts later sees the current role.
                 return sessions.collect(session -> Optional.of(session.load()))
-                        .thenApply(loads -> new Work(
+                        .thenApply(loads -> new Activity(
                                 Collections.frequency(loads, SessionHandle.Load.EXECUTING),
                                 Collections.frequency(loads, SessionHandle.Load.IN_TRANSACTION)));
             }

@@ -32,7 +32,7 @@ class PoisonQueryGuardTest {
     }
 
     @Test
-    void oneRetryIsAdmittedAndBlockDoubles() {
+    void failedRetryDoublesTheBlockDuration() {
         crashEngine();
         crashEngine();
         advanceClock(Duration.ofSeconds(10));

@@ -29,8 +29,8 @@ public record CaptureConfig(
         long maxQueuedBytes,
         Clock clock) {
     /**
-     * The server id of the capture. It is above the id of an engine that does not lead, and below the ids that are
-     * assigned to engines.
+     * The server id with which the capture connects as a replica. It lies between the id of followers and the ids of
+     * leaders, so it collides with neither.
      */
     static final long REPLICA_ID = 3;
 

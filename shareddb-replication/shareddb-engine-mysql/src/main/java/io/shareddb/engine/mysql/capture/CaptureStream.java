@@ -80,7 +80,7 @@ final class CaptureStream extends ChannelInboundHandlerAdapter implements EventS
         this.assembler = new TransactionAssembler(this::deliver);
     }
 
-    /** Returns the number of this connection, which is unique within one capture. Any thread. */
+    /** Returns the number of this connection, which is unique within one capture. May be called from any thread. */
     long connectionNumber() {
         return connectionNumber;
     }
@@ -98,12 +98,12 @@ final class CaptureStream extends ChannelInboundHandlerAdapter implements EventS
         }
     }
 
-    /** Resumes reading. Any thread. */
+    /** Resumes reading. May be called from any thread. */
     void resume() {
         channel.config().setAutoRead(true);
     }
 
-    /** Writes an acknowledgement. Any thread. */
+    /** Writes an acknowledgement. May be called from any thread. */
     void acknowledge(BinlogCoordinates coordinates, long committedNanos) {
         channel.writeAndFlush(coordinates.encodeAcknowledgement(channel.alloc()))
                 .addListener(written -> {

@@ -21,8 +21,8 @@ final class FragmentBuffer {
     private int expectedBytes = INITIAL_BYTES;
 
     /**
-     * Moves bytes from {@code source} until this buffer holds at most {@code maxBytes}. {@code source} stays the
-     * caller's.
+     * Moves bytes from {@code source} until this buffer holds at most {@code maxBytes}. The caller keeps ownership
+     * of {@code source}.
      */
     void append(ByteBuf source, int maxBytes) {
         int length = Math.min(source.readableBytes(), maxBytes - size);

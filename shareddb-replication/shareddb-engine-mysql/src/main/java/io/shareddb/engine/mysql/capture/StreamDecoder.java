@@ -210,14 +210,14 @@ final class StreamDecoder extends ByteToMessageDecoder {
          * Called at the start of an event.
          *
          * @param head the first bytes of the event, or all of a short event, with the header and without the checksum;
-         *     stays the caller's
+         *     the caller keeps ownership
          * @param ackRequested whether the engine requests an acknowledgement for the event
          */
         void onEventStart(EventHeader header, ByteBuf head, boolean ackRequested);
 
         /**
-         * Called with each chunk of the event in order, including the header and the checksum. The buffer stays the
-         * caller's.
+         * Called with each chunk of the event in order, including the header and the checksum. The caller keeps
+         * ownership of the buffer.
          */
         void onEventBytes(ByteBuf chunk);
 

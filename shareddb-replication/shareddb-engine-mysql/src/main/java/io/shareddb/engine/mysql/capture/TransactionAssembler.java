@@ -59,7 +59,7 @@ final class TransactionAssembler {
         }
     }
 
-    /** Appends a chunk of the current event. {@code chunk} stays the caller's. */
+    /** Appends a chunk of the current event. The caller keeps ownership of {@code chunk}. */
     void appendEventBytes(ByteBuf chunk) {
         ByteBuf rest = chunk.slice();
         if (addChecksum) {

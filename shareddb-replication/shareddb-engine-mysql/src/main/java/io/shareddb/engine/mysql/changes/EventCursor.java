@@ -56,8 +56,8 @@ public final class EventCursor {
     /**
      * Creates a cursor before the first event.
      *
-     * @param reusedHead serves as the {@link #head} of every event and stays the caller's. If it is null, each event
-     *     gets a new buffer, which remains valid after {@link #next}.
+     * @param reusedHead the buffer to use as the {@link #head} of every event; the caller keeps ownership. If null,
+     *     each event gets a new buffer, which remains valid after {@link #next}.
      */
     public EventCursor(TransactionRecord transaction, @Nullable ByteBuf reusedHead) {
         this.transaction = transaction;

@@ -92,7 +92,7 @@ public final class BulkConnection implements AutoCloseable {
             connection.login(ClientLoginConfig.of(account.user(), account.password())
                     .withAttributes(attributes)
                     .withCapabilities(REQUESTED_CAPABILITIES)
-                    .withRequestPublicKey(true)); // The driver's connections request the key as well.
+                    .withRequestPublicKey(true)); // Same as for JDBC connections.
             connection.execute(InternalSessions.SETUP);
             socket.setSoTimeout(READ_TIMEOUT_MILLIS);
             return connection;
@@ -144,7 +144,7 @@ public final class BulkConnection implements AutoCloseable {
     /**
      * Executes a statement of any length and discards any rows that it returns.
      *
-     * @param sql the statement, which has {@code length} bytes; stays the caller's
+     * @param sql the statement, which has {@code length} bytes; not closed by this method
      * @param name identifies the statement in error messages
      * @return the OK packet, or empty if the statement returned rows
      */
@@ -207,16 +207,16 @@ public final class BulkConnection implements AutoCloseable {
                 return false;
             }
             for (int i = 0; i < columns; i++) {
-                int length = payloads.read();
-                if (length == LocalFileRequest.HEADER) { // In a row, this byte means NULL.
+                int prefix = payloads.read();
+                if (prefix == LocalFileRequest.HEADER) { // In a row, this byte means NULL.
                     sink.nullValue();
                 } else {
-                    long bytes = payloads.readLength(length);
+                    long bytes = payloads.readLength(prefix);
                     sink.beginValue(bytes);
                     payloads.copy(bytes, sink);
                 }
             }
-            payloads.limit();
+            payloads.finishRow();
             sink.endRow();
             return true;
         }

@@ -129,14 +129,14 @@ final class PayloadInput {
      * Finishes a row after all of its values were read. A payload that fills its last packet exactly ends with an empty
      * packet.
      */
-    void limit() throws IOException {
+    void finishRow() throws IOException {
         if (packetRemaining > 0) {
-            throw new IOException("a row of the engine has " + packetRemaining + " bytes more than its values");
+            throw new IOException("a row from the engine has " + packetRemaining + " unexpected trailing bytes");
         }
         if (packetLength == MAX_PACKET_BYTES) {
             readPacketHeader();
             if (packetRemaining > 0) {
-                throw new IOException("a row of the engine has " + packetRemaining + " bytes more than its values");
+                throw new IOException("a row from the engine has " + packetRemaining + " unexpected trailing bytes");
             }
         }
     }

@@ -158,7 +158,7 @@ public final class SqlSnapshotLoader implements SnapshotLoader {
         @Override
         public Boolean header(SnapshotFrame.Header header) {
             position = dialect.position(header.position());
-            meter.begin(header.bytesEstimated());
+            meter.begin(header.estimatedBytes());
             rows = 0;
             ddlExecutor.reset();
             report("removing the old data");

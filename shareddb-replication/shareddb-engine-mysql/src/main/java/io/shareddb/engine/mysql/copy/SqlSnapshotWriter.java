@@ -32,7 +32,7 @@ public final class SqlSnapshotWriter implements SnapshotSink {
 
     @Override
     public void begin(SnapshotFrame.Header header) throws IOException {
-        meter.begin(header.bytesEstimated());
+        meter.begin(header.estimatedBytes());
         writer.write(header);
     }
 

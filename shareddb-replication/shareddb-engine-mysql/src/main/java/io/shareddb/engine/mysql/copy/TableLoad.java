@@ -121,13 +121,13 @@ final class TableLoad implements RowSource {
         List<String> assignments = new ArrayList<>();
         for (int i = 0; i < table.columns().size(); i++) {
             String column = table.columns().get(i);
-            String load = table.loads().get(i);
-            if (load.isEmpty()) {
+            String conversion = table.conversions().get(i);
+            if (conversion.isEmpty()) {
                 targets.add(column);
             } else {
                 String variable = "@c" + i;
                 targets.add(variable);
-                assignments.add(column + "=" + load.replace("?", variable));
+                assignments.add(column + "=" + conversion.replace("?", variable));
             }
         }
         return "LOAD DATA LOCAL INFILE 'rows' INTO TABLE " + Quoting.identifier(table.database()) + "."
@@ -212,8 +212,8 @@ final class TableLoad implements RowSource {
             for (int i = 0; i < table.columns().size(); i++) {
                 String name = Quoting.unquote(table.columns().get(i));
                 boolean mentionsColumn = message.contains("'" + name + "'") || message.contains("`" + name + "`");
-                boolean isUnlabeledEnum =
-                        code.equals(DATA_TRUNCATED) && !table.loads().get(i).isEmpty();
+                boolean isUnlabeledEnum = code.equals(DATA_TRUNCATED)
+                        && !table.conversions().get(i).isEmpty();
                 if (mentionsColumn && !isUnlabeledEnum) {
                     return true;
                 }

@@ -71,7 +71,7 @@ public final class DumpWriter implements SnapshotSink {
     @Override
     public synchronized void begin(SnapshotFrame.Header header) throws IOException {
         out = destination.begin();
-        estimatedBytes = header.bytesEstimated();
+        estimatedBytes = header.estimatedBytes();
         writeComment("Shared DB dump of engine " + header.engineVersion() + " at position " + header.position());
         writeStatement("SET foreign_key_checks=0");
         Schema schema = Schema.read(engine.administration(), database -> true);

@@ -33,7 +33,7 @@ public final class SqlScript {
     private long line = 1;
     private long statementLine = 1;
 
-    /** Reads {@code in}, which stays the caller's. */
+    /** Creates a script that reads from {@code in}. The caller must close the stream. */
     public SqlScript(InputStream in) {
         this.in = in;
     }

@@ -1,7 +1,6 @@
 package io.shareddb.engine.mysql.flavor;
 
 import io.shareddb.engine.monitor.ConnectionActivity;
-
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -10,8 +9,8 @@ import java.util.List;
 @FunctionalInterface
 public interface ActivityDialect {
     /**
-     * Returns the activity of all connections. {@code administration} must have the privilege to see them, and stays
-     * the caller's. Blocks.
+     * Returns the activity of all connections. {@code administration} must have the privilege to see them, and is not
+     * closed. Blocks.
      */
     List<ConnectionActivity> read(Connection administration) throws SQLException;
 }

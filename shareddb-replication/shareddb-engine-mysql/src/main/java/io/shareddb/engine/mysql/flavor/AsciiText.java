@@ -3,7 +3,7 @@ package io.shareddb.engine.mysql.flavor;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 
-/** A view of bytes as characters, with one character per byte. The buffer stays the caller's. */
+/** A view of bytes as characters, with one character per byte. The caller keeps ownership of the buffer. */
 record AsciiText(ByteBuf bytes, int start, int length) implements CharSequence {
     @Override
     public char charAt(int index) {

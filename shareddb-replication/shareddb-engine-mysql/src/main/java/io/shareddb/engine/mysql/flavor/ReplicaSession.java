@@ -13,15 +13,15 @@ public interface ReplicaSession {
     Reply query(String sql);
 
     /**
-     * Returns whether this command requests the binlog stream. {@code command} stays the caller's, and its indexes do
-     * not move.
+     * Returns whether this command requests the binlog stream. Neither releases {@code command} nor modifies its
+     * indexes.
      */
     boolean isDumpCommand(ByteBuf command);
 
     /**
      * Returns the engine's position, according to the dump command and the preceding queries.
      *
-     * @param command the entire payload; stays the caller's
+     * @param command the entire payload; the caller keeps ownership
      * @throws IllegalArgumentException if the position cannot be determined
      */
     EnginePosition position(ByteBuf command);

@@ -15,7 +15,7 @@ public interface TransactionFramer {
      *
      * @param header the header of the event
      * @param event the event with its header and without its checksum, limited to the first {@link #MAX_HEAD_BYTES}
-     *     bytes; stays the caller's
+     *     bytes; the caller keeps ownership
      * @throws EngineException if the stream violates a rule on which the history relies, for example if a GTID does not
      *     follow its predecessor; nothing more can be captured afterwards
      */

@@ -115,8 +115,8 @@ public record EngineBinaries(Product product, Path server, EngineVersion version
                         && findScript(folder, "system_tables.sql").isPresent())
                 .findFirst()
                 .orElseThrow(() -> new EngineException(
-                        "engine binary " + server + ": no folder with the SQL of the system" + " tables found below "
-                                + base + " (looked for mariadb_system_tables.sql in " + SHARE_DIRECTORIES + ")"));
+                        "engine binary " + server + ": no folder with the SQL of the system tables found below " + base
+                                + " (looked for mariadb_system_tables.sql in " + SHARE_DIRECTORIES + ")"));
         return new EngineBinaries(Product.MARIADB, realPath, EngineVersion.parse(output), base, share);
     }
 

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * Fills {@code mysql.time_zone*} from the time zones of this JDK. Named zones then work even though neither the
- * engine's package nor a container image includes them. Zones with the same rules share one id.
+ * Fills {@code mysql.time_zone*} from the time zones of this JDK. This makes named zones available even if the
+ * engine's package or container image has no time zone data. Zones with the same rules share one id.
  *
  * @see <a href="https://mariadb.com/kb/en/time-zones/">manual</a>
  */

@@ -130,7 +130,7 @@ final class ReaderEventWriter {
     private void checkServerId(EventCursor event) {
         if (serverId(event) == request.serverId()) {
             throw ReaderStart.fatalError("server_id " + request.serverId()
-                    + " occurs in the transaction history of this cluster; give the reader a" + " different server_id");
+                    + " occurs in the transaction history of this cluster; give the reader a different server_id");
         }
     }
 

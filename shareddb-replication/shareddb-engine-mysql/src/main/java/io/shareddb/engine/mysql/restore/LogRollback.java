@@ -24,8 +24,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
- * Rolls back to an earlier state using only the log, which is possible if only rows have changed. The duration depends
- * on the amount of changes, not on the size of the database, and neither a backup nor a scratch engine is needed.
+ * Rolls back to an earlier state by inverting the row changes in the log. This requires an unchanged schema, but
+ * neither a backup nor a scratch engine. The duration depends on the volume of changes, not on the size of the
+ * database.
  *
  * <p>All methods block, and may throw {@link NotInvertibleException}. An instance is single-use and not thread-safe.
  */
@@ -92,7 +93,7 @@ final class LogRollback implements RestoreEngine.Plan {
         if (hasTriggers) {
             transaction.dropTriggers(triggers);
         } else if (!triggers.isEmpty()) {
-            throw new NotInvertibleException("a table with triggers changed while the restore was prepared");
+            throw new NotInvertibleException("a table with triggers changed while the restore was being prepared");
         }
         List<TableChange> tables = inverse.addTo(patch, transaction.session());
         if (patch.apply(transaction.session()) > 0) {
@@ -133,7 +134,7 @@ final class LogRollback implements RestoreEngine.Plan {
                 }
                 readBytes += next.eventBytes();
                 if (readBytes > MAX_LOG_BYTES || !TransactionDecoder.read(next, Long.MAX_VALUE, inverse)) {
-                    throw new NotInvertibleException("the changes, or one of their rows, are too large");
+                    throw new NotInvertibleException("the changes are too large in total, or contain an oversized row");
                 }
             }
         } catch (InterruptedException e) {

@@ -50,8 +50,7 @@ public final class LeaderOnlyAccounts implements Accounts {
         return CompletableFuture.failedFuture(new SqlException(new ErrPacket(
                 ER_OPTION_PREVENTS_STATEMENT,
                 SQLSTATE_REJECTED,
-                "this node is not the leader, and only the leader accepts clients" + " (LOGIN_ON_LEADER_ONLY): "
-                        + advice)));
+                "this node is not the leader, and only the leader accepts clients (LOGIN_ON_LEADER_ONLY): " + advice)));
     }
 
     @Override

@@ -54,7 +54,7 @@ final class LargeRowGuard extends InputStream {
             socket.setMysqlInput(new FullReadInputStream(guard));
             return guard;
         } catch (IOException e) {
-            throw new SQLException("the session ended immediately: " + e.getMessage(), "08S01", e);
+            throw new SQLException("the connection closed before its first statement: " + e.getMessage(), "08S01", e);
         }
     }
 

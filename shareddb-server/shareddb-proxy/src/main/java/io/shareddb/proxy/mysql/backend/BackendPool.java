@@ -30,9 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps released backends for later sessions with the same login, so that a client that connects for each web page does
- * not cost the engine a login each time. A backend is reset when it is acquired, not when it is released, so that it
- * has the current global variables. It stays on its event loop.
+ * Pools released backends for later sessions with the same login, so that short-lived client connections do not each
+ * require an engine login. A backend is reset when it is acquired, not when it is released, so that it picks up the
+ * current global variables. A backend never changes its event loop.
  *
  * <p>A backend has the privileges from the time of its login. The pool therefore keeps none that is older than a minute
  * or that predates an account change in the transaction history.
@@ -42,8 +42,8 @@ import org.slf4j.LoggerFactory;
 public final class BackendPool implements Backend.Owner {
     private static final Logger log = LoggerFactory.getLogger(BackendPool.class);
     private static final int MAX_IDLE = 64;
-    private static final int MAX_LOGINS_BYTES = 2 << 20;
-    private static final int LOGIN_BYTES = 400;
+    private static final int MAX_LOGIN_CACHE_BYTES = 2 << 20;
+    private static final int LOGIN_ENTRY_OVERHEAD_BYTES = 400;
     private static final Duration MAX_AGE = Duration.ofMinutes(1);
 
     private final Duration idleTimeout;
@@ -51,11 +51,11 @@ public final class BackendPool implements Backend.Owner {
     private final LongSupplier accountsSeq;
     private final Map<EventLoop, Map<Key, Deque<IdleBackend>>> idleByLoop = new ConcurrentHashMap<>();
     private final Map<Integer, String> setNamesByCollation = new ConcurrentHashMap<>();
-    private final Cache<SessionLogin.Principal, Login> logins = Caffeine.newBuilder()
+    private final Cache<SessionLogin.Principal, RecentLogin> logins = Caffeine.newBuilder()
             .executor(Runnable::run)
-            .maximumWeight(MAX_LOGINS_BYTES)
-            .weigher((SessionLogin.Principal principal, Login login) ->
-                    LOGIN_BYTES + principal.account().user().length())
+            .maximumWeight(MAX_LOGIN_CACHE_BYTES)
+            .weigher((SessionLogin.Principal principal, RecentLogin login) ->
+                    LOGIN_ENTRY_OVERHEAD_BYTES + principal.account().user().length())
             .build();
     private final AtomicInteger idleCount = new AtomicInteger();
 
@@ -79,7 +79,7 @@ public final class BackendPool implements Backend.Owner {
             @Nullable InetAddress client,
             String database) {}
 
-    private record Login(long sinceNanos, long seq) {}
+    private record RecentLogin(long sinceNanos, long seq) {}
 
     private record IdleBackend(Backend backend, long sinceNanos) {}
 
@@ -156,18 +156,19 @@ public final class BackendPool implements Backend.Owner {
     }
 
     /**
-     * Records that the engine accepted a login of {@code principal} when it had applied up to {@code seq}. Any thread.
+     * Records that the engine accepted a login of {@code principal} when it had applied up to {@code seq}. May be
+     * called from any thread.
      */
     public void recordLogin(SessionLogin.Principal principal, long seq) {
-        logins.put(principal, new Login(System.nanoTime(), seq));
+        logins.put(principal, new RecentLogin(System.nanoTime(), seq));
     }
 
     /**
      * Returns whether the engine accepted {@code principal} recently and no account has changed since, so that another
-     * login would succeed. Any thread.
+     * login would succeed. May be called from any thread.
      */
     public boolean hasValidRecentLogin(SessionLogin.Principal principal) {
-        Login last = logins.getIfPresent(principal);
+        RecentLogin last = logins.getIfPresent(principal);
         return last != null
                 && System.nanoTime() - last.sinceNanos() < MAX_AGE.toNanos()
                 && last.seq() >= accountsSeq.getAsLong();
@@ -191,14 +192,14 @@ public final class BackendPool implements Backend.Owner {
                 .thenCompose(succeeded -> !succeeded || !forgetsCharset || login.collation() == 0
                         ? CompletableFuture.completedFuture(succeeded)
                         : setCharset(backend, login.collation()))
-                .thenCompose(well -> !well || database.isEmpty()
-                        ? CompletableFuture.completedFuture(well)
+                .thenCompose(succeeded -> !succeeded || database.isEmpty()
+                        ? CompletableFuture.completedFuture(succeeded)
                         : closeOnError(backend, checkDatabase(backend, database)));
     }
 
     /**
-     * Checks that the default database still exists. Another node's proxy selects the database on the first statement
-     * other than {@code USE}.
+     * Checks that the default database still exists. A remote proxy defers {@code USE} until the next
+     * statement, so a remote backend is checked with a no-op statement.
      */
     private static CompletionStage<InternalQuery.Result> checkDatabase(Backend backend, String database) {
         return backend.route().local() ? InternalQuery.use(backend, database) : InternalQuery.run(backend, "DO 0");
@@ -209,7 +210,7 @@ public final class BackendPool implements Backend.Owner {
         return response.thenApply(result -> {
             Optional<ErrPacket> error = result.error();
             if (error.isPresent()) {
-                log.debug("a connection cannot be used again: {}", error.get().message());
+                log.debug("cannot reuse a pooled connection: {}", error.get().message());
                 backend.close();
             }
             return error.isEmpty();
@@ -234,14 +235,17 @@ public final class BackendPool implements Backend.Owner {
         });
     }
 
-    /** Closes the backends that have been idle too long or are too old. Any thread. */
+    /** Closes the backends that have been idle too long or are too old. May be called from any thread. */
     public void evictExpired() {
         long now = System.nanoTime();
         closeIf(pooled -> now - pooled.sinceNanos() > idleTimeout.toNanos()
                 || now - pooled.backend().openedNanos() > MAX_AGE.toNanos());
     }
 
-    /** Closes all pooled backends, because the engine is out of connections or the role has changed. Any thread. */
+    /**
+     * Closes all pooled backends, because the engine is out of connections or the role has changed. May be called from
+     * any thread.
+     */
     public void clear() {
         closeIf(pooled -> true);
     }

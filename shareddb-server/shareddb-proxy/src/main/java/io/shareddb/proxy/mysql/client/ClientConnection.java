@@ -70,7 +70,7 @@ public final class ClientConnection {
         return commands;
     }
 
-    /** Returns whether the client is another node's proxy. Any thread. */
+    /** Returns whether the client is another node's proxy. May be called from any thread. */
     public boolean isPeer() {
         return peer;
     }
@@ -143,7 +143,7 @@ public final class ClientConnection {
         }
     }
 
-    /** Resumes a command that waited for memory. Any thread. */
+    /** Resumes a command that waited for memory. May be called from any thread. */
     public void resumeLater() {
         try {
             channel.eventLoop().execute(() -> {

@@ -82,12 +82,12 @@ public final class Session {
         state = new SessionState();
     }
 
-    /** Returns the connection id that was sent in the greeting. Any thread. */
+    /** Returns the connection id that was sent in the greeting. May be called from any thread. */
     public long id() {
         return id;
     }
 
-    /** Returns whether the client is another node's proxy. Any thread. */
+    /** Returns whether the client is another node's proxy. May be called from any thread. */
     public boolean isPeer() {
         return client.isPeer();
     }
@@ -110,7 +110,8 @@ public final class Session {
     }
 
     /**
-     * Returns the id of the session's connection to this node's engine while this node is the leader, or 0. Any thread.
+     * Returns the id of the session's connection to this node's engine while this node is the leader, or 0. May be
+     * called from any thread.
      */
     public long engineId() {
         return backends.engineId();

@@ -25,19 +25,25 @@ public interface SessionHandle {
         IN_TRANSACTION
     }
 
-    /** Returns the connection id that was sent in the greeting. Any thread. */
+    /** Returns the connection id that was sent in the greeting. May be called from any thread. */
     long id();
 
-    /** Returns the session's event loop. Any thread. */
+    /** Returns the session's event loop. May be called from any thread. */
     EventLoop eventLoop();
 
-    /** Returns whether the client is another node's proxy. Any thread. */
+    /** Returns whether the client is another node's proxy. May be called from any thread. */
     boolean isPeer();
 
-    /** Returns the id of the connection to this node's engine while this node is the leader, or 0. Any thread. */
+    /**
+     * Returns the id of the connection to this node's engine while this node is the leader, or 0. May be called from
+     * any thread.
+     */
     long engineId();
 
-    /** Returns whether a backend has been executing a command for longer than {@code nanos}. Any thread. */
+    /**
+     * Returns whether a backend has been executing a command for longer than {@code nanos}. May be called from any
+     * thread.
+     */
     boolean isExecutingLongerThan(long nanos);
 
     /** Returns the account; empty before the login. */
@@ -73,7 +79,7 @@ public interface SessionHandle {
     /** Closes the session after its current command, because the proxy is stopping. */
     void shutDown();
 
-    /** Runs {@code action} on the session's event loop. Any thread. */
+    /** Runs {@code action} on the session's event loop. May be called from any thread. */
     default <T> CompletionStage<T> onLoop(Supplier<CompletionStage<T>> action) {
         return CompletableFuture.supplyAsync(action, eventLoop()).thenCompose(stage -> stage);
     }

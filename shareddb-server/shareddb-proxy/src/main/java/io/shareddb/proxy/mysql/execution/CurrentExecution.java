@@ -40,7 +40,7 @@ public final class CurrentExecution {
         return current != null && current.isOpen() ? current.request() : null;
     }
 
-    /** Returns the current command while a backend executes it. Any thread. */
+    /** Returns the current command while a backend executes it. May be called from any thread. */
     public @Nullable ResponseListener inFlight() {
         Execution current = execution;
         return current == null ? null : current.inFlight();

@@ -22,11 +22,11 @@ final class SessionSync {
     private static final Logger log = LoggerFactory.getLogger(SessionSync.class);
 
     private final ReadGate readGate;
-    private final Execution.StepListener step;
+    private final Execution.StepListener listener;
 
-    SessionSync(ReadGate readGate, Execution.StepListener step) {
+    SessionSync(ReadGate readGate, Execution.StepListener listener) {
         this.readGate = readGate;
-        this.step = step;
+        this.listener = listener;
     }
 
     /** Starts the next step, or returns false if no step is left. */
@@ -85,19 +85,19 @@ final class SessionSync {
      */
     private void selectDatabase(Backend backend, Execution execution, String database, SessionSettings settings) {
         if (settings.database().isEmpty()) {
-            step.stepFailed(ProxyErrors.noDatabase()); // A selected database cannot be deselected.
+            listener.stepFailed(ProxyErrors.noDatabase()); // A selected database cannot be deselected.
             return;
         }
         InternalQuery.use(backend, database).thenAccept(response -> {
             if (response.error().isEmpty()) {
                 backend.database(database);
-                step.stepCompleted();
+                listener.stepCompleted();
             } else if (backend.route().role() == ConnectionRole.WRITER
                     && backend.database().isEmpty()
                     && !(execution.request() instanceof Request.Login)
                     && ProxyErrors.isDatabaseUnavailable(response.error().get())) {
                 execution.markDatabaseUnavailable();
-                step.stepCompleted();
+                listener.stepCompleted();
             } else {
                 onStepFailed(backend, execution, response);
             }
@@ -110,14 +110,14 @@ final class SessionSync {
             return;
         }
         if (!response.isLost() && backend.route().role() == ConnectionRole.WRITER) {
-            step.stepFailed(response.error().orElseThrow());
+            listener.stepFailed(response.error().orElseThrow());
             return;
         }
         if (!response.isLost()) {
             // The object may not be replicated here yet. The next command tries locally again.
             execution.requireLeader();
         }
-        step.stepCompleted();
+        listener.stepCompleted();
     }
 
     /**
@@ -130,7 +130,7 @@ final class SessionSync {
         boolean connectionLost =
                 response.error().filter(ProxyErrors::isConnectionLost).isPresent();
         if (connectionLost) {
-            step.stepFailed(ProxyErrors.connectionLost());
+            listener.stepFailed(ProxyErrors.connectionLost());
         }
         return connectionLost;
     }
@@ -140,12 +140,12 @@ final class SessionSync {
         if (serverStatement == null) {
             byte[] sql = prepared.sql();
             if (sql == null) {
-                throw new IllegalStateException("a long prepared statement outlived its connection");
+                throw new IllegalStateException("cannot prepare the statement again: its SQL was too long to retain");
             }
             InternalQuery.prepare(backend, sql).thenAccept(response -> {
                 if (response.error().isEmpty()) {
                     backend.addStatement(prepared.id(), response.statementId());
-                    step.stepCompleted();
+                    listener.stepCompleted();
                 } else {
                     onStepFailed(backend, execution, response);
                 }
@@ -180,7 +180,7 @@ final class SessionSync {
                         error.message());
                 state.lost().markSettingLost();
             }
-            step.stepCompleted();
+            listener.stepCompleted();
         });
     }
 }

@@ -101,7 +101,7 @@ public final class ProxyErrors {
         return new ErrPacket(
                 1159,
                 "08S01",
-                "Got timeout reading communication packets: the login did not finish within" + " HANDSHAKE_TIMEOUT");
+                "Got timeout reading communication packets: the login did not finish within HANDSHAKE_TIMEOUT");
     }
 
     public static ErrPacket unknownCommand(int command) {

@@ -173,7 +173,7 @@ class MySqlEngineIT {
     private static int countWaitingCommits(TestEngine engine) {
         try {
             return Integer.parseInt(engine.queryValue(
-                    "SELECT COUNT(*) FROM information_schema.processlist" + " WHERE state LIKE '%semi-sync ACK%'"));
+                    "SELECT COUNT(*) FROM information_schema.processlist WHERE state LIKE '%semi-sync ACK%'"));
         } catch (SQLException e) {
             throw new IllegalStateException(e);
         }

@@ -66,7 +66,7 @@ final class DdlTextRewriter {
             Pattern.compile("(?i) BIGINT [^,]{0,100}AS ROW START| BY SYSTEM_TIME LIMIT ");
     private static final Refusal VERSIONING_REFUSAL = new Refusal(
             "system versioning by transaction ids or with partitions by LIMIT",
-            "each engine would keep a different history; use TIMESTAMP(6) columns, and" + " partitions by INTERVAL");
+            "each engine would keep a different history; use TIMESTAMP(6) columns, and partitions by INTERVAL");
     private static final Refusal ORACLE_MODE_REFUSAL = new Refusal(
             "this ALTER TABLE under sql_mode=ORACLE",
             "other nodes would compute different values for existing rows; use another sql_mode");
