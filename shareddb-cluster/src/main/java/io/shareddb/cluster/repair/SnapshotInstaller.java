@@ -212,8 +212,7 @@ public final class SnapshotInstaller {
          * Requests a snapshot from {@code donor} and waits until the transfer starts.
          *
          * @return the output of the donor's snapshot source, on which reads fail if the transfer is interrupted; the
-         *     caller
-         *     must close it, and may do so early to abort
+         *     caller must close it, and may do so early to abort
          * @throws IOException if the donor provides no snapshot; the message states why
          */
         InputStream open(Member donor, SnapshotFormat format) throws IOException;

@@ -4,7 +4,10 @@ import io.shareddb.log.archive.TransactionRecord;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.position.PositionCodec;
 
-/** The cluster's view of one kind of database engine. Stateless and thread-safe. */
+/**
+ * The cluster's view of one database product. A provider has one instance for each product that it supports. Stateless
+ * and thread-safe.
+ */
 public interface EngineFamily extends PositionCodec {
     /** Returns the name for messages, for example {@code MariaDB}. */
     String product();

@@ -4,7 +4,7 @@ package io.shareddb.engine;
  * The identity of a running engine.
  *
  * @param product the display name, for example {@code MariaDB}
- * @param version the version from the engine's greeting, for example {@code 11.4.5-MariaDB-log}
+ * @param version the version in a form that {@link EngineVersion#parse} accepts, such as {@code 11.4.5-MariaDB-log}
  * @param pid the process id, or 0 if the operator does not manage the process
  * @param port the TCP port
  */

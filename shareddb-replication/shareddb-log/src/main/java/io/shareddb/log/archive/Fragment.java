@@ -28,7 +28,7 @@ public record Fragment(
     /**
      * Creates an uncompressed fragment.
      *
-     * @param events raw binlog events, which may be split at any byte; at most {@link #MAX_BYTES}; callers must not
+     * @param events the engine's events, which may be split at any byte; at most {@link #MAX_BYTES}; callers must not
      *     change the buffer's content or position
      */
     public Fragment(boolean first, boolean last, String gtid, long timestampMillis, ByteBuffer events) {
@@ -51,7 +51,7 @@ public record Fragment(
     }
 
     /**
-     * Returns the raw binlog events, which may be split at any byte and must not be modified. Each call decompresses
+     * Returns the engine's events, which may be split at any byte and must not be modified. Each call decompresses
      * them again.
      */
     public ByteBuffer events() {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests role changes on a real MySQL server. Runs only if MySQL is installed; see {@link TestEngines}. */
+/** Tests role changes on a real MySQL server. */
 @Tag(Tags.MYSQL)
 class MySqlEngineIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
