@@ -61,7 +61,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The filters on messages work around faults of MicroRaft; see the package documentation.
  */
-final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObserver, StateMachineAdapter.Progress {
+final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObserver, StateMachineAdapter.Callbacks {
     private static final Logger log = LoggerFactory.getLogger(RaftCore.class);
     private static final int BATCH_ENTRIES = 2_000;
     private static final int NEVER_SECONDS = 1_000_000;

@@ -75,8 +75,8 @@ public final class RaftReplicatedLog implements ReplicatedLog {
     private boolean expectExisting;
 
     /**
-     * Opens a log in {@code directory}, which stays locked until {@link #close}. The caller must close the log even if
-     * {@link #start} fails.
+     * Opens a log in {@code directory}, which stays locked until the log is closed. The caller must close the log even
+     * if {@link #start} fails.
      *
      * @param transport closed together with the log, or immediately if this method fails
      */
@@ -148,8 +148,8 @@ public final class RaftReplicatedLog implements ReplicatedLog {
     }
 
     /**
-     * Creates the files of a new log, so that the owner can record the log's existence before it joins the cluster.
-     * Does nothing if the log already exists. Must be called before {@link #start}.
+     * Creates the files of a new log, so that the caller can record that the log exists before the node joins the
+     * cluster. Does nothing if the log already exists. Must be called before {@link #start}.
      *
      * @throws LogCorruptException if only part of a log exists
      */

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * Runs MicroRaft's tasks in order on the log thread, and scales time so that one MicroRaft second equals one heartbeat.
  *
  * <p>MicroRaft submits every message and call to its executor as a task. {@link #runInline} runs that task immediately,
- * so that conditions checked before the call still hold and the queue is bypassed. Tasks that this task submits are
- * queued as usual, because a leader's flush must run after everything queued before it.
+ * so that conditions checked before the call still hold and the queue is bypassed. Any further tasks that the inline
+ * task submits are queued as usual, because a leader's flush must run after everything queued before it.
  *
  * <p>An election timeout is ignored if the term has changed since it was scheduled. MicroRaft would otherwise apply it
  * to the current candidacy.
@@ -24,7 +24,7 @@ final class RaftThread implements RaftNodeExecutor {
     private final long heartbeatNanos;
     private final IntSupplier term;
     private final Runnable afterTask;
-    private boolean inlineNext;
+    private boolean runNextInline;
     private @Nullable Runnable inlineTask;
     private boolean stopped;
 
@@ -48,12 +48,12 @@ final class RaftThread implements RaftNodeExecutor {
 
     /** Invokes {@code call}, which submits one task, and runs that task before returning. */
     <T> T runInline(Supplier<T> call) {
-        inlineNext = true;
+        runNextInline = true;
         T result;
         try {
             result = call.get();
         } finally {
-            inlineNext = false;
+            runNextInline = false;
         }
         Runnable task = inlineTask;
         inlineTask = null;
@@ -65,8 +65,8 @@ final class RaftThread implements RaftNodeExecutor {
 
     @Override
     public void execute(Runnable task) {
-        if (inlineNext) {
-            inlineNext = false;
+        if (runNextInline) {
+            runNextInline = false;
             inlineTask = task;
         } else {
             thread.execute(() -> run(task));

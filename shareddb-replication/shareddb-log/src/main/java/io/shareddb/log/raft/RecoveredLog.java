@@ -55,7 +55,7 @@ record RecoveredLog(
         TermStore.State state = loadOrCreateState(disk, settings, terms, snapshots, expectExisting);
         Position base = snapshots.position();
         List<LogEntry> entries = new ArrayList<>();
-        List<EntryData> data = new ArrayList<>();
+        List<EntryData> storedEntries = new ArrayList<>();
         List<Location> locations = new ArrayList<>();
         SegmentLog opened = SegmentLog.open(
                 disk, settings.segmentBytes(), background, base, snapshots.isReseeded(), (entry, location) -> {
@@ -64,17 +64,17 @@ record RecoveredLog(
                         restored.setOperation(MembersCodec.read(entry.payload()));
                     } else {
                         EntryData onDisk = EntryData.onDisk(entry.kind(), location.length());
-                        data.add(onDisk);
+                        storedEntries.add(onDisk);
                         locations.add(location);
                         restored.setOperation(onDisk);
                     }
                     entries.add(restored.build());
                 });
-        for (int i = 0; i < data.size(); i++) {
-            data.get(i).setLocation(opened, locations.get(i));
+        for (int i = 0; i < storedEntries.size(); i++) {
+            storedEntries.get(i).setLocation(opened, locations.get(i));
         }
         log.info(
-                "{} recovered its Raft log in {}: firstIndex={} lastIndex={} marker={} term={}",
+                "{} recovered its Raft log in {}: firstIndex={} lastIndex={} snapshotIndex={} term={}",
                 settings.self(),
                 disk.describe(),
                 opened.firstIndex(),

@@ -56,6 +56,6 @@ final class ScaledClock extends Clock {
 
     @Override
     public Clock withZone(ZoneId zone) {
-        throw new UnsupportedOperationException("this clock tells no time of day");
+        throw new UnsupportedOperationException("a monotonic clock does not support time zones");
     }
 }

@@ -174,7 +174,7 @@ final class SegmentRaftStore implements RaftStore {
 
     /**
      * Records that the application no longer needs the segments that end at or before {@code index}, and deletes those
-     * that it safely can.
+     * that Raft no longer needs either.
      */
     void compact(long index) throws IOException {
         compactionIndex = Math.max(compactionIndex, index);

@@ -18,7 +18,7 @@ final class StateMachineAdapter implements StateMachine, InternalCommitAware {
     static final Object BARRIER = "barrier";
 
     /** The callbacks that connect the delivery of entries to the rest of the node. */
-    interface Progress {
+    interface Callbacks {
         boolean isStopped();
 
         /** Returns the term of a committed entry that is in memory. */
@@ -31,11 +31,11 @@ final class StateMachineAdapter implements StateMachine, InternalCommitAware {
     }
 
     private final LogListener listener;
-    private final Progress progress;
+    private final Callbacks callbacks;
 
-    StateMachineAdapter(LogListener listener, Progress progress) {
+    StateMachineAdapter(LogListener listener, Callbacks callbacks) {
         this.listener = listener;
-        this.progress = progress;
+        this.callbacks = callbacks;
     }
 
     @Override
@@ -49,21 +49,21 @@ final class StateMachineAdapter implements StateMachine, InternalCommitAware {
     @Override
     public void onInternalCommit(long commitIndex) {
         EntryData entry = new EntryData(EntryKind.MEMBERS, ByteBuffer.allocate(0));
-        entry.setPosition(commitIndex, progress.termOf(commitIndex));
+        entry.setPosition(commitIndex, callbacks.termOf(commitIndex));
         deliver(entry, false);
     }
 
     private void deliver(LogEntry entry, boolean newTerm) {
-        if (progress.isStopped()) {
+        if (callbacks.isStopped()) {
             return;
         }
         try {
             listener.onCommitted(entry);
         } catch (RuntimeException | Error e) {
-            progress.fail(e);
+            callbacks.fail(e);
             return;
         }
-        progress.onDelivered(entry.position(), newTerm);
+        callbacks.onDelivered(entry.position(), newTerm);
     }
 
     @Override
@@ -71,14 +71,14 @@ final class StateMachineAdapter implements StateMachine, InternalCommitAware {
         try {
             ByteBuffer snapshot = listener.takeSnapshot();
             if (snapshot.remaining() > MAX_SNAPSHOT_BYTES) {
-                throw new IllegalArgumentException("the application's marker has " + snapshot.remaining()
+                throw new IllegalArgumentException("the application's snapshot has " + snapshot.remaining()
                         + " bytes (expected: at most " + MAX_SNAPSHOT_BYTES + ")");
             }
             ByteBuffer copy = ByteBuffer.allocate(snapshot.remaining());
             copy.put(snapshot.duplicate()).flip();
             chunks.accept(copy.asReadOnlyBuffer());
         } catch (RuntimeException | Error e) {
-            progress.fail(e);
+            callbacks.fail(e);
             throw e;
         }
     }

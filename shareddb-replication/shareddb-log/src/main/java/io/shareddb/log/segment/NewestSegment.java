@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * Records which segment file is the newest and its minimum length. Recovery uses this to detect that durable records
- * were lost with a missing or shortened file. Not thread-safe.
+ * Records which segment file is the newest and its minimum length. Recovery uses this state to detect a missing or
+ * shortened file, which means that durable records were lost. Not thread-safe.
  *
  * <p>The state is saved after a segment is created and before one is deleted or truncated. It is kept in an
  * {@link AtomicFile} with this layout:

@@ -25,7 +25,7 @@ public final class NodeIdCodec {
         try {
             return new NodeId(new String(ascii, StandardCharsets.US_ASCII));
         } catch (IllegalArgumentException e) {
-            throw new LogCorruptException("not a node id", e);
+            throw new LogCorruptException("an encoded node id is invalid", e);
         }
     }
 

@@ -63,7 +63,7 @@ final class ReadHandles implements AutoCloseable {
         }
     }
 
-    /** Closes the file of that name, if it is open. */
+    /** Closes the named file, if it is open. */
     void evict(String name) throws IOException {
         evict(name, null);
     }

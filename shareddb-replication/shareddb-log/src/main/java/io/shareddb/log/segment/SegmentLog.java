@@ -27,8 +27,8 @@ public final class SegmentLog implements AutoCloseable {
     private static final int MAX_INITIAL_BUFFER_BYTES = 256 << 10;
 
     /**
-     * The average write size from which segments are no longer preallocated. Preallocation makes each sync cheaper, but
-     * it doubles the amount of data written.
+     * The average write size at or above which segments are no longer preallocated. Preallocation makes each sync
+     * cheaper, but it doubles the amount of data written.
      */
     private static final int LARGE_WRITE_BYTES = 128 << 10;
 
@@ -122,8 +122,8 @@ public final class SegmentLog implements AutoCloseable {
         }
         int recordBytes = RecordFormat.totalBytes(payload.remaining());
         int offset = bufferOffset + buffer.position();
-        boolean full = offset + recordBytes > segmentBytes || (!preallocated && preallocator.isReady());
-        if (full && offset > SegmentHeader.BYTES) {
+        boolean needsNewSegment = offset + recordBytes > segmentBytes || (!preallocated && preallocator.isReady());
+        if (needsNewSegment && offset > SegmentHeader.BYTES) {
             roll();
             offset = bufferOffset;
         }
@@ -397,8 +397,8 @@ public final class SegmentLog implements AutoCloseable {
         for (long index = segment.firstIndex(); next != null && index < next; index++) {
             RecordFormat.Header header = scanner.peek(segment.writtenEnd);
             if (header == null || header.index() != index) {
-                throw new LogCorruptException(
-                        "entry " + index + " should be at offset " + scanner.offset() + " of " + describe(segment));
+                throw new LogCorruptException("entry " + index + " is missing or damaged at offset " + scanner.offset()
+                        + " of " + describe(segment));
             }
             built.add(index, (int) scanner.offset());
             scanner.skip(header);

@@ -16,15 +16,15 @@ import org.slf4j.LoggerFactory;
 final class SegmentPreallocator implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SegmentPreallocator.class);
 
-    private record Prepared(String name, LogFile file) {}
+    private record PreparedFile(String name, LogFile file) {}
 
     private final Disk disk;
     private final int segmentBytes;
     private final Executor background;
-    private final AtomicInteger counter = new AtomicInteger();
-    private @Nullable Prepared ready;
+    private final AtomicInteger fileCounter = new AtomicInteger();
+    private @Nullable PreparedFile readyFile;
     private boolean inProgress;
-    // The last attempt failed. Do not retry before the next segment, to leave the free space to records.
+    // Set after a failed attempt. Suppresses retries until the next segment, so that records can use the free space.
     private boolean outOfSpace;
     private boolean closed;
 
@@ -42,7 +42,7 @@ final class SegmentPreallocator implements AutoCloseable {
     /** Starts to preallocate a file, unless one is ready or in progress. */
     void requestPreallocation() {
         synchronized (this) {
-            if (ready != null || inProgress || outOfSpace || closed) {
+            if (readyFile != null || inProgress || outOfSpace || closed) {
                 return;
             }
             inProgress = true;
@@ -58,11 +58,11 @@ final class SegmentPreallocator implements AutoCloseable {
 
     /** Returns whether a preallocated file is available for the next segment. */
     synchronized boolean isReady() {
-        return ready != null;
+        return readyFile != null;
     }
 
     private void preallocate() {
-        Prepared created = null;
+        PreparedFile created = null;
         try {
             created = create(segmentBytes);
         } catch (IOException e) {
@@ -74,7 +74,7 @@ final class SegmentPreallocator implements AutoCloseable {
             inProgress = false;
             outOfSpace = created == null;
             if (!closed) {
-                ready = created;
+                readyFile = created;
                 return;
             }
         }
@@ -84,14 +84,14 @@ final class SegmentPreallocator implements AutoCloseable {
     }
 
     /** Creates a temporary file. Deletes it on failure, so that a partial file does not use space that records need. */
-    private Prepared create(int size) throws IOException {
-        String name = "next-" + counter.incrementAndGet() + AtomicFile.TEMPORARY_SUFFIX;
+    private PreparedFile create(int size) throws IOException {
+        String name = "next-" + fileCounter.incrementAndGet() + AtomicFile.TEMPORARY_SUFFIX;
         try {
             LogFile file = disk.create(name, size);
             if (size > 0) {
                 syncOrClose(file);
             }
-            return new Prepared(name, file);
+            return new PreparedFile(name, file);
         } catch (IOException e) {
             deleteQuietly(name);
             throw e;
@@ -114,10 +114,10 @@ final class SegmentPreallocator implements AutoCloseable {
      *     use it only at startup. Otherwise the file grows with each write, which makes each sync slower.
      */
     LogFile createSegment(SegmentHeader header, boolean fill) throws IOException {
-        Prepared prepared;
+        PreparedFile prepared;
         synchronized (this) {
-            prepared = ready;
-            ready = null;
+            prepared = readyFile;
+            readyFile = null;
             outOfSpace = false;
         }
         if (prepared == null) {
@@ -131,7 +131,7 @@ final class SegmentPreallocator implements AutoCloseable {
         return file;
     }
 
-    private Prepared createFilled() throws IOException {
+    private PreparedFile createFilled() throws IOException {
         try {
             return create(segmentBytes);
         } catch (IOException e) {
@@ -142,11 +142,11 @@ final class SegmentPreallocator implements AutoCloseable {
 
     @Override
     public void close() {
-        Prepared spare;
+        PreparedFile spare;
         synchronized (this) {
             closed = true;
-            spare = ready;
-            ready = null;
+            spare = readyFile;
+            readyFile = null;
         }
         if (spare != null) {
             closeQuietly(spare.file());

@@ -135,7 +135,7 @@ final class SegmentRecovery {
     private void deleteAllSegments() throws IOException {
         newest.save(NewestSegment.State.NONE);
         log.info(
-                "deleting the Raft log in {}: it ends at entry {} and is replaced at {}",
+                "deleting the Raft log in {}: it ends at entry {}, before the reseed position {}",
                 disk.describe(),
                 lastIndex,
                 base);
@@ -186,8 +186,8 @@ final class SegmentRecovery {
     }
 
     /**
-     * Scans one segment up to, but excluding, index {@code next}. The newest segment is scanned to its last intact
-     * record.
+     * Scans one segment up to, but excluding, index {@code next}. The newest segment, for which {@code next} is null,
+     * is scanned to its last intact record. Returns false if a torn tail was truncated.
      */
     private boolean scanSegment(SegmentHeader header, @Nullable Long next) throws IOException {
         lastIndex = header.firstIndex() - 1;

@@ -49,14 +49,14 @@ public final class CertificateIssuer {
         }
     }
 
-    /** Generates a key pair. */
+    /** Generates a key pair on the curve P-256. */
     public static KeyPair generateKeyPair() {
         try {
             KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
             generator.initialize(new ECGenParameterSpec("secp256r1"), RANDOM);
             return generator.generateKeyPair();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("P-256 is part of every JDK", e);
+            throw new IllegalStateException("this JVM does not support the elliptic curve P-256", e);
         }
     }
 

@@ -64,7 +64,7 @@ final class ClusterCa {
             String name = "CN=shareddb authority " + HexFormat.of().formatHex(fingerprint, 0, FINGERPRINT_BYTES);
             return new ClusterCa(new X500Principal(name), privateKey, publicKey);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("P-256 is part of every JDK", e);
+            throw new IllegalStateException("this JVM does not support the elliptic curve P-256", e);
         }
     }
 

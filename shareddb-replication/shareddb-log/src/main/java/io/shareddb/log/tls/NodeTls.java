@@ -38,13 +38,14 @@ public final class NodeTls {
 
     private final SSLContext context;
     private final X509ExtendedKeyManager keys;
-    private final String hint;
+    private final String troubleshootingHint;
     private final Instant expiresAt;
 
-    private NodeTls(X509ExtendedKeyManager keys, Set<TrustAnchor> anchors, String hint, Instant expiresAt) {
+    private NodeTls(
+            X509ExtendedKeyManager keys, Set<TrustAnchor> anchors, String troubleshootingHint, Instant expiresAt) {
         this.keys = keys;
         this.context = context(keys, anchors);
-        this.hint = hint;
+        this.troubleshootingHint = troubleshootingHint;
         this.expiresAt = expiresAt;
     }
 
@@ -195,7 +196,7 @@ public final class NodeTls {
         SSLException tls = null;
         for (@Nullable Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof PeerTrust.RejectedCertificateException refused) {
-                return Optional.of(refused.getMessage() + ": " + hint);
+                return Optional.of(refused.getMessage() + ": " + troubleshootingHint);
             }
             if (cause instanceof SSLException found) {
                 tls = found;
@@ -213,20 +214,20 @@ public final class NodeTls {
             return "it does not use TLS: it is not a Shared DB node, or has CLUSTER_TLS=off";
         }
         if (message.startsWith("Empty client certificate chain")) {
-            return "it has no certificate: " + hint;
+            return "it has no certificate: " + troubleshootingHint;
         }
         return "TLS failed: " + message;
     }
 
     /** Explains that the peer rejects this node's certificate. In the text, "it" refers to the peer. */
     public String explainRejection(String detail) {
-        return "it rejects this node's certificate (" + detail + "): " + hint;
+        return "it rejects this node's certificate (" + detail + "): " + troubleshootingHint;
     }
 
     /** Explains a handshake that the peer abandoned. The JDK's HTTP client sends no alert that would tell the cause. */
     public String explainClosedHandshake() {
         return "it closed the connection during the TLS handshake, because it timed out or because it rejects this"
-                + " node's certificate: " + hint;
+                + " node's certificate: " + troubleshootingHint;
     }
 
     /** Returns a description that contains no key material. */

@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Limits the accepted connections on which a server still waits for a handshake or a request. Thread-safe.
  *
- * <p>At the limit, this class closes the oldest connection of the address that has the most. Refusing new connections
- * instead would let one client lock out all others.
+ * <p>At the limit, this class closes the oldest connection from the address with the most pending connections. Refusing
+ * new connections instead would let one client lock out all others.
  */
 public final class PendingConnections {
     private final int limit;
-    private final Map<InetSocketAddress, Pending> oldestFirst = new LinkedHashMap<>(); // guarded by this
+    private final Map<InetSocketAddress, Pending> connectionsOldestFirst = new LinkedHashMap<>(); // guarded by this
 
     private record Pending(BooleanSupplier open, Runnable close) {}
 
@@ -40,19 +40,19 @@ public final class PendingConnections {
 
     /** Exempts a connection from the limit. Idempotent. */
     public synchronized void remove(InetSocketAddress peer) {
-        oldestFirst.remove(peer);
+        connectionsOldestFirst.remove(peer);
     }
 
     private synchronized @Nullable Pending put(InetSocketAddress peer, Pending added) {
-        oldestFirst.values().removeIf(pending -> !pending.open().getAsBoolean());
-        oldestFirst.put(peer, added);
-        if (oldestFirst.size() <= limit) {
+        connectionsOldestFirst.values().removeIf(pending -> !pending.open().getAsBoolean());
+        connectionsOldestFirst.put(peer, added);
+        if (connectionsOldestFirst.size() <= limit) {
             return null;
         }
         Map<InetAddress, Integer> counts = new HashMap<>();
-        oldestFirst.keySet().forEach(pending -> counts.merge(pending.getAddress(), 1, Integer::sum));
+        connectionsOldestFirst.keySet().forEach(pending -> counts.merge(pending.getAddress(), 1, Integer::sum));
         Integer maxCount = Collections.max(counts.values());
-        return oldestFirst.remove(oldestFirst.keySet().stream()
+        return connectionsOldestFirst.remove(connectionsOldestFirst.keySet().stream()
                 .filter(pending -> maxCount.equals(counts.get(pending.getAddress())))
                 .findFirst()
                 .orElseThrow());

@@ -64,7 +64,7 @@ record Hello(String cluster, NodeId from, NodeId to) {
     private static String readString(ByteBuffer in) {
         int length = in.hasRemaining() ? in.get() & 0xff : -1;
         if (length < 1 || length > in.remaining()) {
-            throw new IllegalArgumentException("truncated");
+            throw new IllegalArgumentException("a name in the hello frame is empty or truncated");
         }
         byte[] bytes = new byte[length];
         in.get(bytes);

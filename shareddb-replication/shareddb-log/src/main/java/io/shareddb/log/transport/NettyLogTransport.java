@@ -129,8 +129,8 @@ public final class NettyLogTransport implements LogTransport {
     }
 
     @Override
-    public void start(Receiver started) throws IOException {
-        receiver = started;
+    public void start(Receiver receiver) throws IOException {
+        this.receiver = receiver;
         if (port.isPresent()) {
             port.get().deliverTo(this::adopt);
             return;
@@ -162,7 +162,7 @@ public final class NettyLogTransport implements LogTransport {
         }
         Channel bound = server;
         if (bound == null) {
-            throw new IllegalStateException("not started");
+            throw new IllegalStateException("the transport was not started");
         }
         return (InetSocketAddress) bound.localAddress();
     }
@@ -336,15 +336,15 @@ public final class NettyLogTransport implements LogTransport {
     private Receiver receiver() {
         Receiver started = receiver;
         if (started == null) {
-            throw new IllegalStateException("not started");
+            throw new IllegalStateException("the transport was not started");
         }
         return started;
     }
 
     /**
-     * Returns the event loop that is the log thread. Code that exchanges data with the log on every commit saves two
-     * thread switches by running on it. Handlers must return quickly, because they delay elections. The loop stops on
-     * {@link #close}.
+     * Returns the event loop that is the log thread. A component that exchanges data with the log on every commit can
+     * run on this loop to save two thread switches. Handlers must return quickly, because they delay elections. The
+     * loop stops on {@link #close}.
      */
     public EventLoop loop() {
         return loop;

@@ -16,7 +16,7 @@ final class Peer {
 
     /**
      * Limits the frames that are queued while there is no connection. New frames beyond the limit are dropped. Votes
-     * fit within it, whereas a single frame of entries can hold a megabyte.
+     * fit within the limit, whereas a single frame of entries can hold a megabyte.
      */
     private static final int MAX_QUEUED_BYTES = 64 << 10;
 

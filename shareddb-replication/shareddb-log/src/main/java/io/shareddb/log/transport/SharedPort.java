@@ -30,9 +30,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * One TCP port for the log and for a second server, so that nodes need only one port between them. Thread-safe.
  *
- * <p>The first byte of a connection selects its destination. {@link #LOG_MARKER} starts neither a TLS record nor an
- * HTTP request. Such a connection moves to the log's event loop, so sharing the port adds no latency to the log. All
- * other connections are copied to the second server, after a header that names the peer. TLS is not terminated here.
+ * <p>The first byte of a connection selects its destination. {@link #LOG_MARKER} cannot start a TLS record or an HTTP
+ * request. A connection that starts with this marker moves to the log's event loop, so sharing the port adds no latency
+ * to the log. All other connections are copied to the second server, after a header that names the peer. TLS is not
+ * terminated here.
  *
  * @see <a href="https://www.haproxy.org/download/2.8/doc/proxy-protocol.txt">The PROXY protocol, version 1</a>
  */
@@ -124,8 +125,8 @@ public final class SharedPort implements AutoCloseable {
         }
     }
 
-    private void forwardToSecondServer(Channel peer, int first) {
-        String header = proxyHeader(peer) + (char) first;
+    private void forwardToSecondServer(Channel peer, int firstByte) {
+        String header = proxyHeader(peer) + (char) firstByte;
         ChannelFuture connecting = new Bootstrap()
                 .group(peer.eventLoop())
                 .channel(LogEventLoop.clientChannel())
@@ -195,7 +196,7 @@ public final class SharedPort implements AutoCloseable {
     private final class FirstByteHandler extends SimpleChannelInboundHandler<ByteBuf> {
         private final ReadSizeLimiter readSize;
         private @Nullable ScheduledFuture<?> timeout;
-        private int first = -1;
+        private int firstByte = -1;
 
         FirstByteHandler(ReadSizeLimiter readSize) {
             this.readSize = readSize;
@@ -209,12 +210,12 @@ public final class SharedPort implements AutoCloseable {
 
         @Override
         protected void channelRead0(ChannelHandlerContext context, ByteBuf octet) {
-            first = octet.readUnsignedByte();
+            firstByte = octet.readUnsignedByte();
         }
 
         @Override
         public void channelReadComplete(ChannelHandlerContext context) {
-            if (first < 0) {
+            if (firstByte < 0) {
                 context.read();
                 return;
             }
@@ -222,10 +223,10 @@ public final class SharedPort implements AutoCloseable {
             Channel channel = context.channel();
             readSize.widen();
             channel.pipeline().remove(this);
-            if (first == LOG_MARKER) {
+            if (firstByte == LOG_MARKER) {
                 moveToLog(channel);
             } else {
-                forwardToSecondServer(channel, first);
+                forwardToSecondServer(channel, firstByte);
             }
         }
 
@@ -237,26 +238,26 @@ public final class SharedPort implements AutoCloseable {
 
     /** Copies one direction of a connection, and reads only while the receiver keeps up. Event loop only. */
     private static final class Pipe extends ChannelInboundHandlerAdapter {
-        private final Channel other;
+        private final Channel pairedChannel;
 
-        Pipe(Channel other) {
-            this.other = other;
+        Pipe(Channel pairedChannel) {
+            this.pairedChannel = pairedChannel;
         }
 
         @Override
         public void channelRead(ChannelHandlerContext context, Object bytes) {
-            other.writeAndFlush(bytes);
-            context.channel().config().setAutoRead(other.isWritable());
+            pairedChannel.writeAndFlush(bytes);
+            context.channel().config().setAutoRead(pairedChannel.isWritable());
         }
 
         @Override
         public void channelWritabilityChanged(ChannelHandlerContext context) {
-            other.config().setAutoRead(context.channel().isWritable());
+            pairedChannel.config().setAutoRead(context.channel().isWritable());
         }
 
         @Override
         public void channelInactive(ChannelHandlerContext context) {
-            other.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+            pairedChannel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
         }
 
         @Override

@@ -38,14 +38,14 @@ class RecordingListener implements LogListener {
     }
 
     @Override
-    public synchronized void onSnapshot(Position position, ByteBuffer marker, long firstIndex) {
+    public synchronized void onSnapshot(Position position, ByteBuffer snapshot, long firstIndex) {
         lastIndex = position.index();
         entries.clear();
-        String text = StandardCharsets.UTF_8.decode(marker).toString();
+        String text = StandardCharsets.UTF_8.decode(snapshot).toString();
         if (!text.isEmpty()) {
             entries.addAll(List.of(text.split("\n", -1)));
         }
-        events.add("marker " + position.index() + " first " + firstIndex);
+        events.add("snapshot " + position.index() + " first " + firstIndex);
     }
 
     @Override

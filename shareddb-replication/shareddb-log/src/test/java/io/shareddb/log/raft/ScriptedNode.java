@@ -56,7 +56,7 @@ final class ScriptedNode {
     private Transport transport;
     private RaftReplicatedLog log;
 
-    /** Starts the log with the given initial voters. It is a learner if they do not include {@code n1}. */
+    /** Starts the log with the given initial voters. If they do not include {@code n1}, that node is a learner. */
     ScriptedNode(NodeId... voters) {
         settings = LogSettings.of("scripted", N1, List.of(voters))
                 .withSegmentBytes(1 << 16)
@@ -189,7 +189,10 @@ final class ScriptedNode {
         receive(follower, frame -> codec.write(frame, response, lastIndex));
     }
 
-    /** Delivers the vote request of a candidate with an empty log. Only a leadership transfer is not sticky. */
+    /**
+     * Delivers the vote request of a candidate with an empty log. A sticky request is rejected while the current leader
+     * is alive; only a leadership transfer sends a non-sticky one.
+     */
     void receiveVoteRequest(NodeId candidate, int term, boolean sticky) {
         receive(candidate, frame -> frame.writeByte(4)
                 .writeInt(term)
@@ -202,7 +205,7 @@ final class ScriptedNode {
         receive(voter, frame -> frame.writeByte(7).writeInt(term).writeBoolean(true));
     }
 
-    /** Delivers the request of a leader with an empty log to take over its leadership. */
+    /** Delivers a leadership transfer request from a leader whose log is empty. */
     void receiveTakeOver(NodeId leader, int term) {
         receive(leader, frame -> frame.writeByte(8).writeInt(term).writeInt(0).writeLong(0));
     }

@@ -97,7 +97,7 @@ class TcpClusterTest {
             append(cluster.leader(), "last");
             expected.add("last");
             awaitEntries(cluster, expected);
-            assertThat(restarted.listener().events().get(0)).isEqualTo("marker 40 first 1");
+            assertThat(restarted.listener().events().get(0)).isEqualTo("snapshot 40 first 1");
             assertThat(restarted.listener().events()).noneMatch(event -> event.startsWith("gap"));
         }
     }

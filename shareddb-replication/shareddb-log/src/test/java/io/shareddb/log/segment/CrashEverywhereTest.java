@@ -40,7 +40,7 @@ class CrashEverywhereTest {
 
     private static void runWorkload(Disk disk, ExpectedState expected) throws IOException {
         TermStore terms = TermStore.open(disk);
-        SnapshotMetadataStore markers = SnapshotMetadataStore.open(disk);
+        SnapshotMetadataStore snapshots = SnapshotMetadataStore.open(disk);
         saveTerm(terms, expected, 1);
         SegmentLog log =
                 SegmentLog.open(disk, SEGMENT_BYTES, Runnable::run, Position.START, false, (entry, location) -> {});
@@ -48,7 +48,7 @@ class CrashEverywhereTest {
         sync(log, expected);
         append(log, expected, 1, 5);
         sync(log, expected);
-        saveSnapshot(log, markers, expected, 8);
+        saveSnapshot(log, snapshots, expected, 8);
         append(log, expected, 1, 3);
         saveTerm(terms, expected, 2);
         truncate(log, expected, 10);
@@ -60,7 +60,7 @@ class CrashEverywhereTest {
         saveTerm(terms, expected, 3);
         append(log, expected, 3, 12);
         sync(log, expected);
-        saveSnapshot(log, markers, expected, 20);
+        saveSnapshot(log, snapshots, expected, 20);
         log.deleteUpTo(8);
         append(log, expected, 3, 1);
         sync(log, expected);
@@ -98,10 +98,10 @@ class CrashEverywhereTest {
         expected.truncatingTo = -1;
     }
 
-    private static void saveSnapshot(SegmentLog log, SnapshotMetadataStore markers, ExpectedState expected, long index)
-            throws IOException {
+    private static void saveSnapshot(
+            SegmentLog log, SnapshotMetadataStore snapshots, ExpectedState expected, long index) throws IOException {
         expected.nextSnapshotIndex = index;
-        markers.save(new SnapshotMetadataStore.StoredSnapshot(
+        snapshots.save(new SnapshotMetadataStore.StoredSnapshot(
                 new Position(readRecord(log, index).term(), index),
                 false,
                 0,
@@ -113,7 +113,7 @@ class CrashEverywhereTest {
 
     @Test
     void recoveryKeepsSyncedRecordsAndInventsNone() throws Exception {
-        MemoryDisk healthyDisk = new MemoryDisk("whole");
+        MemoryDisk healthyDisk = new MemoryDisk("healthy");
         runWorkload(healthyDisk, new ExpectedState());
         long operations = healthyDisk.operations();
         assertThat(operations).isGreaterThan(40);
@@ -153,12 +153,12 @@ class CrashEverywhereTest {
     private static void check(MemoryDisk disk, ExpectedState expected, String description) throws IOException {
         long term = TermStore.open(disk).state().map(TermStore.State::term).orElse(0L);
         assertThat(term).as(description).isIn(expected.term, expected.nextTerm);
-        Optional<SnapshotMetadataStore.StoredSnapshot> marker =
+        Optional<SnapshotMetadataStore.StoredSnapshot> snapshot =
                 SnapshotMetadataStore.open(disk).metadata();
-        long markerIndex = marker.map(m -> m.position().index()).orElse(0L);
-        assertThat(markerIndex).as(description).isIn(expected.snapshotIndex, expected.nextSnapshotIndex);
+        long recoveredSnapshotIndex = snapshot.map(m -> m.position().index()).orElse(0L);
+        assertThat(recoveredSnapshotIndex).as(description).isIn(expected.snapshotIndex, expected.nextSnapshotIndex);
         Position base =
-                marker.map(SnapshotMetadataStore.StoredSnapshot::position).orElse(Position.START);
+                snapshot.map(SnapshotMetadataStore.StoredSnapshot::position).orElse(Position.START);
         SegmentLog log = SegmentLog.open(disk, SEGMENT_BYTES, Runnable::run, base, false, (entry, location) -> {});
         int minLastIndex = expected.truncatingTo < 0
                 ? expected.durableCount

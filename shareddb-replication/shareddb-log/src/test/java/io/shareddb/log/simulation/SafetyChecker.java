@@ -24,9 +24,9 @@ final class SafetyChecker {
     private final Map<Long, NodeId> leaders = new HashMap<>();
     private final Map<String, Long> indexes = new HashMap<>();
     private final Map<String, Position> acknowledged = new HashMap<>();
-    private final Set<String> refused = new HashSet<>();
+    private final Set<String> rejected = new HashSet<>();
     private final Map<Long, Members> members = new HashMap<>();
-    private long lastAcknowledged;
+    private long lastAcknowledgedIndex;
 
     void recordLeader(long term, NodeId leader) {
         NodeId previous = leaders.putIfAbsent(term, leader);
@@ -50,7 +50,7 @@ final class SafetyChecker {
             return;
         }
         check(
-                !refused.contains(text),
+                !rejected.contains(text),
                 () -> text + " was rejected as not appended, but was committed as entry " + position.index());
         check(
                 offset == 0 || entries.get(offset - 1).term() <= position.term(),
@@ -74,7 +74,7 @@ final class SafetyChecker {
                         + node);
     }
 
-    /** Returns the number of membership changes that were observed as committed. */
+    /** Returns the number of memberships that were observed as committed, including the initial one. */
     int membershipCount() {
         return members.size();
     }
@@ -85,16 +85,16 @@ final class SafetyChecker {
                         && entries.get((int) position.index() - 1).equals(new Committed(position.term(), text)),
                 () -> text + " was acknowledged at " + position + " before it was delivered there");
         acknowledged.put(text, position);
-        lastAcknowledged = Math.max(lastAcknowledged, position.index());
+        lastAcknowledgedIndex = Math.max(lastAcknowledgedIndex, position.index());
     }
 
     void recordRejected(String text) {
         check(!indexes.containsKey(text), () -> text + " is committed, but was rejected as not appended");
-        refused.add(text);
+        rejected.add(text);
     }
 
-    long lastAcknowledged() {
-        return lastAcknowledged;
+    long lastAcknowledgedIndex() {
+        return lastAcknowledgedIndex;
     }
 
     long lastIndex() {

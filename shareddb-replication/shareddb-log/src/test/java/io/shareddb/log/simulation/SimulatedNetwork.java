@@ -18,7 +18,7 @@ public final class SimulatedNetwork {
     private final VirtualTime time;
     private final Random random;
     private final Map<NodeId, SimulatedTransport> nodes = new HashMap<>();
-    private final Set<Link> cut = new LinkedHashSet<>();
+    private final Set<Link> cutLinks = new LinkedHashSet<>();
     private double lossRate;
     private double duplicationRate;
     private double delayRate;
@@ -40,7 +40,7 @@ public final class SimulatedNetwork {
     }
 
     public void cut(NodeId from, NodeId to) {
-        cut.add(new Link(from, to));
+        cutLinks.add(new Link(from, to));
     }
 
     public void isolate(NodeId id, List<NodeId> others) {
@@ -53,11 +53,11 @@ public final class SimulatedNetwork {
     }
 
     public void heal() {
-        cut.clear();
+        cutLinks.clear();
     }
 
     void send(NodeId from, NodeId to, byte[] bytes) {
-        if (cut.contains(new Link(from, to)) || random.nextDouble() < lossRate) {
+        if (cutLinks.contains(new Link(from, to)) || random.nextDouble() < lossRate) {
             return;
         }
         deliver(from, to, bytes);
@@ -77,7 +77,7 @@ public final class SimulatedNetwork {
 
     /** Returns whether the link from one node to the other is cut. */
     public boolean isCut(NodeId from, NodeId to) {
-        return cut.contains(new Link(from, to));
+        return cutLinks.contains(new Link(from, to));
     }
 
     /**

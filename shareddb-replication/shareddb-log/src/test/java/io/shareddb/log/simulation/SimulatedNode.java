@@ -185,7 +185,7 @@ final class SimulatedNode implements LogListener {
     }
 
     void readBarrier() {
-        long acknowledged = checker.lastAcknowledged();
+        long acknowledged = checker.lastAcknowledgedIndex();
         var unused = log().readBarrier()
                 .whenComplete((index, failure) -> SafetyChecker.check(
                         index == null || index >= acknowledged,
@@ -217,12 +217,14 @@ final class SimulatedNode implements LogListener {
     }
 
     @Override
-    public void onSnapshot(Position position, ByteBuffer marker, long firstIndex) {
-        long index = marker.getLong();
-        SafetyChecker.check(index == position.index(), () -> id + " got the marker of " + index + " for " + position);
-        long hash = marker.getLong();
-        SafetyChecker.check(hash == checker.hash(index), () -> id + " got a wrong marker at " + position);
-        SafetyChecker.check(lastIndex == 0, () -> id + " got a marker while running");
+    public void onSnapshot(Position position, ByteBuffer snapshot, long firstIndex) {
+        long index = snapshot.getLong();
+        SafetyChecker.check(
+                index == position.index(), () -> id + " received the snapshot of entry " + index + " for " + position);
+        long hash = snapshot.getLong();
+        SafetyChecker.check(
+                hash == checker.hash(index), () -> id + " received a snapshot with a wrong hash at " + position);
+        SafetyChecker.check(lastIndex == 0, () -> id + " received a snapshot while running");
         lastIndex = index;
     }
 

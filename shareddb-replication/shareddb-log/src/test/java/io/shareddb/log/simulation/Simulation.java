@@ -33,7 +33,7 @@ final class Simulation {
     private final int snapshotEvery;
     private final int segmentBytes;
     private final boolean changesMembership;
-    private boolean peace;
+    private boolean faultsStopped;
     private int appends;
     private int crashes;
 
@@ -91,7 +91,7 @@ final class Simulation {
         return checker.acknowledgedCount();
     }
 
-    /** Returns the number of membership changes that were observed as committed. */
+    /** Returns the number of memberships that were observed as committed, including the initial one. */
     int memberChanges() {
         return checker.membershipCount();
     }
@@ -121,7 +121,7 @@ final class Simulation {
     }
 
     private void append() {
-        if (peace) {
+        if (faultsStopped) {
             return;
         }
         List<SimulatedNode> leaders = nodes.stream()
@@ -141,7 +141,7 @@ final class Simulation {
     }
 
     private void injectFault() {
-        if (peace) {
+        if (faultsStopped) {
             return;
         }
         SimulatedNode node = nodes.get(random.nextInt(nodes.size()));
@@ -178,7 +178,7 @@ final class Simulation {
 
     /** Asks a node that believes it is the leader to add, promote or remove a member. */
     private void changeMembership() {
-        if (peace) {
+        if (faultsStopped) {
             return;
         }
         time.after(random.nextInt(800) * MILLIS, this::changeMembership);
@@ -252,7 +252,7 @@ final class Simulation {
 
     /** Stops injecting faults. Within a minute, a leader must commit a final entry and all members must deliver it. */
     private void awaitConvergence() {
-        peace = true;
+        faultsStopped = true;
         network.heal();
         network.setFaultRates(0, 0, 0);
         nodes.forEach(node -> node.disk().failAfter(Integer.MAX_VALUE, 0));
@@ -294,7 +294,7 @@ final class Simulation {
     }
 
     private String describe() {
-        StringBuilder text = new StringBuilder("truth " + checker.lastIndex() + ", crashes " + crashes);
+        StringBuilder text = new StringBuilder("committed " + checker.lastIndex() + ", crashes " + crashes);
         for (SimulatedNode node : nodes) {
             text.append("; ")
                     .append(node.id())

@@ -158,10 +158,10 @@ class NodeTlsTest {
         List<NodeTls> first = List.of(node("b", "old", "new"));
         List<NodeTls> second = List.of(node("c", "new", "old"));
         List<NodeTls> third = List.of(node("d", "new"));
-        for (List<List<NodeTls>> together :
+        for (List<List<NodeTls>> adjacentSteps :
                 List.of(List.of(before, first), List.of(first, second), List.of(second, third))) {
             List<NodeTls> nodes = new ArrayList<>();
-            together.forEach(nodes::addAll);
+            adjacentSteps.forEach(nodes::addAll);
             for (NodeTls client : nodes) {
                 for (NodeTls server : nodes) {
                     assertThat(connect(client, server).succeeded()).isTrue();
@@ -245,11 +245,11 @@ class NodeTlsTest {
     void expiredCertificateIsRejectedLocallyAndByPeers() throws Exception {
         TestAuthority authority = new TestAuthority("Example CA", directory);
         TestAuthority.Files expired = authority.files("db2", Duration.ofDays(-1));
-        PeerTrust others = new PeerTrust(Set.of(
+        PeerTrust peerTrust = new PeerTrust(Set.of(
                 new TrustAnchor(PemFiles.readCertificates(expired.authority()).get(0), null)));
         X509Certificate[] chain =
                 PemFiles.readCertificates(expired.certificate()).toArray(new X509Certificate[0]);
-        assertThatThrownBy(() -> others.checkServerTrusted(chain, ""))
+        assertThatThrownBy(() -> peerTrust.checkServerTrusted(chain, ""))
                 .hasMessageContaining("its certificate (CN=db2 of CN=Example CA) expired at");
         assertThatThrownBy(() -> authority.node("db1", Duration.ofDays(-1)))
                 .isInstanceOf(IOException.class)

@@ -167,18 +167,18 @@ class NettyLogTransportTest {
 
     @Test
     void nodesCommunicateDuringSecretRotation() throws Exception {
-        Node old = start(
+        Node onOldSecret = start(
                 "a", "test", Optional.of(NodeTls.ofSecret("a", bytes("old secret"), Optional.of(bytes("new secret")))));
-        Node changed = start(
+        Node onNewSecret = start(
                 "b", "test", Optional.of(NodeTls.ofSecret("b", bytes("new secret"), Optional.of(bytes("old secret")))));
         Node rotated = start("c", "test", "new secret");
-        old.send(changed.id(), "one");
-        assertThat(changed.next()).isEqualTo("a: one");
-        changed.send(old.id(), "two");
-        assertThat(old.next()).isEqualTo("b: two");
-        rotated.send(changed.id(), "three");
-        assertThat(changed.next()).isEqualTo("c: three");
-        changed.send(rotated.id(), "four");
+        onOldSecret.send(onNewSecret.id(), "one");
+        assertThat(onNewSecret.next()).isEqualTo("a: one");
+        onNewSecret.send(onOldSecret.id(), "two");
+        assertThat(onOldSecret.next()).isEqualTo("b: two");
+        rotated.send(onNewSecret.id(), "three");
+        assertThat(onNewSecret.next()).isEqualTo("c: three");
+        onNewSecret.send(rotated.id(), "four");
         assertThat(rotated.next()).isEqualTo("b: four");
     }
 
@@ -284,8 +284,8 @@ class NettyLogTransportTest {
     }
 
     /**
-     * Waits for the server to close the socket. It does so immediately for an oversized length, and otherwise after the
-     * handshake timeout.
+     * Waits for the server to close the socket. The server does so immediately for an oversized length, and otherwise
+     * after the handshake timeout.
      */
     private static boolean isClosed(Socket socket) {
         try (InputStream in = socket.getInputStream()) {

@@ -189,7 +189,7 @@ final class ChaosRun {
         if (!machines.supports(fault.kind())) {
             return;
         }
-        Random random = new Random(fault.salt());
+        Random random = new Random(fault.seed());
         if (fault.kind().destroysLog()) {
             awaitRecovery(machines, history);
         }
@@ -210,7 +210,7 @@ final class ChaosRun {
             healing =
                     new FaultInjector(machines, EngineUnderTest.isMySql()).inject(fault.kind(), node, random, database);
             if (hasDuration(fault.kind())) {
-                pause(fault.hold());
+                pause(fault.duration());
             }
         } catch (SQLException | IOException e) {
             history.recordEvent("skipped", fault + ": " + e);
@@ -316,7 +316,7 @@ final class ChaosRun {
                     Statement statement = connection.createStatement()) {
                 statement.execute("DROP DATABASE " + database);
             } catch (SQLException e) {
-                log.info("{} stays: {}", database, e.getMessage());
+                log.info("cannot drop database {}: {}", database, e.getMessage());
             }
         }
     }

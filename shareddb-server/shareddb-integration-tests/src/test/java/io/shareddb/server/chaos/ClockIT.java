@@ -20,7 +20,7 @@ class ClockIT {
     @Test
     void processClockCanBeShiftedAndRestored() throws Exception {
         Optional<NodeClock> created = NodeClock.of(directory.resolve("clock"));
-        assertThat(created).as("a C compiler is there").isPresent();
+        assertThat(created).as("the clock library, which requires a C compiler").isPresent();
         NodeClock clock = created.get();
         clock.setOffset(-86_400);
         assertThat(secondsBehind(clock)).isBetween(86_390L, 86_410L);

@@ -13,7 +13,7 @@ final class DdlWorkload implements Workload {
     private final History history;
     private final AtomicInteger sequence = new AtomicInteger();
     private final Map<String, Boolean> expected =
-            new ConcurrentHashMap<>(); // This contains only tables whose existence or absence is certain.
+            new ConcurrentHashMap<>(); // Whether each table must exist. Omits tables with an unknown outcome.
 
     DdlWorkload(History history) {
         this.history = history;
@@ -57,6 +57,8 @@ final class DdlWorkload implements Workload {
     /**
      * Executes a statement and records its outcome.
      *
+     * @param table the table that the statement creates or drops, or empty for any other statement
+     * @param exists whether {@code table} exists after the statement has succeeded
      * @return false if the statement failed
      */
     private boolean execute(int node, Statement statement, String sql, String table, boolean exists) {

@@ -7,14 +7,19 @@ import java.time.Duration;
  *
  * @param number its position in the schedule, from 1
  * @param leader whether it targets the current leader rather than a follower
- * @param hold its duration, if this kind of fault has one
- * @param awaitRecovery whether the cluster may recover before the next fault, which otherwise starts after
- *     {@code pause}
+ * @param duration how long the fault lasts, for kinds of fault that are not instantaneous
+ * @param awaitRecovery whether the run waits for the cluster to recover before the next fault
  * @param pause the time until the next fault
- * @param salt the seed for random choices during the injection
+ * @param seed the seed for random choices during the injection
  */
 record Fault(
-        int number, FaultKind kind, boolean leader, Duration hold, boolean awaitRecovery, Duration pause, long salt) {
+        int number,
+        FaultKind kind,
+        boolean leader,
+        Duration duration,
+        boolean awaitRecovery,
+        Duration pause,
+        long seed) {
     /** Returns the name of the group in which the report compares similar faults. */
     String group() {
         boolean omitRole = !kind.keepsQuorum() || kind == FaultKind.TRANSFER || kind.followersOnly();
@@ -23,7 +28,7 @@ record Fault(
 
     @Override
     public String toString() {
-        return "#" + number + " " + group() + " for " + hold.toMillis() + " ms"
+        return "#" + number + " " + group() + " for " + duration.toMillis() + " ms"
                 + (awaitRecovery ? "" : ", next fault after " + pause.toMillis() + " ms");
     }
 }

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 final class FaultInjector {
     private static final Logger log = LoggerFactory.getLogger(FaultInjector.class);
     private static final Duration HEAL_TIMEOUT = Duration.ofSeconds(30);
-    private static final int REPETITIONS = 5;
+    private static final int FATAL_STATEMENT_REPETITIONS = 5;
     private static final int TWO_DAYS_SECONDS = 2 * 24 * 3600;
 
     private final Machines machines;
@@ -178,7 +178,7 @@ final class FaultInjector {
         String suffix = random.nextBoolean() ? "" : " FOR UPDATE"; // A locking read runs on the leader.
         Thread client = new Thread(
                 () -> {
-                    for (int i = 0; i < REPETITIONS; i++) {
+                    for (int i = 0; i < FATAL_STATEMENT_REPETITIONS; i++) {
                         try (Connection connection = cluster.node(node).connect("", "");
                                 Statement statement = connection.createStatement()) {
                             statement.execute(firstStatement);
@@ -197,7 +197,10 @@ final class FaultInjector {
         };
     }
 
-    /** Freezes the processes first, so that none of them sees an I/O error or writes after the cut. */
+    /**
+     * Simulates a power loss on {@code count} nodes. Suspends their processes first, so that none of them sees an I/O
+     * error or writes after the power loss.
+     */
     private void cutPower(int first, int count) throws IOException {
         List<TestNode> nodes = IntStream.range(first, first + count)
                 .mapToObj(index -> cluster.node(index % cluster.nodes().size()))

@@ -21,13 +21,13 @@ final class FaultSchedule {
     Fault next() {
         FaultKind kind = kinds.get(random.nextInt(kinds.size()));
         boolean targetsLeader = random.nextDouble() < LEADER_PROBABILITY && !kind.followersOnly();
-        Duration hold = Duration.ofMillis(random.nextInt(4) == 0 ? between(200, 1_500) : between(1_500, 10_000));
+        Duration duration = Duration.ofMillis(random.nextInt(4) == 0 ? between(200, 1_500) : between(1_500, 10_000));
         boolean awaitRecovery = random.nextDouble() < AWAIT_RECOVERY_PROBABILITY;
         return new Fault(
                 ++faultCount,
                 kind,
                 targetsLeader,
-                hold,
+                duration,
                 awaitRecovery,
                 Duration.ofMillis(between(100, 3_000)),
                 random.nextLong());

@@ -26,7 +26,7 @@ final class History implements AutoCloseable {
     private final long startNanos = System.nanoTime();
     private final Path file;
     private final BufferedWriter out; // Guarded by this.
-    private final List<Long> acknowledged = new ArrayList<>(); // The commit times, in order. Guarded by this.
+    private final List<Long> commitTimesMillis = new ArrayList<>(); // Guarded by this.
     private final Map<String, Map<Outcome, Long>> outcomes = new TreeMap<>(); // Guarded by this.
     private final Map<String, Long> errors = new TreeMap<>(); // Guarded by this.
     private final List<String> violations = new ArrayList<>(); // Guarded by this.
@@ -82,7 +82,7 @@ final class History implements AutoCloseable {
             }
             synchronized (History.this) {
                 if (outcome == Outcome.COMMITTED) {
-                    acknowledged.add(now);
+                    commitTimesMillis.add(now);
                 } else {
                     errors.merge(outcome + " " + normalizeError(error), 1L, Long::sum);
                 }
@@ -143,13 +143,13 @@ final class History implements AutoCloseable {
      * #elapsedMillis}.
      */
     synchronized Duration longestOutage(long fromMillis, long toMillis) {
-        int first = acknowledged.size();
-        while (first > 0 && acknowledged.get(first - 1) >= fromMillis) {
+        int first = commitTimesMillis.size();
+        while (first > 0 && commitTimesMillis.get(first - 1) >= fromMillis) {
             first--;
         }
         long last = fromMillis;
         long longest = 0;
-        for (long commitMillis : acknowledged.subList(first, acknowledged.size())) {
+        for (long commitMillis : commitTimesMillis.subList(first, commitTimesMillis.size())) {
             if (commitMillis <= toMillis) {
                 longest = Math.max(longest, commitMillis - last);
                 last = commitMillis;

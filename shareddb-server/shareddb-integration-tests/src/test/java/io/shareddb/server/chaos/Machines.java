@@ -37,7 +37,7 @@ final class Machines implements AutoCloseable {
     /**
      * Prepares the nodes of {@code cluster}, which must not have started, and takes ownership of the cluster.
      *
-     * @param kinds the planned faults; {@link #supports} returns which of them this host supports
+     * @param kinds the planned faults; use {@link #supports} to find out which of them this host can inject
      */
     Machines(TestCluster cluster, List<FaultKind> kinds) throws IOException, InterruptedException {
         this.cluster = cluster;

@@ -121,9 +121,9 @@ final class Network implements AutoCloseable {
     private void connect(Channel accepted, int from, int to, int port) {
         Direction outbound = directions[from][to];
         Direction inbound = directions[to][from];
-        Direction cut = outbound.cut ? outbound : inbound;
-        if (cut.cut) {
-            cut.pendingConnects.add(() -> connect(accepted, from, to, port));
+        Direction blocking = outbound.cut ? outbound : inbound;
+        if (blocking.cut) {
+            blocking.pendingConnects.add(() -> connect(accepted, from, to, port));
             return;
         }
         Bootstrap bootstrap = new Bootstrap()

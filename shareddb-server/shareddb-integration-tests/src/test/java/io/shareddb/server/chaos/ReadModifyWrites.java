@@ -67,7 +67,7 @@ final class ReadModifyWrites implements Workload {
         public boolean step() {
             int counter = ThreadLocalRandom.current().nextInt(COUNTERS);
             boolean useLock = ThreadLocalRandom.current().nextBoolean();
-            History.Attempt attempt = history.begin(name(), node, (useLock ? "lock " : "look ") + counter);
+            History.Attempt attempt = history.begin(name(), node, (useLock ? "locking " : "optimistic ") + counter);
             boolean commitSent = false;
             try {
                 connection.setAutoCommit(!useLock);
@@ -83,7 +83,8 @@ final class ReadModifyWrites implements Workload {
                     committedIncrements.incrementAndGet(counter);
                     lastSeenVersions[counter] = found[1] + 1;
                 } else if (useLock) {
-                    history.recordViolation("modify: node " + node + " changed counter " + counter + " under a lock");
+                    history.recordViolation(
+                            "modify: node " + node + " let another session change locked counter " + counter);
                 }
             } catch (SQLException e) {
                 if (attempt.failed(e, commitSent) == Outcome.UNKNOWN) {

@@ -62,7 +62,7 @@ final class Report {
         return List.copyOf(violations);
     }
 
-    /** Returns the smallest value that at least the fraction {@code fraction} of the values do not exceed. */
+    /** Returns the nearest-rank percentile, for example the median if {@code fraction} is 0.5. */
     static long percentile(List<Long> values, double fraction) {
         List<Long> sorted = new ArrayList<>(values);
         Collections.sort(sorted);

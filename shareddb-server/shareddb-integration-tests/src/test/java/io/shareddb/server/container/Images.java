@@ -47,17 +47,17 @@ final class Images {
     }
 
     /**
-     * Returns {@code stock} if the daemon has that image. Otherwise builds an imitation from Debian's MariaDB or from
-     * the {@code mysqld} on the {@code PATH}, and returns its name.
+     * Returns {@code stockImage} if the Docker daemon has that image. Otherwise builds an imitation from Debian's
+     * MariaDB or from the {@code mysqld} on the {@code PATH}, and returns its name.
      *
      * @param context an empty directory for the build
      */
-    static String engine(String stock, Path context) throws IOException, InterruptedException {
-        if (Shell.ROOT.succeeds("docker image inspect " + stock)) {
-            return stock;
+    static String engine(String stockImage, Path context) throws IOException, InterruptedException {
+        if (Shell.ROOT.succeeds("docker image inspect " + stockImage)) {
+            return stockImage;
         }
-        String product = stock.substring(0, stock.indexOf(':'));
-        log.info("The daemon does not have {}, so the test uses an imitation.", stock);
+        String product = stockImage.substring(0, stockImage.indexOf(':'));
+        log.info("The daemon does not have {}, so the test uses an imitation.", stockImage);
         Path files = Path.of("src/test/resources/stock-engine").toAbsolutePath();
         Shell shell = new Shell(context, Map.of("FILES", files.toString()));
         shell.run("mkdir root; cp \"$FILES/Dockerfile\" .; cp \"$FILES/entrypoint\" root");

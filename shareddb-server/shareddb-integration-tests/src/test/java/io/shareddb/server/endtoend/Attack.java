@@ -22,7 +22,9 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
 
-/** The behaviours of hostile clients. Each attack ignores the node's responses and finally closes its connections. */
+/**
+ * The behaviours of hostile clients. Each attack ignores the node's responses and closes its connections when it ends.
+ */
 enum Attack {
     GARBAGE_ON_ANY_PORT {
         @Override
@@ -33,7 +35,7 @@ enum Attack {
             }
         }
     },
-    HANG_UP_DURING_THE_LOGIN {
+    DISCONNECT_DURING_LOGIN {
         @Override
         void run(TestNode node, Random random) throws IOException {
             for (int i = 0; i < 20; i++) {
@@ -116,7 +118,7 @@ enum Attack {
             }
         }
     },
-    READS_OF_THE_FUTURE {
+    READS_AWAITING_AN_UNREACHABLE_SEQ {
         @Override
         void run(TestNode node, Random random) throws IOException {
             withClients(node, 10, client -> {

@@ -78,7 +78,7 @@ class BackupIT {
 
     @Test
     void deletedRowsAreRestoredUnderLoadAndTheRestoreIsUndone() throws Exception {
-        createNumbers("shop");
+        createDatabaseWithRows("shop");
         try (RowWriters writers = RowWriters.start(cluster, "during_restore", 2)) {
             JsonNode backup = backups.run("/v1/backups", "{'verify':true}");
             assertThat(backup.path("node").asText())
@@ -211,7 +211,7 @@ class BackupIT {
 
     @Test
     void unusualTablesAreBackedUpAndThePreviewReportsObstacles() throws Exception {
-        createNumbers("odd");
+        createDatabaseWithRows("odd");
         execute(
                 "CREATE TABLE plain (id INT, b VARBINARY(4) DEFAULT 0xff00275c) ENGINE=MyISAM",
                 "INSERT INTO plain (id) VALUES (1)",
@@ -245,7 +245,7 @@ class BackupIT {
 
     @Test
     void triggerCreatedWhileARestoreWaitsAbortsTheRestore() throws Exception {
-        createNumbers("raced");
+        createDatabaseWithRows("raced");
         String seq = currentSeq();
         execute("TRUNCATE t", "LOCK TABLES t WRITE");
         ApiClient.Response started =
@@ -257,7 +257,7 @@ class BackupIT {
 
     @Test
     void pastStateIsQueriedAndBranchedWithoutChangingTheCluster() throws Exception {
-        createNumbers("past");
+        createDatabaseWithRows("past");
         String seq = currentSeq();
         execute("DELETE FROM t");
         cluster.awaitHealthy();
@@ -291,7 +291,7 @@ class BackupIT {
 
     @Test
     void uploadedDumpReplacesOnlyItsOwnTables() throws Exception {
-        createNumbers("uploaded");
+        createDatabaseWithRows("uploaded");
         String form = "--x\r\nContent-Disposition: form-data; name=\"sqlFile\"; filename=\"old.sql\"\r\n\r\n" + """
             CREATE USER intruder;
             /*!40000 SET GLOBAL max_connections = 1 */;
@@ -339,7 +339,7 @@ class BackupIT {
 
     @Test
     void damagedBackupIsSkippedAndFailsVerification() throws Exception {
-        createNumbers("damaged");
+        createDatabaseWithRows("damaged");
         JsonNode backup = backups.run("/v1/backups", "{'node':'node1'}");
         Path file = cluster.node(0).layout().dumps().resolve(backup.path("file").asText());
         Files.write(file, Arrays.copyOf(Files.readAllBytes(file), 300));
@@ -354,7 +354,7 @@ class BackupIT {
     @Test
     @Order(Order.DEFAULT + 1)
     void leaderCrashRollsBackAnUncommittedRestoreAndCompletesACommittedOne() throws Exception {
-        createNumbers("crash");
+        createDatabaseWithRows("crash");
         execute(
                 "CREATE VIEW v AS SELECT 1 AS n",
                 "CREATE TABLE gone (id INT)",
@@ -438,7 +438,7 @@ class BackupIT {
         return outcome.output();
     }
 
-    private void createNumbers(String database) throws SQLException {
+    private void createDatabaseWithRows(String database) throws SQLException {
         execute(
                 "CREATE DATABASE " + database,
                 "USE " + database,

@@ -83,11 +83,11 @@ class BucketIT {
                     .json()
                     .path("warnings")
                     .isEmpty());
-            String later = LocalTime.now(ZoneOffset.UTC)
+            String inTwelveHours = LocalTime.now(ZoneOffset.UTC)
                     .plusHours(12)
                     .truncatedTo(ChronoUnit.MINUTES)
                     .toString();
-            backups.api().send("PUT", "/v1/backups/schedule", "{'at':'" + later + "','verify':false}");
+            backups.api().send("PUT", "/v1/backups/schedule", "{'at':'" + inTwelveHours + "','verify':false}");
             Poll.until("the first backup is created immediately", BackupClient.TIMEOUT, () -> backups.list()
                     .toString()
                     .contains("s3://bucket/prefix/"));

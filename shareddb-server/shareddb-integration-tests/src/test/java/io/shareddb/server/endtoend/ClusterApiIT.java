@@ -133,8 +133,8 @@ class ClusterApiIT {
                 .asBoolean()); // A node learns of its peers' recovery with a short delay.
         assertThat(get(third, "/v1/cluster").path("leader").asText()).isEqualTo(nodeName(leader));
 
-        try (EventCollector listener = new EventCollector(leader, "")) {
-            listener.await("event:status");
+        try (EventCollector events = new EventCollector(leader, "")) {
+            events.await("event:status");
             String idempotentPath = "/v1/cluster/switchover?Idempotency-Key=once";
             Response started = send(third, "POST", idempotentPath, body);
             assertThat(awaitCompletion(leader, started)
@@ -148,8 +148,8 @@ class ClusterApiIT {
                             .status())
                     .as("another request with the same key")
                     .isEqualTo(422);
-            listener.await("\"kind\":\"switchover\"");
-            listener.await(nodeName(successor) + " became the leader (switchover from " + nodeName(leader) + ")");
+            events.await("\"kind\":\"switchover\"");
+            events.await(nodeName(successor) + " became the leader (switchover from " + nodeName(leader) + ")");
         }
         for (TestNode node : cluster.nodes()) {
             JsonNode event = Poll.value(() -> "every node has the event", TIMEOUT, () -> Optional.of(
@@ -225,8 +225,8 @@ class ClusterApiIT {
     @ExpectedLog("was removed from the cluster")
     void addedNodeJoinsAndLeavesAgain() throws Exception {
         int apiNode = cluster.follower().index();
-        String unused = "127.0.0.1:" + FreePorts.allocate(1);
-        assertThat(send(apiNode, "POST", "/v1/nodes", "{\"address\":\"" + unused + "\"}")
+        String unusedAddress = "127.0.0.1:" + FreePorts.allocate(1);
+        assertThat(send(apiNode, "POST", "/v1/nodes", "{\"address\":\"" + unusedAddress + "\"}")
                         .status())
                 .isEqualTo(409);
         TestNode fourth = cluster.addNode()

@@ -62,7 +62,7 @@ class ContainerEngineIT {
                     return true;
                 });
             }
-            Poll.until("all engines hold the same", TIMEOUT, () -> {
+            Poll.until("all engines hold the same data", TIMEOUT, () -> {
                 Map<String, String> content = content(containers.get(0));
                 return content.containsKey("table `d`.`t`")
                         && content.equals(content(containers.get(1)))
@@ -75,8 +75,8 @@ class ContainerEngineIT {
     }
 
     /**
-     * Points {@code node} at its container. The last container is reached through a published port, as from another
-     * machine, so it also needs the address at which it can reach its node.
+     * Points {@code node} at its container. The last container is reached through a published port, as if it ran on
+     * another machine, so its node must also be given a relay address that the container can reach.
      */
     private static void assignEngine(TestNode node, GenericContainer<?> container) {
         if (node.index() < 2) {

@@ -94,12 +94,12 @@ class EmbeddedIT {
                 .isZero();
     }
 
-    private SharedDbNode startNode(String name, int port, int first) throws IOException {
+    private SharedDbNode startNode(String name, int port, int firstNodePort) throws IOException {
         SharedDbNodeBuilder builder = SharedDbNode.builder()
                 .dataDirectory(directory.resolve(name))
                 .password(PASSWORD)
                 .set(Setting.CLUSTER_SECRET, "known to nodes alone")
-                .peers("127.0.0.1:" + (first + 2), "127.0.0.1:" + (first + 6))
+                .peers("127.0.0.1:" + (firstNodePort + 2), "127.0.0.1:" + (firstNodePort + 6))
                 .ports(port, port + 1, port + 2)
                 .set(Setting.INIT_DB_NAME, "first");
         return builder.set(

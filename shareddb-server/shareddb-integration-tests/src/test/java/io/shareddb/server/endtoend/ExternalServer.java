@@ -38,8 +38,8 @@ final class ExternalServer implements AutoCloseable {
             List.of("--log-bin", "--init-rpl-role=SLAVE", "--skip-slave-start", "--read-only=1");
 
     /**
-     * The options that the documentation requires for MySQL. The prefix {@code loose} lets older versions ignore the
-     * option.
+     * The options that the documentation requires for MySQL. The prefix {@code loose} lets older versions ignore an
+     * option that they do not know.
      */
     static final List<String> MYSQL_OPTIONS = List.of("--loose-innodb-native-foreign-keys=ON");
 

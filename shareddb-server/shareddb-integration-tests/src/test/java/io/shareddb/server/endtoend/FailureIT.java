@@ -117,7 +117,7 @@ class FailureIT {
         assertSurvives("engine_hangs", leader -> Processes.suspend(leader.enginePid()));
     }
 
-    /** Every poll of the engine then times out with a failure, and none returns a result. */
+    /** Without an open connection, each of the operator's polls of the engine fails with a timeout. */
     @Test
     void leadersEngineHangsAndItsOperatorHasNoConnectionToIt() throws Exception {
         assertSurvives("engine_hangs_unconnected", leader -> {
@@ -266,7 +266,7 @@ class FailureIT {
             statement.execute("GRANT SELECT (id) ON errant.t TO reader@'%'");
         }
         cluster.awaitHealthy();
-        // This write bypasses the operator: it is not in the Raft log and does not wait for it.
+        // This write bypasses the operator: it is not in the Raft log and does not wait for a quorum.
         try (Connection connection = follower.connectEngine();
                 Statement statement = connection.createStatement()) {
             statement.execute("SET GLOBAL "

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Timeout;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs every {@link Attack} at random against all nodes. Under {@code -Psoak} it takes an hour. */
+/** Runs every {@link Attack} at random against all nodes. Under {@code -Psoak}, the test takes an hour. */
 @OnFeatureCluster
 @Tag(Tags.RANDOM)
 @Tag(Tags.MARIADB)
@@ -100,7 +100,7 @@ class HostileClientsIT {
                 try {
                     attack.run(node, random);
                 } catch (IOException e) {
-                    log.debug("{} ended {}: {}", node, attack, e.toString());
+                    log.debug("{} closed the connection of attack {}: {}", node, attack, e.toString());
                 }
                 node.execute("BEGIN", "SELECT COUNT(*) FROM mysql.user", "COMMIT");
                 count++;
@@ -116,7 +116,7 @@ class HostileClientsIT {
         }
     }
 
-    /** Returns the size of the operator's live heap. Its JVM runs a full garbage collection first. */
+    /** Returns the size of the operator's live heap. The histogram command triggers a full garbage collection first. */
     private static long liveHeapBytes(TestNode node) throws IOException {
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
         Process process = new ProcessBuilder(jcmd, String.valueOf(node.operatorPid()), "GC.class_histogram")

@@ -41,9 +41,9 @@ final class InterruptedCommits {
     private static final Duration ROUND_TIMEOUT = Duration.ofMinutes(10);
 
     private final TestCluster cluster;
-    private final AtomicInteger ids = new AtomicInteger();
+    private final AtomicInteger lastId = new AtomicInteger();
     private final Map<Integer, ReportedOutcome> outcomes = new ConcurrentHashMap<>();
-    private final AtomicInteger unanswered = new AtomicInteger();
+    private final AtomicInteger interruptedCount = new AtomicInteger();
     private final ExecutorService executor = Executors.newCachedThreadPool();
     private volatile boolean stopped;
 
@@ -69,7 +69,7 @@ final class InterruptedCommits {
             for (int client = 0; client < CLIENTS; client++) {
                 Random random = new Random(client);
                 clients.add(executor.submit(() -> {
-                    while (!stopped && unanswered.get() < interruptions) {
+                    while (!stopped && interruptedCount.get() < interruptions) {
                         commitAndDisconnect(random);
                     }
                     return null;
@@ -80,7 +80,8 @@ final class InterruptedCommits {
                 Poll.until(
                         threshold + " interrupted commits",
                         ROUND_TIMEOUT,
-                        () -> unanswered.get() >= threshold || clients.stream().anyMatch(Future::isDone));
+                        () -> interruptedCount.get() >= threshold
+                                || clients.stream().anyMatch(Future::isDone));
                 fault.inject(number);
             }
             for (Future<?> client : clients) {
@@ -95,7 +96,7 @@ final class InterruptedCommits {
     }
 
     private void commitAndDisconnect(Random random) throws Exception {
-        int id = ids.incrementAndGet();
+        int id = lastId.incrementAndGet();
         String token = "";
         boolean acknowledged = false;
         try (Connection connection =
@@ -127,7 +128,7 @@ final class InterruptedCommits {
         if (acknowledged) {
             assertThat(outcome.outcome()).as(token).isEqualTo("committed");
         } else {
-            unanswered.incrementAndGet();
+            interruptedCount.incrementAndGet();
         }
     }
 
@@ -190,6 +191,6 @@ final class InterruptedCommits {
         }
         System.out.printf(
                 "%d outcomes, %d of interrupted commits, %d rolled back%n",
-                outcomes.size(), unanswered.get(), outcomes.size() - present.size());
+                outcomes.size(), interruptedCount.get(), outcomes.size() - present.size());
     }
 }

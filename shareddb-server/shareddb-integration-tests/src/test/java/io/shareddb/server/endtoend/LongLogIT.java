@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that a node that joins a cluster with a long log receives a snapshot instead of the start of the log. */
 class LongLogIT {
-    /** The number of 4 MB rows. Together they exceed the 64 MB up to which a new node receives the whole log. */
+    /** The number of 4 MB rows. Together they exceed 64 MB, the largest log that a new node receives in full. */
     private static final int LARGE_ROWS = 22;
 
     @Test

@@ -8,8 +8,9 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Runs a test class on the shared cluster of processes that has the default leader timeout and a short log. TLS is off,
- * because these tests restart and reseed nodes often. The feature cluster covers restarts and reseeds with TLS.
+ * Runs a test class on the shared multi-process cluster for fault tests, which has the default leader timeout and a
+ * short log retention. TLS is off, because these tests restart and reseed nodes often. The feature cluster covers
+ * restarts and reseeds with TLS.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)

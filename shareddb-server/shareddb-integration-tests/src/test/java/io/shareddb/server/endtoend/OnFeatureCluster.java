@@ -7,7 +7,10 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Runs a test class on the shared cluster of processes whose leader does not time out on a busy machine. */
+/**
+ * Runs a test class on the shared multi-process cluster for feature tests. Its leader timeout is long enough that a
+ * busy machine causes no failover.
+ */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
 @SharedDbTest(mode = NodeMode.PROCESS, settings = "HISTORY_STATEMENTS=true")

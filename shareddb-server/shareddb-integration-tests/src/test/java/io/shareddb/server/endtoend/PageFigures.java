@@ -101,7 +101,10 @@ final class PageFigures implements Callable<Integer> {
         return DriverManager.getConnection(url + "/?sslMode=DISABLED&allowPublicKeyRetrieval=true", "root", password());
     }
 
-    /** Creates the test tables. Most columns are added after the rows, which takes neither time nor space. */
+    /**
+     * Creates the test tables. Most columns are added after the rows have been inserted, because an instant {@code ADD
+     * COLUMN} takes neither time nor space.
+     */
     private void createTables() throws IOException, SQLException {
         try (Connection connection = connect(0);
                 Statement sql = connection.createStatement()) {
@@ -243,7 +246,7 @@ final class PageFigures implements Callable<Integer> {
 
     /**
      * Measures the time from an action in {@code view} until {@code selector} is rendered. The time includes the
-     * overhead of remote control.
+     * overhead of browser automation.
      */
     private void measure(Browser browser, String label, String view, Runnable action, String selector) {
         report(label, () -> {

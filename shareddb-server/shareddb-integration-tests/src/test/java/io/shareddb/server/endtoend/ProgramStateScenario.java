@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Runs routines and triggers in many sessions and then changes the leader. Exactly the sessions that held state must
- * get an error.
+ * Runs routines and triggers in many sessions and then changes the leader. The sessions that held state must get an
+ * error, and all other sessions must not.
  */
 record ProgramStateScenario(TestCluster cluster) {
     private static final int ERROR_STATE_LOST = 1053;

@@ -149,7 +149,7 @@ class RecoveryIT {
         staleNode.start();
         staleNode.await(
                 "remembers that it was left behind",
-                own -> own.path("reason").asText().contains("was left behind"));
+                status -> status.path("reason").asText().contains("was left behind"));
     }
 
     private static void assertReportsLostQuorum(TestNode survivor) throws Exception {

@@ -54,7 +54,7 @@ class RestartOrderIT {
         }
     }
 
-    /** The first round leaves out the former leader, because its log may be the longest. */
+    /** The first round keeps the former leader down, because its log may be the longest. */
     @Test
     void twoOfThreeRestartedNodesAcceptWritesAndTheThirdCatchesUp() throws Exception {
         for (int round = 0; round < Depth.rounds("shareddb.restart.missing", 2, 3); round++) {

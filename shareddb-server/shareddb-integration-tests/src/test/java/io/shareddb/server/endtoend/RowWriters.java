@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * Clients that insert rows through all nodes and record the outcome of each insert. Each row is attempted once,
  * regardless of the outcome. A client that loses its connection continues on the next node.
  *
- * <p>The clients run at full speed while the test waits for them, and briefly afterwards, when the test injects its
- * fault. Otherwise they pause between rows, so that they do not starve a restarting node.
+ * <p>The clients run at full speed while the test waits for acknowledged rows, and for one more second, during which
+ * the test injects its fault. Otherwise they pause between rows, so that they do not starve a restarting node.
  */
 final class RowWriters implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofMillis(100);
@@ -137,7 +137,7 @@ final class RowWriters implements AutoCloseable {
         }
     }
 
-    /** Waits until {@code count} rows have been acknowledged from now on. */
+    /** Waits until {@code count} more rows have been acknowledged. */
     void awaitAcknowledged(int count, Duration timeout) {
         int target = acknowledgedCount() + count;
         Poll.until(() -> target + " rows acknowledged; " + this, timeout, () -> {

@@ -108,7 +108,7 @@ record SelfCheckScenario(TestCluster cluster) {
         assertThat(differences.at("/0/rows/0/versions/" + node + "/values")).hasToString("{\"name\":null}");
         assertThat(differences.at("/0/rows/1/versions/" + node + "/count")).hasToString("0");
         assertThat(differences.at("/1/rows/0/versions/" + node + "/count")).hasToString("3");
-        Poll.until("the health warns", TIMEOUT, () -> health().contains("self-check"));
+        Poll.until("the cluster's health reports the difference", TIMEOUT, () -> health().contains("self-check"));
     }
 
     private void scheduleStartsACheck() throws Exception {
@@ -160,7 +160,7 @@ record SelfCheckScenario(TestCluster cluster) {
         assertThat(api().send("PATCH", "/v1/settings", "{'CHECK_DDL_DELAY':'1s'}")
                         .status())
                 .isEqualTo(200);
-        Poll.until("the health warns", TIMEOUT, () -> health().contains("self-check"));
+        Poll.until("the cluster's health reports the difference", TIMEOUT, () -> health().contains("self-check"));
         JsonNode report = api().get("/v1/check").json();
         assertThat(report.path("differences"))
                 .extracting(difference -> difference.path("name").asText())

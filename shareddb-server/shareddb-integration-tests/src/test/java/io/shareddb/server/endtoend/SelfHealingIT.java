@@ -70,11 +70,11 @@ class SelfHealingIT {
         return state.equals("FOLLOWING") || state.equals("LEADING");
     }
 
-    private static void awaitNewMemberId(int node, String former) {
+    private static void awaitNewMemberId(int node, String formerId) {
         Poll.until(
                 () -> "the node serves with a new id; " + cluster.describe(),
                 RECOVERY_TIMEOUT,
-                () -> !memberId(node).equals(former)
+                () -> !memberId(node).equals(formerId)
                         && isServing(node)
                         && cluster.node(node).status().path("votes").asBoolean());
         Poll.until(
@@ -97,10 +97,10 @@ class SelfHealingIT {
         try (writers) {
             writers.awaitAcknowledged(100, RECOVERY_TIMEOUT);
             int node = cluster.follower().index();
-            String former = memberId(node);
+            String formerId = memberId(node);
             damageAndRestart(
                     index -> DamagedFiles.flipBitInLog(cluster.node(index).layout()), node);
-            awaitNewMemberId(node, former);
+            awaitNewMemberId(node, formerId);
             assertRecovered(writers);
         }
     }
@@ -113,10 +113,10 @@ class SelfHealingIT {
         try (writers) {
             writers.awaitAcknowledged(100, RECOVERY_TIMEOUT);
             int node = cluster.leader().index();
-            String former = memberId(node);
+            String formerId = memberId(node);
             damageAndRestart(
                     index -> FileTrees.delete(cluster.node(index).layout().log()), node);
-            awaitNewMemberId(node, former);
+            awaitNewMemberId(node, formerId);
             assertRecovered(writers);
         }
     }
@@ -132,7 +132,7 @@ class SelfHealingIT {
             cluster.awaitHealthy();
             int[] nodes = {cluster.leader().index(), cluster.follower().index()};
             Path[] damaged = new Path[cluster.nodes().size()];
-            List<String> former = new ArrayList<>(List.of(memberId(nodes[0]), memberId(nodes[1])));
+            List<String> formerIds = new ArrayList<>(List.of(memberId(nodes[0]), memberId(nodes[1])));
             damageAndRestart(
                     node -> {
                         List<Path> segments =
@@ -151,7 +151,7 @@ class SelfHealingIT {
                             && reason.contains("waiting for a leader");
                 });
             }
-            assertThat(List.of(memberId(nodes[0]), memberId(nodes[1]))).isEqualTo(former);
+            assertThat(List.of(memberId(nodes[0]), memberId(nodes[1]))).isEqualTo(formerIds);
             for (TestNode node : cluster.nodes()) {
                 assertThat(node.httpStatus("/primary")).isNotEqualTo(200);
             }
@@ -162,7 +162,7 @@ class SelfHealingIT {
             }
             for (int i = 0; i < nodes.length; i++) {
                 // The nodes have recorded the damage, so they rejoin one after the other.
-                awaitNewMemberId(nodes[i], former.get(i));
+                awaitNewMemberId(nodes[i], formerIds.get(i));
             }
             writers.stopAndVerify();
         }
@@ -180,7 +180,7 @@ class SelfHealingIT {
         try (writers) {
             writers.awaitAcknowledged(100, RECOVERY_TIMEOUT);
             int node = cluster.follower().index();
-            String former = memberId(node);
+            String formerId = memberId(node);
             Path log = cluster.node(node).layout().operatorLog();
             int logLength = Files.readString(log).length();
             damageAndRestart(
@@ -190,7 +190,7 @@ class SelfHealingIT {
                     RECOVERY_TIMEOUT,
                     () -> reason(node).contains("the engine failed to start"));
             Poll.until(() -> "the node follows again; " + cluster.describe(), RECOVERY_TIMEOUT, () -> isServing(node));
-            assertThat(memberId(node)).isEqualTo(former);
+            assertThat(memberId(node)).isEqualTo(formerId);
             assertThat(Files.readString(log).substring(logLength)).contains("loaded: form=FILES");
             assertRecovered(writers);
         }
@@ -201,7 +201,7 @@ class SelfHealingIT {
     void nodeThatWasOfflineForTooLongRejoinsWithANewId() throws Exception {
         TestNode leader = cluster.leader();
         TestNode suspended = cluster.follower();
-        String former = memberId(suspended.index());
+        String formerId = memberId(suspended.index());
         long operator = suspended.operatorPid();
         Processes.suspend(operator);
 
@@ -209,11 +209,12 @@ class SelfHealingIT {
                 Statement statement = connection.createStatement()) {
             statement.execute("CREATE DATABASE IF NOT EXISTS load_test");
             statement.execute("CREATE TABLE load_test.large (id INT PRIMARY KEY, v LONGBLOB)");
-            // The suspended node still receives what waits in its socket, so a later segment must be deleted too.
+            // The suspended node will still receive the entries in its socket buffer, so a later segment must be
+            // deleted too.
             write(connection, 0, 300);
             List<Path> written = DamagedFiles.segments(leader.layout());
             // A segment's name is the zero-padded index of its first entry.
-            Path lastHeld = written.get(written.size() - 1).getFileName();
+            Path lastReceivableSegment = written.get(written.size() - 1).getFileName();
             write(connection, 300, 1_800);
             for (TestNode node : cluster.nodes()) {
                 Poll.until(
@@ -223,13 +224,13 @@ class SelfHealingIT {
                                 || DamagedFiles.segments(node.layout())
                                                 .get(0)
                                                 .getFileName()
-                                                .compareTo(lastHeld)
+                                                .compareTo(lastReceivableSegment)
                                         > 0);
             }
         } finally {
             Processes.resume(operator);
         }
-        awaitNewMemberId(suspended.index(), former);
+        awaitNewMemberId(suspended.index(), formerId);
         cluster.assertEnginesEqual();
         leader.execute("DROP TABLE load_test.large"); // Keeps the reseeds of later tests small.
     }

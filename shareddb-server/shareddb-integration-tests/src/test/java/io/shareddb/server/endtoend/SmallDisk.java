@@ -136,7 +136,7 @@ public final class SmallDisk implements AutoCloseable {
         try (Stream<String> mounts = Files.lines(Path.of("/proc/mounts"))) {
             return mounts.map(line -> line.split(" "))
                     .filter(fields -> fields[1].equals(path.toString()))
-                    .map(words -> words[0])
+                    .map(fields -> fields[0])
                     .reduce((earlier, last) -> last)
                     .orElseThrow();
         }

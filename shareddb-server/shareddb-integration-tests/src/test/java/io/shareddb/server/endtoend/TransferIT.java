@@ -202,7 +202,7 @@ class TransferIT {
     void unpinnedSessionsSurviveASwitchover() throws Exception {
         TestNode node = cluster.follower();
         node.execute("CREATE DATABASE IF NOT EXISTS reused", "CREATE TABLE reused.t (id INT PRIMARY KEY)");
-        // Leaves connections that have committed in the pools of the leader's event loops.
+        // Fills the pools of the leader's event loops with connections that have already committed a transaction.
         for (int i = 0; i < 4; i++) {
             node.execute("INSERT INTO reused.t VALUES (" + i + ")");
         }

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Executes the {@code sh} blocks of the README and of the tutorials, in order, and compares their output with the
- * {@code text} block that follows them. Only the ports and the working directory differ from a reader's.
+ * {@code text} block that follows them. Only the ports and the working directory differ from the documentation.
  */
 @Tag(Tags.MARIADB)
 class TutorialIT {

@@ -102,7 +102,7 @@ class UnloggedDefinitionIT {
             }
             assertThat(node.status().path("committedSeq").asLong()).isEqualTo(seq + 1);
             assertThat(seq)
-                    .as("transactions for the database, the table and its change")
+                    .as("transactions for the database and its two tables")
                     .isGreaterThanOrEqualTo(3);
         }
     }

@@ -19,7 +19,9 @@ import java.util.Map;
 final class UpProcess implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
 
-    /** Overrides the operators' flags, so that they compile less and report leaked buffers. */
+    /**
+     * Overrides the operators' JVM flags, so that they spend less time on JIT compilation and report leaked buffers.
+     */
     private static final Map<String, String> ENVIRONMENT = Map.of(
             "_JAVA_OPTIONS",
             "-XX:TieredStopAtLevel=1 -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0");

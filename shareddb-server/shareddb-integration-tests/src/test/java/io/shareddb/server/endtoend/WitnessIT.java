@@ -66,8 +66,8 @@ class WitnessIT {
                 "follows", status -> isFollowing(status) && status.path("votes").asBoolean());
         assertThat(witness.status().path("role").asText()).isEqualTo("witness");
         assertThat(witness.status().path("kind").asText()).isEqualTo("witness");
-        firstNode.await("leads or follows", own -> isLeading(own) || isFollowing(own));
-        secondNode.await("leads or follows", own -> isLeading(own) || isFollowing(own));
+        firstNode.await("leads or follows", status -> isLeading(status) || isFollowing(status));
+        secondNode.await("leads or follows", status -> isLeading(status) || isFollowing(status));
         try (Connection connection = witness.connect("");
                 Statement statement = connection.createStatement()) { // The witness forwards all statements.
             statement.execute("CREATE DATABASE pair");
@@ -89,7 +89,8 @@ class WitnessIT {
         // Only the witness and the leader receive the next writes, and then that leader is killed.
         leader.start();
         leader.await(
-                "follows", own -> isFollowing(own) && own.path("appliedSeq").asLong() >= 102);
+                "follows",
+                status -> isFollowing(status) && status.path("appliedSeq").asLong() >= 102);
         leader.kill();
         insert(other, 100, 100);
         other.kill();
@@ -101,7 +102,9 @@ class WitnessIT {
         insert(witness, 200, 10);
 
         other.start();
-        other.await("follows", own -> isFollowing(own) && own.path("appliedSeq").asLong() >= 212);
+        other.await(
+                "follows",
+                status -> isFollowing(status) && status.path("appliedSeq").asLong() >= 212);
         try (Connection first = leader.connectEngine();
                 Connection second = other.connectEngine()) {
             assertThat(Engines.content(first))

@@ -138,7 +138,10 @@ enum FuzzTarget {
         }
     };
 
-    /** The bound on allocation is generous, because it counts garbage. It detects quadratic and unchecked sizes. */
+    /**
+     * The allocation limit per input byte. It is generous, because short-lived garbage counts too, but it still detects
+     * quadratic growth and unchecked length fields.
+     */
     private static final long BYTES_PER_INPUT_BYTE = 4 << 10;
 
     /** The fixed allowance, which covers one decompressed column. */

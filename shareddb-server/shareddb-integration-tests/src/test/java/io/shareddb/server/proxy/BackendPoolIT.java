@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that successive clients reuse backend connections without sharing session state. */
 class BackendPoolIT {
-    private static final int PAGES = 30;
+    private static final int CLIENTS = 30;
 
     @TempDir
     static Path directory;
@@ -80,19 +80,19 @@ class BackendPoolIT {
     void shortLivedClientsReuseBackendConnections() throws Exception {
         for (TestProxy proxy : List.of(leader, follower)) {
             long logins = Long.parseLong(totalConnections());
-            for (int page = 0; page < PAGES; page++) {
+            for (int client = 0; client < CLIENTS; client++) {
                 try (Connection connection = proxy.connect();
                         Statement statement = connection.createStatement()) {
-                    statement.executeUpdate("INSERT INTO t (name) VALUES ('" + page + "')");
+                    statement.executeUpdate("INSERT INTO t (name) VALUES ('" + client + "')");
                     assertThat(ProxyEngine.queryValue(connection, "SELECT name FROM t ORDER BY id DESC LIMIT 1"))
-                            .isEqualTo(String.valueOf(page));
+                            .isEqualTo(String.valueOf(client));
                 }
                 awaitNoSessions(proxy);
             }
-            assertThat(reuseCount(proxy)).isGreaterThanOrEqualTo(PAGES - 5);
+            assertThat(reuseCount(proxy)).isGreaterThanOrEqualTo(CLIENTS - 5);
             assertThat(Long.parseLong(totalConnections()) - logins)
                     .as("logins, with %s and %s at the leader", reuseCount(proxy), reuseCount(leader))
-                    .isLessThan(PAGES / 2);
+                    .isLessThan(CLIENTS / 2);
         }
     }
 

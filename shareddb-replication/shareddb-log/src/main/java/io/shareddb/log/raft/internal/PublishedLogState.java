@@ -76,8 +76,8 @@ public final class PublishedLogState {
     }
 
     /**
-     * Waits at most one millisecond, for an entry that becomes readable shortly after its commit. Returns the remainder
-     * of {@code nanos}.
+     * Waits at most one millisecond, so that the caller can poll for a committed entry that has not been written yet.
+     * Returns how much of {@code nanos} remains.
      */
     long awaitBriefly(long nanos) throws InterruptedException {
         long waitNanos = Math.min(nanos, TimeUnit.MILLISECONDS.toNanos(1));
