@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 
 /** Reads the entries that another process appends to a log file. Thread-safe. */
 final class LogTail {
-    /** The limit of one read. An operator rotates its log at 10 MB. */
+    /** The maximum size of one read. An operator rotates its log at 10 MB. */
     private static final int MAX_BYTES = 16 << 20;
 
     private static final Pattern NEXT_ENTRY = Pattern.compile("\n(?=\\d{4}-\\d\\d-\\d\\d [\\d:]{8}\\.\\d{3} )");
@@ -60,7 +60,7 @@ final class LogTail {
                             .splitAsStream(new String(bytes, 0, length - 1, StandardCharsets.UTF_8))
                             .toList();
         } catch (IOException e) {
-            return List.of(); // The node has not started yet, or a test has removed its disk.
+            return List.of(); // The node has not started yet, or a test has deleted its directory.
         }
     }
 }

@@ -6,8 +6,8 @@ public enum NodeMode {
     EMBEDDED,
 
     /**
-     * Runs each operator in its own JVM. An operator that exits by itself or because of a signal is restarted, as under
-     * an init system. The system property {@code shareddb.launcher} must name {@code shareddb-server.jar} in a
+     * Runs each operator in its own JVM. An operator that exits or is killed by a signal is restarted, as an init
+     * system would do. The system property {@code shareddb.launcher} must name {@code shareddb-server.jar} in a
      * distribution of Shared DB.
      */
     PROCESS

@@ -30,10 +30,10 @@ final class OperatorProcess implements Operator {
     /** The exit codes of a graceful stop, SIGKILL and SIGTERM. */
     private static final Set<Integer> NORMAL_EXIT_CODES = Set.of(0, 137, 143);
 
-    /** The exit code for invalid settings, which a restart cannot repair. */
+    /** The exit code for invalid settings, after which a restart is pointless. */
     private static final int USAGE_EXIT_CODE = 2;
 
-    private static final List<String> TEST_FLAGS = List.of(
+    private static final List<String> TEST_JVM_FLAGS = List.of(
             "-XX:TieredStopAtLevel=1", // Halves the CPU time of a short-lived JVM.
             "-Xmx96m", // A small heap reveals unbounded memory use.
             "-XX:MaxDirectMemorySize=128m",
@@ -47,7 +47,7 @@ final class OperatorProcess implements Operator {
     private final Path output;
     private @Nullable ProcessBuilder restartCommand; // guarded by this; null if the operator must stay down
     private @Nullable Process process; // guarded by this
-    private String launcher = System.getProperty("shareddb.launcher", "not set"); // guarded by this
+    private String launcherJar = System.getProperty("shareddb.launcher", "not set"); // guarded by this
     private OptionalInt lastExitCode = OptionalInt.empty(); // guarded by this
 
     /**
@@ -75,13 +75,13 @@ final class OperatorProcess implements Operator {
 
     @Override
     public synchronized void useLauncher(Path jar) {
-        launcher = jar.toString();
+        launcherJar = jar.toString();
     }
 
     private List<String> command() {
-        Path jar = Path.of(launcher).toAbsolutePath().normalize();
+        Path jar = Path.of(launcherJar).toAbsolutePath().normalize();
         if (!Files.isRegularFile(jar)) {
-            throw new IllegalStateException("shareddb.launcher: " + launcher
+            throw new IllegalStateException("shareddb.launcher: " + launcherJar
                     + " (expected: a system property that names shareddb-server.jar, for NodeMode.PROCESS)");
         }
         List<String> command = new ArrayList<>(List.of(
@@ -91,7 +91,7 @@ final class OperatorProcess implements Operator {
                 "-Xlog:cds=off",
                 "-Xlog:cds+dynamic=off",
                 "-XX:ErrorFile=" + layout.directory().resolve("operator.crash.%p.log")));
-        command.addAll(TEST_FLAGS);
+        command.addAll(TEST_JVM_FLAGS);
         command.addAll(List.of("-jar", jar.toString(), "server", "--stop-with-standard-input"));
         return command;
     }
@@ -138,7 +138,7 @@ final class OperatorProcess implements Operator {
     public void requireNotFailed() {
         if (lastExitCode().orElse(0) == USAGE_EXIT_CODE) {
             throw new AssertionError(
-                    name() + " refuses its settings: " + String.join("\n", new LogTail(output).poll()));
+                    name() + " has invalid settings: " + String.join("\n", new LogTail(output).poll()));
         }
     }
 

@@ -15,15 +15,15 @@ final class SharedCluster implements AutoCloseable {
 
     private @Nullable RunningCluster running;
 
-    /** A running cluster, with the DROP statements for the databases and accounts that it had initially. */
+    /** A running cluster, with the DROP statements that a reset skips, because their targets existed from the start. */
     private record RunningCluster(ClusterSpec spec, TestCluster cluster, List<String> initialDrops) {}
 
     /**
-     * Returns the running cluster if it matches {@code spec} and {@code fresh} is false. Otherwise replaces it with a
-     * new cluster.
+     * Returns the running cluster if it matches {@code spec} and {@code forceNew} is false. Otherwise replaces it with
+     * a new cluster.
      */
-    TestCluster acquire(ClusterSpec spec, boolean fresh) throws IOException, SQLException {
-        if (running != null && !fresh && running.spec().equals(spec)) {
+    TestCluster acquire(ClusterSpec spec, boolean forceNew) throws IOException, SQLException {
+        if (running != null && !forceNew && running.spec().equals(spec)) {
             return running.cluster();
         }
         close();
@@ -95,10 +95,10 @@ final class SharedCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        RunningCluster last = running;
+        RunningCluster previous = running;
         running = null;
-        if (last != null) {
-            last.cluster().close();
+        if (previous != null) {
+            previous.cluster().close();
         }
     }
 }

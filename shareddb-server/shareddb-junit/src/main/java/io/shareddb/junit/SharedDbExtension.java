@@ -26,7 +26,7 @@ final class SharedDbExtension
         implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback, ParameterResolver {
     private static final Namespace NAMESPACE = Namespace.create(SharedDbExtension.class);
 
-    /** The use of the cluster by one annotated class. */
+    /** The lease that one annotated test class holds on the cluster. */
     private static final class Lease {
         final String ownerId;
         final TestCluster cluster;
@@ -121,7 +121,7 @@ final class SharedDbExtension
         if (lease != null) {
             if (declared.isPresent() && !lease.ownerId.equals(context.getUniqueId())) {
                 throw new IllegalStateException(context.getDisplayName()
-                        + " has @SharedDbTest, and so has its enclosing class (expected: one)");
+                        + " and its enclosing class both have @SharedDbTest (expected: only one)");
             }
             return lease;
         }

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  * {@link TestCluster} gives access to each node.
  *
  * <p>Classes with equal attributes share one cluster. One shared cluster runs at a time, so {@link
- * SharedClusterOrderer} saves starts in a suite with several configurations. Annotated classes never run in parallel
- * with each other.
+ * SharedClusterOrderer} avoids cluster restarts in a suite with several configurations. Annotated classes never run in
+ * parallel with each other.
  *
  * <p>Each test begins on a healthy cluster. After each test, the extension restarts the nodes that the test has stopped
  * and fails the test unless all engines hold the same data. After each class, it drops the databases and accounts that

@@ -89,7 +89,7 @@ public final class TestCluster implements AutoCloseable {
         return List.copyOf(nodes);
     }
 
-    /** Returns the founding node at {@code index}, from 0. */
+    /** Returns the founding node at the zero-based {@code index}. */
     public TestNode node(int index) {
         return nodes.get(index);
     }
@@ -137,7 +137,7 @@ public final class TestCluster implements AutoCloseable {
 
     /** Waits until a node accepts writes, and returns it. */
     public TestNode leader() {
-        return Poll.value(() -> "a node leads; " + describe(), TIMEOUT, this::findLeader);
+        return Poll.value(() -> "a leader is elected; " + describe(), TIMEOUT, this::findLeader);
     }
 
     /** Returns the node that currently accepts writes, if there is one. */
@@ -154,7 +154,7 @@ public final class TestCluster implements AutoCloseable {
         TestNode leader = leader();
         List<TestNode> running = runningNodes();
         if (running.size() < 2) {
-            throw new IllegalStateException("the cluster has no follower: only " + leader + " runs");
+            throw new IllegalStateException("the cluster has no follower: only " + leader + " is running");
         }
         return running.get((running.indexOf(leader) + 1) % running.size());
     }
@@ -172,14 +172,14 @@ public final class TestCluster implements AutoCloseable {
         if (response.statusCode() / 100 != 2) {
             throw new AssertionError("the switchover was refused: " + response.body());
         }
-        Poll.until(() -> successor + " leads; " + response.body() + describe(), TIMEOUT, successor::isLeader);
+        Poll.until(() -> successor + " is the leader; " + response.body() + describe(), TIMEOUT, successor::isLeader);
         awaitHealthy();
         return successor;
     }
 
     /** Waits until the cluster has one leader and every running node is ready. Clients may write meanwhile. */
     public void awaitReady() {
-        await("one node leads and all serve", TIMEOUT, () -> isServing(false));
+        await("there is one leader and all nodes are ready", TIMEOUT, () -> isServing(false));
     }
 
     /**
@@ -192,7 +192,7 @@ public final class TestCluster implements AutoCloseable {
 
     /** Waits like {@link #awaitHealthy()}, for a test whose nodes may need more than two minutes. */
     public void awaitHealthy(Duration timeout) {
-        await("one node leads and all are in sync", timeout, () -> isServing(true));
+        await("there is one leader and all nodes are in sync", timeout, () -> isServing(true));
     }
 
     private void await(String expected, Duration timeout, Callable<Boolean> condition) {
@@ -236,10 +236,10 @@ public final class TestCluster implements AutoCloseable {
         Map<String, List<String>> differences =
                 Poll.value(() -> "the engines can be compared; " + describe(), TIMEOUT, () -> {
                     awaitHealthy();
-                    List<String> before = positions();
+                    List<String> before = nodeProgress();
                     Map<String, List<String>> found = Engines.differences(engineContents());
                     // Reading is not atomic, so a difference counts only if no node has changed meanwhile.
-                    return found.isEmpty() || (isServing(true) && positions().equals(before))
+                    return found.isEmpty() || (isServing(true) && nodeProgress().equals(before))
                             ? Optional.of(found)
                             : Optional.empty();
                 });
@@ -248,7 +248,8 @@ public final class TestCluster implements AutoCloseable {
         }
     }
 
-    private List<String> positions() {
+    /** Returns the applied sequence number and the engine's process id of each running node. */
+    private List<String> nodeProgress() {
         return runningNodes().stream()
                 .map(TestNode::status)
                 .map(status -> status.path("appliedSeq") + " " + status.at("/engine/pid"))

@@ -65,7 +65,7 @@ public final class TestNode {
         environment.put(Setting.DATA_DIR.name(), layout.directory().toString());
     }
 
-    /** Returns the position in {@link TestCluster#nodes}, from 0. */
+    /** Returns the zero-based index of this node in {@link TestCluster#nodes}. */
     public int index() {
         return index;
     }
@@ -324,7 +324,7 @@ public final class TestNode {
     /**
      * Waits until {@link #status} satisfies {@code condition}.
      *
-     * @param expected describes the condition for the error
+     * @param expected a description of the condition, for the timeout message
      * @throws AssertionError after two minutes
      */
     public void await(String expected, Predicate<JsonNode> condition) {

@@ -69,7 +69,7 @@ record ClusterPlan(Path directory, List<NodePlan> nodes, Map<Setting, String> co
     }
 
     /**
-     * Plans {@code count} nodes. The first node uses the given ports, and each further node uses the next higher ones.
+     * Plans {@code count} nodes. The first node uses the given ports, which increase by one for each further node.
      */
     static List<NodePlan> nodes(Path directory, int count, int clientPort, int adminPort, int clusterPort) {
         return IntStream.range(0, count)

@@ -39,7 +39,7 @@ final class LoggingSetup {
         ch.qos.logback.classic.Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
         root.setLevel(Level.WARN);
         root.addAppender(appender);
-        // Callers report a broken engine connection where it matters. The pool would log it again, with a stack trace.
+        // Callers already report broken engine connections. The pool would log each one again, with a stack trace.
         context.getLogger("com.zaxxer.hikari.pool.ProxyConnection").setLevel(Level.ERROR);
         setLevel(config);
     }

@@ -76,12 +76,12 @@ public final class Main {
                 && !unmatched.isUnknownOption()
                 && !unmatched.getUnmatched().isEmpty()
                 && !command.getSubcommands().isEmpty()) {
-            String word = unmatched.getUnmatched().get(0);
-            printError(err, "Unknown command: '" + word + "'");
+            String commandName = unmatched.getUnmatched().get(0);
+            printError(err, "Unknown command: '" + commandName + "'");
             List<String> suggestions = command.getSubcommands().values().stream()
-                    .flatMap(noun -> noun.getSubcommands().values().stream())
-                    .filter(verb -> verb.getCommandName().equals(word))
-                    .map(verb -> verb.getCommandSpec().qualifiedName())
+                    .flatMap(group -> group.getSubcommands().values().stream())
+                    .filter(subcommand -> subcommand.getCommandName().equals(commandName))
+                    .map(subcommand -> subcommand.getCommandSpec().qualifiedName())
                     .toList();
             if (suggestions.isEmpty()) {
                 unmatched.printSuggestions(err);

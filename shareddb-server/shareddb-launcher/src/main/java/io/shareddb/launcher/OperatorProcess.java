@@ -77,17 +77,17 @@ final class OperatorProcess {
     }
 
     /**
-     * Requests a graceful stop, kills the operator if it is still running after {@code grace}, and kills any orphaned
-     * engine. Blocks until done.
+     * Requests a graceful stop, kills the operator if it is still running after {@code gracePeriod}, and kills any
+     * orphaned engine. Blocks until done.
      */
-    void stop(Duration grace) throws InterruptedException {
+    void stop(Duration gracePeriod) throws InterruptedException {
         Process running;
         synchronized (this) {
             running = process;
         }
         if (running != null && running.isAlive()) {
             running.destroy();
-            if (!running.waitFor(grace.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!running.waitFor(gracePeriod.toMillis(), TimeUnit.MILLISECONDS)) {
                 running.destroyForcibly().waitFor();
             }
         }

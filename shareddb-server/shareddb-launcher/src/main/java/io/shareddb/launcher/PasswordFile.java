@@ -28,14 +28,14 @@ final class PasswordFile {
     /**
      * Returns the stored password. If there is none, stores the given password or a generated one.
      *
-     * @param given the password that the user specified; empty for none
+     * @param specified the password that the user specified, or an empty string if there is none
      * @throws CommandException if the stored password differs from the given one
      */
-    static Password readOrCreate(Path directory, String given) throws IOException {
+    static Password readOrCreate(Path directory, String specified) throws IOException {
         Path file = directory.resolve(FILE_NAME);
         if (Files.exists(file)) {
             String stored = Files.readString(file).strip();
-            if (!given.isEmpty() && !given.equals(stored)) {
+            if (!specified.isEmpty() && !specified.equals(stored)) {
                 throw new CommandException(
                         ExitCodes.USAGE,
                         "--password: differs from the password in " + file
@@ -43,9 +43,9 @@ final class PasswordFile {
             }
             return new Password(stored, false);
         }
-        String text = given.isEmpty() ? generate() : given;
+        String text = specified.isEmpty() ? generate() : specified;
         DurableFiles.write(file, text + "\n");
-        return new Password(text, given.isEmpty());
+        return new Password(text, specified.isEmpty());
     }
 
     /**

@@ -54,11 +54,11 @@ final class Preflight {
     /** Verifies that all ports are valid, distinct and free. */
     static void checkPorts(List<NodePlan> nodes) {
         List<String> problems = new ArrayList<>();
-        Map<Integer, String> used = new HashMap<>();
+        Map<Integer, String> labelsByPort = new HashMap<>();
         for (NodePlan node : nodes) {
-            checkPort("--client-port", node.name(), node.clientPort(), used, problems);
-            checkPort("--admin-port", node.name(), node.adminPort(), used, problems);
-            checkPort("--cluster-port", node.name(), node.clusterPort(), used, problems);
+            checkPort("--client-port", node.name(), node.clientPort(), labelsByPort, problems);
+            checkPort("--admin-port", node.name(), node.adminPort(), labelsByPort, problems);
+            checkPort("--cluster-port", node.name(), node.clusterPort(), labelsByPort, problems);
         }
         if (!problems.isEmpty()) {
             throw new CommandException(
@@ -67,21 +67,21 @@ final class Preflight {
     }
 
     private static void checkPort(
-            String option, String node, int port, Map<Integer, String> used, List<String> problems) {
-        String name = option + ": " + port + " for " + node;
-        String other = used.putIfAbsent(port, name);
-        if (other != null) {
-            problems.add(name + " conflicts with " + other + " (expected: ports that do not overlap)");
+            String option, String node, int port, Map<Integer, String> labelsByPort, List<String> problems) {
+        String label = option + ": " + port + " for " + node;
+        String conflictingLabel = labelsByPort.putIfAbsent(port, label);
+        if (conflictingLabel != null) {
+            problems.add(label + " conflicts with " + conflictingLabel + " (expected: ports that do not overlap)");
         } else if (port < 1 || port > 65_535) {
-            problems.add(name + " (expected: 1 to 65535)");
+            problems.add(label + " (expected: 1 to 65535)");
         } else if (!isFree(port)) {
-            problems.add(name + " is in use by another program (expected: a free port)");
+            problems.add(label + " is in use by another program (expected: a free port)");
         }
     }
 
     private static boolean isFree(int port) {
         try (ServerSocket socket = new ServerSocket()) {
-            socket.setReuseAddress(true); // Like the servers, ignore connections in TIME_WAIT.
+            socket.setReuseAddress(true); // Ignore connections in TIME_WAIT, as the node's listeners do.
             socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
             return true;
         } catch (IOException e) {

@@ -152,8 +152,8 @@ final class RecoverCommand implements Callable<Integer> {
     }
 
     /**
-     * Reads the settings for contacting the other nodes. If they are incomplete and a directory was created by {@code
-     * up}, adds the settings of its nodes. Such a directory stores only the password and the cluster secret.
+     * Reads the settings for contacting the other nodes. If the settings are incomplete, adds the password,
+     * cluster name and cluster secret that are stored in the survivors' directories or their parent directory.
      *
      * @param directories the survivors' directories, as specified by the user
      * @throws ConfigException if the settings are insufficient
@@ -165,8 +165,10 @@ final class RecoverCommand implements Callable<Integer> {
         removeIfOverridden(extendedFlags, Setting.DB_INIT_PASS_FILE, environment, Setting.DB_INIT_PASS);
         removeIfOverridden(extendedFlags, Setting.CLUSTER_SECRET_FILE, environment, Setting.CLUSTER_SECRET);
         try {
-            NodeConfig given = NodeConfig.read(environment, flags);
-            return given.trust().secret().isPresent() ? given : NodeConfig.read(environment, extendedFlags);
+            NodeConfig explicitConfig = NodeConfig.read(environment, flags);
+            return explicitConfig.trust().secret().isPresent()
+                    ? explicitConfig
+                    : NodeConfig.read(environment, extendedFlags);
         } catch (ConfigException originalFailure) {
             try {
                 return NodeConfig.read(environment, extendedFlags);
@@ -180,14 +182,14 @@ final class RecoverCommand implements Callable<Integer> {
     }
 
     /**
-     * Removes the setting {@code file} if the environment sets {@code valueSetting}. An explicit value takes precedence
+     * Removes {@code fileSetting} if the environment sets {@code valueSetting}. An explicit value takes precedence
      * over a discovered file.
      */
     private static void removeIfOverridden(
-            Map<Setting, String> settings, Setting file, Map<String, String> environment, Setting valueSetting) {
+            Map<Setting, String> settings, Setting fileSetting, Map<String, String> environment, Setting valueSetting) {
         if (environment.keySet().stream()
                 .anyMatch(name -> Setting.ofVariable(name).equals(Optional.of(valueSetting)))) {
-            settings.remove(file);
+            settings.remove(fileSetting);
         }
     }
 
@@ -213,7 +215,7 @@ final class RecoverCommand implements Callable<Integer> {
 
     /** Holds the locks on the survivors' directories, in the same way as a running node. */
     private static final class LockedSurvivors implements AutoCloseable {
-        private final Deque<Closeable> open = new ArrayDeque<>();
+        private final Deque<Closeable> openResources = new ArrayDeque<>();
         private final List<Survivor> survivors = new ArrayList<>();
 
         void add(Path dataDirectory) throws IOException {
@@ -222,7 +224,7 @@ final class RecoverCommand implements Callable<Integer> {
                 throw new RecoveryException(
                         dataDirectory + " is not the data directory of a node, because it lacks " + layout.log());
             }
-            open.push(PidFile.acquire(layout.operatorPid())::close);
+            openResources.push(PidFile.acquire(layout.operatorPid())::close);
             Survivor survivor = Survivor.open(
                     dataDirectory.toString(),
                     new FileStateStore(layout.directory()),
@@ -231,14 +233,14 @@ final class RecoverCommand implements Callable<Integer> {
                     EngineProvider.all().stream()
                             .flatMap(provider -> provider.families().stream())
                             .toList());
-            open.push(survivor::close);
+            openResources.push(survivor::close);
             survivors.add(survivor);
         }
 
         @Override
         public void close() throws IOException {
-            while (!open.isEmpty()) {
-                open.pop().close();
+            while (!openResources.isEmpty()) {
+                openResources.pop().close();
             }
         }
     }

@@ -32,7 +32,7 @@ final class RemainingNodes implements AutoCloseable {
      * @param status the status that the member reported; null if it did not respond as a member of this cluster
      * @param problem the reason for a missing status; otherwise empty
      * @param mayBeRunning whether the member may be running despite the missing status, because it was not contacted or
-     *     did not accept the caller as a node
+     *     rejected the caller's credentials
      */
     record ProbeResult(@Nullable Member member, @Nullable NodeStatus status, String problem, boolean mayBeRunning) {}
 
@@ -72,7 +72,7 @@ final class RemainingNodes implements AutoCloseable {
             survivor.knownMembers().forEach(member -> membersById.put(member.id(), member));
         }
         members.removeAll(survivorIds);
-        String cluster = survivors.get(0).membership().clusterId();
+        String clusterId = survivors.get(0).membership().clusterId();
         Map<NodeId, CompletableFuture<PeerReport>> requests = new TreeMap<>();
         for (NodeId id : members) {
             Member member = membersById.get(id);
@@ -83,16 +83,16 @@ final class RemainingNodes implements AutoCloseable {
                 requests.put(id, client.fetchReport(member.apiAddress()).toCompletableFuture());
             }
         }
-        requests.forEach((id, request) -> results.put(id, awaitResult(id, membersById.get(id), cluster, request)));
+        requests.forEach((id, request) -> results.put(id, awaitResult(id, membersById.get(id), clusterId, request)));
     }
 
     private static ProbeResult awaitResult(
-            NodeId id, @Nullable Member member, String cluster, CompletableFuture<PeerReport> request) {
+            NodeId id, @Nullable Member member, String clusterId, CompletableFuture<PeerReport> request) {
         try {
             PeerReport report = request.join();
             boolean isExpectedMember = report.member().id().equals(id)
                     && report.agreed() != null
-                    && report.agreed().clusterId().equals(cluster);
+                    && report.agreed().clusterId().equals(clusterId);
             return isExpectedMember
                     ? new ProbeResult(member, report.status(), "", false)
                     : new ProbeResult(

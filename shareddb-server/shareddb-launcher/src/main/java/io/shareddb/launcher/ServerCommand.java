@@ -123,8 +123,8 @@ final class ServerCommand implements Callable<Integer> {
         try (SharedDbNode node = SharedDbNode.start(config)) {
             node.onChange(newConfig -> LoggingSetup.setLevel(newConfig.logging()));
             CompletableFuture<Optional<Throwable>> outcome = new CompletableFuture<>();
-            var unused = stopRequested.thenAccept(stop -> outcome.complete(Optional.empty()));
-            var unusedToo = node.failure().thenAccept(cause -> outcome.complete(Optional.of(cause)));
+            var unusedStopCallback = stopRequested.thenAccept(stop -> outcome.complete(Optional.empty()));
+            var unusedFailureCallback = node.failure().thenAccept(cause -> outcome.complete(Optional.of(cause)));
             while (!outcome.isDone() && !node.isReady()) {
                 LockSupport.parkNanos(READY_POLL_INTERVAL.toNanos());
             }

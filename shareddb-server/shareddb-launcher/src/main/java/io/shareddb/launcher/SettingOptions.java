@@ -14,7 +14,7 @@ import picocli.CommandLine.ParseResult;
 final class SettingOptions {
     private SettingOptions() {}
 
-    /** Adds the options. A command that needs only a few of them omits them from its help with {@code hidden}. */
+    /** Adds an option for each setting. If {@code hidden} is true, the command's help omits these options. */
     static void addTo(CommandSpec command, boolean hidden) {
         for (Setting setting : Setting.values()) {
             if (!setting.isSecret()) {

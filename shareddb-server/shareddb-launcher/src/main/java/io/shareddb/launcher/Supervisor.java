@@ -89,7 +89,7 @@ final class Supervisor {
         return code > 128 ? "killed by signal " + (code - 128) : "exit code " + code;
     }
 
-    /** Returns whether any operator has exited {@code attempts} times in a row. */
+    /** Returns whether any operator has exited early at least {@code attempts} times in a row. */
     boolean isCrashLooping(int attempts) throws InterruptedException {
         try {
             return executor.submit(() -> runs.values().stream().anyMatch(run -> run.failures() >= attempts))
@@ -104,12 +104,12 @@ final class Supervisor {
      * Idempotent.
      */
     void stop() throws InterruptedException {
-        boolean first;
+        boolean isFirstCall;
         synchronized (this) {
-            first = !stopping;
+            isFirstCall = !stopping;
             stopping = true;
         }
-        if (!first) {
+        if (!isFirstCall) {
             stopped.await();
             return;
         }

@@ -136,24 +136,24 @@ final class UpCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         Terminal terminal = Terminal.of(spec);
         long startNanos = System.nanoTime();
-        Path home = directory.toAbsolutePath().normalize();
-        Preflight.checkWritable(home);
-        PidFile lock = lockDirectory(home);
+        Path clusterDirectory = directory.toAbsolutePath().normalize();
+        Preflight.checkWritable(clusterDirectory);
+        PidFile lock = lockDirectory(clusterDirectory);
         try (lock) {
-            ClusterPlan plan = plan(home);
+            ClusterPlan plan = plan(clusterDirectory);
             awaitEarlierOperators(plan.nodes(), terminal);
             Preflight.checkPorts(plan.nodes());
-            Password rootPassword = PasswordFile.readOrCreate(home, password);
-            ClusterSecretFile.findOrCreate(home);
+            Password rootPassword = PasswordFile.readOrCreate(clusterDirectory, password);
+            ClusterSecretFile.findOrCreate(clusterDirectory);
             checkEngine(
                     NodeConfig.read(Map.of(), plan.settings(plan.nodes().get(0), rootPassword.text()))
                             .engine(),
                     terminal);
-            terminal.print(
-                    "Starting " + plan.nodes().size() + (plan.nodes().size() == 1 ? " node in " : " nodes in ") + home);
+            terminal.print("Starting " + plan.nodes().size() + (plan.nodes().size() == 1 ? " node in " : " nodes in ")
+                    + clusterDirectory);
             if (rootPassword.generated()) {
-                terminal.print(
-                        "Password of root: " + rootPassword.text() + "   (saved in " + home.resolve("password") + ")");
+                terminal.print("Password of root: " + rootPassword.text() + "   (saved in "
+                        + clusterDirectory.resolve("password") + ")");
             }
             run(plan, rootPassword, terminal, startNanos);
             return ExitCodes.OK;
@@ -173,19 +173,20 @@ final class UpCommand implements Callable<Integer> {
         }
     }
 
-    private static PidFile lockDirectory(Path home) throws IOException {
+    private static PidFile lockDirectory(Path clusterDirectory) throws IOException {
         try {
-            return PidFile.acquire(home.resolve("up.pid"));
+            return PidFile.acquire(clusterDirectory.resolve("up.pid"));
         } catch (DirectoryInUseException e) {
             throw new CommandException(ExitCodes.CANNOT_START, "--dir: " + e.getMessage());
         }
     }
 
-    private ClusterPlan plan(Path home) {
-        int existingNodes = Preflight.countNodes(home);
+    private ClusterPlan plan(Path clusterDirectory) {
+        int existingNodes = Preflight.countNodes(clusterDirectory);
         int count = nodeCount.orElse(existingNodes == 0 ? 3 : existingNodes);
         if (count < 1 || count > 9 || (existingNodes > 0 && count != existingNodes)) {
-            String expected = existingNodes > 0 ? existingNodes + ", the number of nodes in " + home : "1 to 9";
+            String expected =
+                    existingNodes > 0 ? existingNodes + ", the number of nodes in " + clusterDirectory : "1 to 9";
             throw new CommandException(ExitCodes.USAGE, "--nodes: " + count + " (expected: " + expected + ")");
         }
         Optional<Path> binary = engineBinary.map(path -> path.toAbsolutePath().normalize());
@@ -197,7 +198,10 @@ final class UpCommand implements Callable<Integer> {
         Map<Setting, String> settings = commonSettings();
         binary.ifPresent(path -> settings.put(Setting.ENGINE_BINARY, path.toString()));
         database.ifPresent(name -> settings.put(Setting.INIT_DB_NAME, name));
-        return new ClusterPlan(home, ClusterPlan.nodes(home, count, clientPort, adminPort, clusterPort), settings);
+        return new ClusterPlan(
+                clusterDirectory,
+                ClusterPlan.nodes(clusterDirectory, count, clientPort, adminPort, clusterPort),
+                settings);
     }
 
     private Map<Setting, String> commonSettings() {
@@ -309,9 +313,9 @@ final class UpCommand implements Callable<Integer> {
         JsonNode await(Supervisor supervisor, Duration timeout) throws InterruptedException {
             long startNanos = System.nanoTime();
             while (System.nanoTime() - startNanos < timeout.toNanos()) {
-                Optional<JsonNode> view = poll();
-                if (view.isPresent()) {
-                    return view.get();
+                Optional<JsonNode> readyStatus = poll();
+                if (readyStatus.isPresent()) {
+                    return readyStatus.get();
                 }
                 if (supervisor.isCrashLooping(MAX_ATTEMPTS)) {
                     throw startFailure("an operator exited " + MAX_ATTEMPTS + " times");
@@ -321,10 +325,11 @@ final class UpCommand implements Callable<Integer> {
             throw startFailure("not every node was ready within " + timeout.toSeconds() + " s");
         }
 
+        /** Polls each node once. Returns the cluster status if the whole cluster is ready. */
         private Optional<JsonNode> poll() throws InterruptedException {
             boolean allReady = true;
             boolean hasLeader = false;
-            Optional<JsonNode> view = Optional.empty();
+            Optional<JsonNode> lastStatus = Optional.empty();
             for (NodePlan node : nodes) {
                 Optional<JsonNode> status = probe.fetchCluster(node.url());
                 // A password reset needs a running cluster, so a cluster that locks out its clients also counts as
@@ -337,12 +342,12 @@ final class UpCommand implements Callable<Integer> {
                 allReady &= ready;
                 hasLeader |= lockedOut || (ready && probe.respondsOk(node.url(), "/primary"));
                 printIfChanged(node, status, ready);
-                view = status.isPresent() ? status : view;
+                lastStatus = status.isPresent() ? status : lastStatus;
             }
             boolean complete = allReady
                     && hasLeader
-                    && view.filter(this::showsAllNodesReady).isPresent();
-            return complete ? view : Optional.empty();
+                    && lastStatus.filter(this::showsAllNodesReady).isPresent();
+            return complete ? lastStatus : Optional.empty();
         }
 
         /** Returns whether this status, which comes from the last node polled, already shows all nodes as ready. */
@@ -362,11 +367,11 @@ final class UpCommand implements Callable<Integer> {
 
         /** Returns the state that {@code node} reports for itself. */
         private static String ownState(NodePlan node, JsonNode cluster) {
-            for (JsonNode other : cluster.path("nodes")) {
-                if (other.path("ui").asText().endsWith(":" + node.adminPort())) {
-                    String state = other.path("state").asText();
+            for (JsonNode entry : cluster.path("nodes")) {
+                if (entry.path("ui").asText().endsWith(":" + node.adminPort())) {
+                    String state = entry.path("state").asText();
                     return state.equals("FAILED")
-                            ? state + ": " + other.path("reason").asText()
+                            ? state + ": " + entry.path("reason").asText()
                             : state;
                 }
             }

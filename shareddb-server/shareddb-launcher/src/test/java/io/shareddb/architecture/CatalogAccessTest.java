@@ -20,7 +20,7 @@ class CatalogAccessTest {
             "(?i)information_schema\\.(?!processlist|innodb_|user_privileges|plugins|collations)(?:\\w|\" \\+)"
                     + "|\"SHOW CREATE (?!USER)");
 
-    private static final Set<String> EXCEPTIONS = Set.of(
+    private static final Set<String> EXEMPT_FILES = Set.of(
             // These build conditions that the engine evaluates within a client's DDL statement.
             "TableExpressions.java",
             "MySqlDdlDialect.java",
@@ -28,7 +28,7 @@ class CatalogAccessTest {
             "GrantPlaceholders.java",
             // Streams the bodies of all programs, which may not fit into memory.
             "ProgramCatalog.java",
-            // Compares engines after a test, and must not share a mistake with the code under test.
+            // Compares engines after a test, and must not share a bug with the code under test.
             "Engines.java");
 
     @Test
@@ -42,6 +42,6 @@ class CatalogAccessTest {
             }
         }
 
-        assertThat(readers).containsExactlyInAnyOrderElementsOf(EXCEPTIONS);
+        assertThat(readers).containsExactlyInAnyOrderElementsOf(EXEMPT_FILES);
     }
 }

@@ -31,12 +31,12 @@ class DependencyDirectionTest {
 
     @Test
     void modulesDependInOneDirection() {
-        forbid(LOG, ENGINE, CLUSTER, API, PROXY, NODE, LAUNCHER);
-        forbid(ENGINE, CLUSTER, API, PROXY, NODE, LAUNCHER);
-        forbid(CLUSTER, API, PROXY, NODE, LAUNCHER);
-        forbid(API, PROXY, NODE, LAUNCHER);
-        forbid(PROXY, CLUSTER, API, NODE, LAUNCHER);
-        forbid(NODE, LAUNCHER);
+        forbidDependencies(LOG, ENGINE, CLUSTER, API, PROXY, NODE, LAUNCHER);
+        forbidDependencies(ENGINE, CLUSTER, API, PROXY, NODE, LAUNCHER);
+        forbidDependencies(CLUSTER, API, PROXY, NODE, LAUNCHER);
+        forbidDependencies(API, PROXY, NODE, LAUNCHER);
+        forbidDependencies(PROXY, CLUSTER, API, NODE, LAUNCHER);
+        forbidDependencies(NODE, LAUNCHER);
     }
 
     @Test
@@ -72,16 +72,16 @@ class DependencyDirectionTest {
 
     @Test
     void theNodeReachesItsEngineOnlyThroughTheProvider() {
-        forbid("io.shareddb.node.engine..", MYSQL);
-        forbid("io.shareddb.node.config..", MYSQL);
-        forbid("io.shareddb.node.layout..", MYSQL);
-        forbid(LAUNCHER, MYSQL);
+        forbidDependencies("io.shareddb.node.engine..", MYSQL);
+        forbidDependencies("io.shareddb.node.config..", MYSQL);
+        forbidDependencies("io.shareddb.node.layout..", MYSQL);
+        forbidDependencies(LAUNCHER, MYSQL);
     }
 
     @Test
     void apiNodeAndLauncherUseNoMySqlPackage() {
         for (String module : List.of(API, NODE, LAUNCHER)) {
-            forbid(module, PROTOCOL, MYSQL, MYSQL_PROXY, "com.mysql..");
+            forbidDependencies(module, PROTOCOL, MYSQL, MYSQL_PROXY, "com.mysql..");
         }
     }
 
@@ -96,7 +96,7 @@ class DependencyDirectionTest {
 
     @Test
     void adminServicesDoNotUseHttp() {
-        forbid(
+        forbidDependencies(
                 "io.shareddb.api.admin..",
                 "io.undertow..",
                 "io.shareddb.api.http..",
@@ -107,14 +107,14 @@ class DependencyDirectionTest {
 
     @Test
     void librariesStayInTheirPackages() {
-        confine("io.microraft..", "io.shareddb.log.raft..");
-        confine("io.undertow..", API);
-        confine("com.mysql..", MYSQL, "io.shareddb.proxy.mysql.admin");
-        confine("com.zaxxer..", MYSQL);
-        confine("io.micrometer..", "io.shareddb.node.admin..");
-        confine("io.prometheus..", "io.shareddb.node.admin..");
-        confine("picocli..", LAUNCHER);
-        confine("ch.qos.logback..", LAUNCHER);
+        confineLibrary("io.microraft..", "io.shareddb.log.raft..");
+        confineLibrary("io.undertow..", API);
+        confineLibrary("com.mysql..", MYSQL, "io.shareddb.proxy.mysql.admin");
+        confineLibrary("com.zaxxer..", MYSQL);
+        confineLibrary("io.micrometer..", "io.shareddb.node.admin..");
+        confineLibrary("io.prometheus..", "io.shareddb.node.admin..");
+        confineLibrary("picocli..", LAUNCHER);
+        confineLibrary("ch.qos.logback..", LAUNCHER);
     }
 
     @Test
@@ -156,7 +156,7 @@ class DependencyDirectionTest {
     }
 
     @Test
-    void launcherSetsNoDeadlineByTheWallClock() {
+    void launcherDoesNotUseTheWallClockForDeadlines() {
         check(noClasses()
                 .that()
                 .resideInAPackage(LAUNCHER)
@@ -168,7 +168,7 @@ class DependencyDirectionTest {
                 .callMethod(Instant.class, "isBefore", Instant.class));
     }
 
-    private static void forbid(String dependent, String... dependencies) {
+    private static void forbidDependencies(String dependent, String... dependencies) {
         check(noClasses()
                 .that()
                 .resideInAPackage(dependent)
@@ -177,7 +177,7 @@ class DependencyDirectionTest {
                 .resideInAnyPackage(dependencies));
     }
 
-    private static void confine(String library, String... owners) {
+    private static void confineLibrary(String library, String... owners) {
         check(noClasses()
                 .that()
                 .resideOutsideOfPackages(owners)

@@ -102,7 +102,7 @@ class CommandLineTest {
     }
 
     @Test
-    void serverHasAnOptionForEverySettingButSecrets() {
+    void serverHasAnOptionForEveryNonSecretSetting() {
         String help = run("server", "--help").out();
 
         for (Setting setting : Setting.values()) {

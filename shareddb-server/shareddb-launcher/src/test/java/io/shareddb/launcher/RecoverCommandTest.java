@@ -166,7 +166,7 @@ class RecoverCommandTest {
     }
 
     @Test
-    void withoutPasswordShowsTheStateAndChangesNothing() throws IOException {
+    void recoveryWithoutPasswordShowsTheStateAndChangesNothing() throws IOException {
         createSurvivor(CLOSED_PORT);
 
         Outcome preview = recover();
@@ -285,7 +285,7 @@ class RecoverCommandTest {
         }
 
         @Override
-        public Optional<SnapshotSource> snapshot(SnapshotFormat form) {
+        public Optional<SnapshotSource> snapshot(SnapshotFormat format) {
             return Optional.empty();
         }
 

@@ -30,8 +30,7 @@ import org.slf4j.LoggerFactory;
  * cluster. The statements pass through the node's own proxy, like those of any client. Thread-safe.
  *
  * <p>The database {@value InitialLoader#MARKER_DATABASE} exists while the files run. It is replicated, so every node
- * stays unready until the files have finished, and neither a restart nor a failover can hide a database that was only
- * partly loaded.
+ * stays unready until the files have finished, and a partial load is still detected after a restart or a failover.
  */
 final class InitialData implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(InitialData.class);
@@ -82,15 +81,15 @@ final class InitialData implements AutoCloseable {
                     && member.beganEmpty()
                     && member.archive().committed().seq() == 0
                     && state.compareAndSet(State.WAITING, State.RUNNING)) {
-                executor.execute(this::run);
+                executor.execute(this::load);
             }
         });
-        var unused =
-                executor.scheduleWithFixedDelay(() -> poll(member), 0, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        var unused = executor.scheduleWithFixedDelay(
+                () -> detectCompletion(member), 0, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Detects that another node, or an earlier run of this node, has finished the initial load. */
-    private void poll(ClusterMember member) {
+    private void detectCompletion(ClusterMember member) {
         NodeStatus status = member.roleStatus();
         boolean serving = status.state() == NodeState.FOLLOWING || status.state() == NodeState.LEADING;
         if (state.get() == State.WAITING
@@ -126,7 +125,7 @@ final class InitialData implements AutoCloseable {
         };
     }
 
-    private void run() {
+    private void load() {
         try {
             proxy.endpoint().listen();
             AccessConfig access = config.access();

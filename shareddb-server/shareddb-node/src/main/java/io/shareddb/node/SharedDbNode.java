@@ -125,7 +125,7 @@ public final class SharedDbNode implements AutoCloseable {
     private final SharedPort clusterPort;
     private final InitialData initialData;
     private volatile ClientAddresses allowList;
-    // Why this node is inactive. It keeps running to report the reason.
+    // The reason why this node is inactive. An inactive node keeps running only to report this reason.
     private volatile @Nullable String inactiveReason;
     private boolean closed; // guarded by this
 
@@ -280,7 +280,7 @@ public final class SharedDbNode implements AutoCloseable {
         }
     }
 
-    /** Fails at startup if the port is in use, although the proxy binds it only later. */
+    /** Fails at startup if the port is in use. The proxy itself binds the port only later. */
     private void checkPortAvailable(int port) throws IOException {
         try (ServerSocket socket = new ServerSocket()) {
             socket.setReuseAddress(true);
@@ -343,8 +343,8 @@ public final class SharedDbNode implements AutoCloseable {
 
     /** Joins or bootstraps the cluster, and starts the components of a member. */
     private void join() {
-        // Closes a partly constructed member, to which no other code has a reference.
-        try (Closer unfinished = new Closer()) {
+        // If the join fails, this closer releases the resources of the partly constructed member.
+        try (Closer memberResources = new Closer()) {
             if (!isWitness()) {
                 engineFactory.checkBinaries();
             }
@@ -379,9 +379,9 @@ public final class SharedDbNode implements AutoCloseable {
                     engine,
                     proxy.endpoint().clients(),
                     failure::complete,
-                    unfinished);
+                    memberResources);
             member.set(joined);
-            unfinished.releaseOwnership();
+            memberResources.releaseOwnership();
 
             proxy.observe(joined.archive());
             joined.role().addListener(view::roleChanged);
@@ -406,7 +406,7 @@ public final class SharedDbNode implements AutoCloseable {
         long deadline = System.nanoTime() + timeout.toNanos();
         while (!isReady()) {
             if (failure.isDone()) {
-                throw new IllegalStateException("node failed", failure.join());
+                throw new IllegalStateException("the node has failed", failure.join());
             }
             if (System.nanoTime() > deadline) {
                 NodeStatus current = status();
@@ -420,8 +420,8 @@ public final class SharedDbNode implements AutoCloseable {
     /** Returns whether clients can use this node now. Does not block. */
     public boolean isReady() {
         NodeStatus current = status();
-        boolean elected = current.state() == NodeState.LEADING || self.id().equals(current.leader());
-        boolean serving = elected ? current.writable() : current.state() == NodeState.FOLLOWING;
+        boolean isLeader = current.state() == NodeState.LEADING || self.id().equals(current.leader());
+        boolean serving = isLeader ? current.writable() : current.state() == NodeState.FOLLOWING;
         return serving && initialData.isComplete() && (current.readable() || isWitness()) && current.leader() != null;
     }
 

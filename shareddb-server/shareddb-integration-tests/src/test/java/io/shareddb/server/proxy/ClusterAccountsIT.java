@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Tests common account administration on a cluster. Each test leaves the client account unchanged. */
+/** Tests common account administration on a cluster. Each test restores the root account if it changes that account. */
 // Exclusive, because root is dropped and recreated.
 @SharedDbTest(settings = "DB_INIT_PASS=" + ProxyEngine.PASSWORD, exclusive = true)
 class ClusterAccountsIT {
@@ -114,13 +114,13 @@ class ClusterAccountsIT {
         PasswordInbox inbox = new PasswordInbox(cluster.node(0).layout());
         inbox.submit(new PasswordRequest("root", "%", ROOT.password()));
         long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
-        Optional<PasswordInbox.ResetResponse> answer = inbox.pollResponse();
-        while (answer.isEmpty()) {
+        Optional<PasswordInbox.ResetResponse> response = inbox.pollResponse();
+        while (response.isEmpty()) {
             assertThat(System.nanoTime()).isLessThan(deadlineNanos);
             TimeUnit.MILLISECONDS.sleep(20);
-            answer = inbox.pollResponse();
+            response = inbox.pollResponse();
         }
-        assertThat(answer).contains(new PasswordInbox.ResetResponse(null, true));
+        assertThat(response).contains(new PasswordInbox.ResetResponse(null, true));
         awaitLogin(ROOT, true);
     }
 
@@ -162,7 +162,7 @@ class ClusterAccountsIT {
 
     @Test
     void initConnectAppliesToEveryLogin() throws Exception {
-        Credentials plain = new Credentials("plain", "its password");
+        Credentials unprivileged = new Credentials("plain", "its password");
         execute(
                 cluster.leader().mysqlPort(),
                 ROOT,
@@ -170,10 +170,10 @@ class ClusterAccountsIT {
                 "GRANT SELECT ON test.* TO plain",
                 "SET GLOBAL init_connect = 'SET group_concat_max_len = 77'");
         try {
-            awaitLogin(plain, true);
+            awaitLogin(unprivileged, true);
             for (int port : ports()) {
                 for (int login = 0; login < 6; login++) { // Later logins could get pooled connections.
-                    try (Connection connection = TestProxy.connect(port, plain, "")) {
+                    try (Connection connection = TestProxy.connect(port, unprivileged, "")) {
                         assertThat(ProxyEngine.queryValue(connection, "SELECT @@group_concat_max_len"))
                                 .isEqualTo("77");
                     }
@@ -198,16 +198,16 @@ class ClusterAccountsIT {
 
     @Test
     void globalWaitTimeoutClosesIdleSessionsOnEveryNode() throws Exception {
-        try (Connection older = TestProxy.connect(cluster.leader().mysqlPort(), ROOT, "");
-                Statement statement = older.createStatement()) {
+        try (Connection existingSession = TestProxy.connect(cluster.leader().mysqlPort(), ROOT, "");
+                Statement statement = existingSession.createStatement()) {
             for (int port : ports()) {
                 statement.execute("SET GLOBAL wait_timeout = 2");
                 try (Connection idle = TestProxy.connect(port, ROOT, "")) {
                     String countQuery = "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE ID = "
                             + ProxyEngine.queryValue(idle, "SELECT CONNECTION_ID()");
                     statement.execute("SET GLOBAL wait_timeout = DEFAULT");
-                    TestProxy.eventually(
-                            () -> ProxyEngine.queryValue(older, countQuery).equals("0"));
+                    TestProxy.eventually(() ->
+                            ProxyEngine.queryValue(existingSession, countQuery).equals("0"));
                 }
             }
         }
@@ -270,13 +270,13 @@ class ClusterAccountsIT {
 
     @Test
     void threadsConnectedCountsTheClientsOfAllNodes() throws Exception {
-        try (Connection one = TestProxy.connect(cluster.leader().mysqlPort(), ROOT, "");
-                Connection other = TestProxy.connect(cluster.follower().mysqlPort(), ROOT, "")) {
+        try (Connection onLeader = TestProxy.connect(cluster.leader().mysqlPort(), ROOT, "");
+                Connection onFollower = TestProxy.connect(cluster.follower().mysqlPort(), ROOT, "")) {
             String countQuery = "SELECT COUNT(*) AS Value FROM information_schema.processlist";
-            String like = "SHOW GLOBAL STATUS LIKE 'Threads_connected'";
-            String where = "SHOW STATUS WHERE `variable_name` = 'Threads_connected'";
-            TestProxy.eventually(() -> queryIntValue(one, like) == queryIntValue(one, countQuery));
-            TestProxy.eventually(() -> queryIntValue(other, where) == queryIntValue(other, countQuery));
+            String likeQuery = "SHOW GLOBAL STATUS LIKE 'Threads_connected'";
+            String whereQuery = "SHOW STATUS WHERE `variable_name` = 'Threads_connected'";
+            TestProxy.eventually(() -> queryIntValue(onLeader, likeQuery) == queryIntValue(onLeader, countQuery));
+            TestProxy.eventually(() -> queryIntValue(onFollower, whereQuery) == queryIntValue(onFollower, countQuery));
         }
     }
 
@@ -292,8 +292,8 @@ class ClusterAccountsIT {
     @Test
     void dumpOfAnotherServerImportsItsAccountsAndKeepsInternalAccounts() throws Exception {
         String replicationTable = mySql ? "slave_worker_info" : "gtid_slave_pos";
-        String accounts = mySql ? "user" : "global_priv";
-        String secret = "the other server's";
+        String accountsTable = mySql ? "user" : "global_priv";
+        String otherPassword = "the other server's";
         List<String> dump = new ArrayList<>(List.of("/*!40000 DROP DATABASE IF EXISTS `mysql`*/", "USE mysql"));
         execute(
                 cluster.leader().mysqlPort(),
@@ -301,7 +301,7 @@ class ClusterAccountsIT {
                 "CREATE USER other@'%' IDENTIFIED BY 'the other server''s'",
                 "GRANT SELECT ON *.* TO other@'%'");
         try (Connection source = TestProxy.connect(cluster.leader().mysqlPort(), ROOT, "")) {
-            dump.addAll(dumpTable(source, accounts, "User NOT IN ('admin', 'shareddb_operator')"));
+            dump.addAll(dumpTable(source, accountsTable, "User NOT IN ('admin', 'shareddb_operator')"));
             dump.addAll(dumpTable(source, replicationTable, "FALSE"));
         }
         execute(cluster.leader().mysqlPort(), ROOT, "DROP USER other@'%'");
@@ -318,7 +318,7 @@ class ClusterAccountsIT {
             }
         }
         assertThat(warnings).isEqualTo(5); // DROP DATABASE, DROP TABLE, CREATE TABLE, DISABLE KEYS and ENABLE KEYS.
-        awaitLogin(new Credentials("other", secret), true);
+        awaitLogin(new Credentials("other", otherPassword), true);
         awaitLogin(ADMIN, false);
         awaitLogin(ROOT, true);
         execute(
@@ -398,17 +398,17 @@ class ClusterAccountsIT {
     }
 
     /**
-     * Overwrites the operator accounts, as loading a cluster's dump does. Such a dump has these accounts with the
-     * password of one node.
+     * Overwrites the operator accounts, as loading a cluster's dump does. In such a dump, these accounts have the
+     * password of only one node.
      */
     @Test
     void operatorsRestoreTheirOverwrittenAccounts() throws Exception {
         String table = mySql ? "mysql.user" : "mysql.global_priv";
-        String limit = mySql ? "max_questions = 999999" : "Priv = JSON_SET(Priv, '$.max_questions', 999999)";
+        String assignment = mySql ? "max_questions = 999999" : "Priv = JSON_SET(Priv, '$.max_questions', 999999)";
         execute(
                 cluster.leader().mysqlPort(),
                 ROOT,
-                "UPDATE " + table + " SET " + limit + " WHERE User LIKE 'shareddb%'",
+                "UPDATE " + table + " SET " + assignment + " WHERE User LIKE 'shareddb%'",
                 "FLUSH PRIVILEGES",
                 "CREATE DATABASE flushed");
 

@@ -146,17 +146,17 @@ class CommandsIT {
                 client.request(CommandCode.STMT_PREPARE, "SELECT id, a, b, c FROM t WHERE id > ? AND a <> ?");
         long id = statementId(select);
         transcript.add("prepare " + withoutId(select));
-        String count = client.sendsAttributes() ? "02" : "";
-        String name = client.sendsAttributes() ? "00" : "";
-        String types = "01 0300" + name + "fd00" + name; // The types are INT and VAR_STRING.
+        String parameterCount = client.sendsAttributes() ? "02" : "";
+        String emptyName = client.sendsAttributes() ? "00" : "";
+        String types = "01 0300" + emptyName + "fd00" + emptyName; // The types are INT and VAR_STRING.
         // No parameter is NULL. The values are 0 and "two".
-        String values = count + "00" + types + "00000000 03 74776f";
+        String values = parameterCount + "00" + types + "00000000 03 74776f";
         transcript.add(
                 "execute " + client.request(CommandCode.STMT_EXECUTE, statementBody(id, "00 01000000" + values)));
         transcript.add("again "
                 + client.request(
                         CommandCode.STMT_EXECUTE,
-                        statementBody(id, "00 01000000" + count + "00 00 01000000 03 74776f")));
+                        statementBody(id, "00 01000000" + parameterCount + "00 00 01000000 03 74776f")));
         transcript.add("cursor " + client.request(CommandCode.STMT_EXECUTE, statementBody(id, "01 01000000" + values)));
         transcript.add("fetch " + client.request(CommandCode.STMT_FETCH, statementBody(id, "01000000")));
         transcript.add("fetch remaining " + client.request(CommandCode.STMT_FETCH, statementBody(id, "05000000")));
@@ -165,21 +165,24 @@ class CommandsIT {
         transcript.add("long data "
                 + client.request(
                         CommandCode.STMT_EXECUTE,
-                        statementBody(id, "00 01000000" + count + "00" + types + "00000000")));
+                        statementBody(id, "00 01000000" + parameterCount + "00" + types + "00000000")));
         transcript.add("reset " + client.request(CommandCode.STMT_RESET, statementBody(id, "")));
         client.sendCommand(CommandCode.STMT_CLOSE, statementBody(id, ""));
         List<ReceivedPacket> call = client.request(CommandCode.STMT_PREPARE, "CALL p(?, ?)");
-        long procedure = statementId(call);
+        long callId = statementId(call);
         transcript.add("prepare call " + withoutId(call));
         transcript.add("out parameters "
                 + client.request(
                         CommandCode.STMT_EXECUTE,
                         statementBody(
-                                procedure, "00 01000000" + count + "02 01 0300" + name + "0300" + name + "05000000")));
-        List<ReceivedPacket> plain = client.request(CommandCode.STMT_PREPARE, "DO 1");
+                                callId,
+                                "00 01000000" + parameterCount + "02 01 0300" + emptyName + "0300" + emptyName
+                                        + "05000000")));
+        List<ReceivedPacket> withoutParameters = client.request(CommandCode.STMT_PREPARE, "DO 1");
         transcript.add("execute without parameters "
-                + client.request(CommandCode.STMT_EXECUTE, statementBody(statementId(plain), "00 01000000")));
-        transcript.add("prepare without parameters " + withoutId(plain));
+                + client.request(
+                        CommandCode.STMT_EXECUTE, statementBody(statementId(withoutParameters), "00 01000000")));
+        transcript.add("prepare without parameters " + withoutId(withoutParameters));
         transcript.add("prepare invalid " + client.request(CommandCode.STMT_PREPARE, "SELECT nonsense"));
     }
 

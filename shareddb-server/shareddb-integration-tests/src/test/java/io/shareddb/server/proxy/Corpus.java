@@ -52,7 +52,7 @@ record Corpus(String name, boolean textOnly, List<WireSession.SqlRequest> statem
         String text;
         try (InputStream in = Corpus.class.getResourceAsStream(FOLDER + name + ".sql")) {
             if (in == null) {
-                throw new IllegalStateException("no " + FOLDER + name + ".sql");
+                throw new IllegalStateException("missing resource " + FOLDER + name + ".sql");
             }
             text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }

@@ -128,13 +128,13 @@ class EngineAccountsIT {
     void loginErrorsEqualThoseOfTheEngine() throws Exception {
         engine.execute("SET sql_log_bin = 0", "CREATE USER bob@'%' IDENTIFIED BY 'bob''s' ACCOUNT LOCK");
         for (TestProxy proxy : proxies()) {
-            for (Credentials wrong : List.of(
+            for (Credentials rejected : List.of(
                     new Credentials("alice", "wrong"),
                     new Credentials("alice", ""),
                     new Credentials("nobody", "wrong"),
                     new Credentials("bob", "wrong"),
                     BOB)) {
-                assertThat(loginError(proxy.port(), wrong, "")).isEqualTo(loginError(engine.port(), wrong, ""));
+                assertThat(loginError(proxy.port(), rejected, "")).isEqualTo(loginError(engine.port(), rejected, ""));
             }
         }
         assertThat(leader.proxy.metrics().count(ProxyCounter.DENIED_LOGINS)).isEqualTo(4);
@@ -211,10 +211,10 @@ class EngineAccountsIT {
             Credentials exactHostAccount = new Credentials("alice", "two");
             Credentials subnetAccount = new Credentials("alice", "block");
             Credentials localhostAccount = new Credentials("alice", "local");
-            String from2 = "&localSocketAddress=127.0.0.2";
-            String from3 = "&localSocketAddress=127.0.0.3";
-            assertThat(loginError(proxy.port(), ALICE, from2)).startsWith("1045 ");
-            try (Connection connection = TestProxy.connect(proxy.port(), subnetAccount, from3)) {
+            String fromExactHost = "&localSocketAddress=127.0.0.2";
+            String fromSubnet = "&localSocketAddress=127.0.0.3";
+            assertThat(loginError(proxy.port(), ALICE, fromExactHost)).startsWith("1045 ");
+            try (Connection connection = TestProxy.connect(proxy.port(), subnetAccount, fromSubnet)) {
                 assertThat(currentUser(connection)).isEqualTo("alice@127.0.0.%");
             }
             try (Connection connection = TestProxy.connect(proxy.port(), localhostAccount, "")) {
@@ -224,13 +224,13 @@ class EngineAccountsIT {
                 connection.commit();
             }
             if (engine.isMariaDb()) {
-                try (Connection connection = TestProxy.connect(proxy.port(), exactHostAccount, from2)) {
+                try (Connection connection = TestProxy.connect(proxy.port(), exactHostAccount, fromExactHost)) {
                     assertThat(currentUser(connection)).isEqualTo("alice@127.0.0.2");
                     assertThat(ProxyEngine.queryValue(connection, "SELECT USER()"))
                             .isEqualTo("alice@127.0.0.2");
                 }
             } else {
-                assertThat(loginError(proxy.port(), exactHostAccount, from2))
+                assertThat(loginError(proxy.port(), exactHostAccount, fromExactHost))
                         .startsWith("1045 Access denied: alice@127.0.0.2 cannot be used through Shared DB");
             }
         }

@@ -43,13 +43,13 @@ final class FakeCluster implements ClusterAccess, CommitGate {
     private final Map<String, CompletableFuture<Boolean>> pendingCommits = new ConcurrentHashMap<>();
     private volatile RoleView view = view(NodeState.STARTING, 0, Optional.empty(), false, false);
     private volatile Optional<InetSocketAddress> leader = Optional.empty();
-    private volatile List<InetSocketAddress> others = List.of();
+    private volatile List<InetSocketAddress> peerEndpoints = List.of();
     private volatile Optional<LocalEngine> engine = Optional.empty();
     private final Set<String> unconfirmedGtids = ConcurrentHashMap.newKeySet();
     final FakeHistory history = new FakeHistory();
     private volatile boolean gateOpen = true;
     private volatile Supplier<Optional<String>> refusal = Optional::empty;
-    private volatile Optional<Duration> leaderlessTime = Optional.empty();
+    private volatile Optional<Duration> leaderlessDuration = Optional.empty();
 
     private static RoleView view(
             NodeState state, long epoch, Optional<NodeId> leader, boolean writable, boolean readable) {
@@ -130,12 +130,12 @@ final class FakeCluster implements ClusterAccess, CommitGate {
 
     @Override
     public Optional<Duration> readRefusalDuration() {
-        return leaderlessTime;
+        return leaderlessDuration;
     }
 
     /** Refuses reads because there has been no leader for the given time, or accepts them again if it is empty. */
     void refuseReads(Optional<Duration> duration) {
-        leaderlessTime = duration;
+        leaderlessDuration = duration;
     }
 
     @Override
@@ -161,12 +161,12 @@ final class FakeCluster implements ClusterAccess, CommitGate {
 
     @Override
     public List<InetSocketAddress> otherEndpoints() {
-        return others;
+        return peerEndpoints;
     }
 
     /** Sets the ports of the other nodes' proxies. */
     void setPeerPorts(int... ports) {
-        others = IntStream.of(ports)
+        peerEndpoints = IntStream.of(ports)
                 .mapToObj(port -> new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
                 .toList();
     }
@@ -193,7 +193,7 @@ final class FakeCluster implements ClusterAccess, CommitGate {
         return view.epoch();
     }
 
-    /** Reports the commits that {@link #completeCommits} did not confirm as present in the log. */
+    /** Treats the commits that {@link #completeCommits} left unconfirmed as present in the log. */
     void confirmLostCommits() {
         unconfirmedGtids.clear();
     }
@@ -261,7 +261,7 @@ final class FakeCluster implements ClusterAccess, CommitGate {
             readBarrierCount.incrementAndGet();
             return hasQuorum
                     ? CompletableFuture.completedFuture(seq)
-                    : CompletableFuture.failedFuture(new IllegalStateException("no majority"));
+                    : CompletableFuture.failedFuture(new IllegalStateException("no quorum"));
         }
     }
 }

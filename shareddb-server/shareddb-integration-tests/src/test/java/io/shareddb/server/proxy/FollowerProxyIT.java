@@ -245,9 +245,8 @@ class FollowerProxyIT {
 
     @Test
     void writeFailsIfTheLeaderLacksTheCurrentDatabase() throws Exception {
-        followerEngine.execute(
-                // The database is dropped on the leader, but not yet on the follower.
-                "SET sql_log_bin = 0", "CREATE DATABASE gone");
+        // Simulates a database that is dropped on the leader, but not yet on the follower.
+        followerEngine.execute("SET sql_log_bin = 0", "CREATE DATABASE gone");
         try (Connection connection = follower.connect();
                 Statement statement = connection.createStatement()) {
             statement.execute("BEGIN");
@@ -521,7 +520,7 @@ class FollowerProxyIT {
                 "CREATE PROCEDURE test.loud() SET @loud = 1");
         try (Connection connection = follower.connect();
                 Statement statement = connection.createStatement()) {
-            for (String[] pair : new String[][] {
+            for (String[] acquireAndRelease : new String[][] {
                 {"LOCK TABLES where_am_i READ", "UNLOCK TABLES"},
                 {"SELECT GET_LOCK('a', 1), GET_LOCK('b', 1)", "SELECT RELEASE_ALL_LOCKS()"},
                 {"DO GET_LOCK('Lock', 1)", "DO RELEASE_LOCK('Lock')"},
@@ -530,10 +529,10 @@ class FollowerProxyIT {
                 {"PREPARE s FROM 'SELECT 1'", "DEALLOCATE PREPARE s"},
                 {"SET TRANSACTION ISOLATION LEVEL SERIALIZABLE", "ROLLBACK"}
             }) {
-                statement.execute(pair[0]);
-                assertThat(servingEngine(connection)).as(pair[0]).isEqualTo("leader");
-                statement.execute(pair[1]);
-                assertThat(servingEngine(connection)).as(pair[1]).isEqualTo("follower");
+                statement.execute(acquireAndRelease[0]);
+                assertThat(servingEngine(connection)).as(acquireAndRelease[0]).isEqualTo("leader");
+                statement.execute(acquireAndRelease[1]);
+                assertThat(servingEngine(connection)).as(acquireAndRelease[1]).isEqualTo("follower");
             }
             statement.execute("CALL quiet()");
             assertThat(servingEngine(connection)).isEqualTo("follower");
@@ -669,8 +668,8 @@ class FollowerProxyIT {
                 Connection reader = follower.connect();
                 Statement statement = writer.createStatement()) {
             statement.executeUpdate("INSERT INTO t (a) VALUES ('x')"); // The leader reports sequence number 7.
-            for (String start : new String[] {"SELECT 1", "SELECT @@max_allowed_packet", "SHOW COLLATION"}) {
-                ProxyEngine.queryValue(reader, start);
+            for (String startupQuery : new String[] {"SELECT 1", "SELECT @@max_allowed_packet", "SHOW COLLATION"}) {
+                ProxyEngine.queryValue(reader, startupQuery);
             }
             assertThat(follower.proxy.metrics().count(ProxyCounter.READ_WAITS)).isZero();
             assertThat(servingEngine(reader)).isEqualTo("leader");
@@ -930,19 +929,19 @@ class FollowerProxyIT {
 
     @Test
     void pendingBackendIsNotReusedAfterChangeUser() throws Exception {
-        try (PausableTcpRelay gate = new PausableTcpRelay(leader.port());
+        try (PausableTcpRelay relay = new PausableTcpRelay(leader.port());
                 Connection connection = follower.connect();
                 Statement statement = connection.createStatement()) {
-            follower.cluster.becomeFollower(1, FakeCluster.B, gate.port());
-            gate.pause();
+            follower.cluster.becomeFollower(1, FakeCluster.B, relay.port());
+            relay.pause();
             assertThatThrownBy(() -> statement.executeUpdate("INSERT INTO t (a) VALUES ('x')"))
                     .hasMessageContaining("no leader"); // The connection attempt is still in progress.
             connection
                     .unwrap(com.mysql.cj.jdbc.JdbcConnection.class)
                     .changeUser(ProxyEngine.CLIENT.user(), ProxyEngine.CLIENT.password());
-            gate.resume();
+            relay.resume();
             statement.executeUpdate("INSERT INTO t (a) VALUES ('y')");
-            assertThat(gate.connectionCount()).isEqualTo(2);
+            assertThat(relay.connectionCount()).isEqualTo(2);
         }
     }
 
@@ -950,9 +949,9 @@ class FollowerProxyIT {
     void longDataIsSubjectToBackpressureFromTheLeader() throws Exception {
         int chunks = 150;
         byte[] chunk = new byte[6 + 500_000];
-        try (PausableTcpRelay gate = new PausableTcpRelay(leader.port());
+        try (PausableTcpRelay relay = new PausableTcpRelay(leader.port());
                 CommandClient client = CommandClient.connect(follower.port(), Capabilities.NONE, Map.of())) {
-            follower.cluster.becomeFollower(1, FakeCluster.B, gate.port());
+            follower.cluster.becomeFollower(1, FakeCluster.B, relay.port());
             client.query("BEGIN");
             client.query("COMMIT");
             long id = client.request(CommandCode.STMT_PREPARE, "INSERT INTO t (a) VALUES (?)")
@@ -960,7 +959,7 @@ class FollowerProxyIT {
                     .buffer()
                     .getUnsignedIntLE(1);
             Unpooled.wrappedBuffer(chunk).setIntLE(0, (int) id);
-            gate.pause();
+            relay.pause();
             AtomicInteger chunksSent = new AtomicInteger();
             CompletableFuture<Void> sent = CompletableFuture.runAsync(() -> {
                 try {
@@ -974,7 +973,7 @@ class FollowerProxyIT {
             });
             awaitNoProgress(chunksSent);
             assertThat(chunksSent.get()).isLessThan(chunks);
-            gate.resume();
+            relay.resume();
             sent.get(20, TimeUnit.SECONDS);
             byte[] execution = ByteBufUtil.decodeHexDump("00000000" + "00" + "01000000" + "00" + "01" + "fc00");
             Unpooled.wrappedBuffer(execution).setIntLE(0, (int) id);
@@ -1018,13 +1017,13 @@ class FollowerProxyIT {
 
     @Test
     void peerLoginRequiresTheClusterKey() throws Exception {
-        try (TestProxy stranger = new TestProxy(); ) {
+        try (TestProxy otherProxy = new TestProxy(); ) {
             assertThatThrownBy(() -> DriverManager.getConnection(
                             "jdbc:mysql://127.0.0.1:" + leader.port() + "/?sslMode=DISABLED",
                             PeerCredentials.USER,
                             "another key"))
                     .hasMessageContaining("Access denied");
-            assertThat(stranger.proxy.sessionCount()).isZero();
+            assertThat(otherProxy.proxy.sessionCount()).isZero();
         }
     }
 

@@ -175,8 +175,8 @@ class IdleSessionsIT {
                 long releasesBefore = leader.proxy.metrics().count(ProxyCounter.ENGINE_CONNECTIONS_GIVEN_BACK);
                 ProxyEngine.queryValue(other, "SELECT 1");
                 TestProxy.eventually(() -> {
-                    ProxyEngine.queryValue(
-                            connection, "SELECT 1"); // A local read keeps this session from becoming idle.
+                    // A local read keeps this session from becoming idle.
+                    ProxyEngine.queryValue(connection, "SELECT 1");
                     return leader.proxy.metrics().count(ProxyCounter.ENGINE_CONNECTIONS_GIVEN_BACK) > releasesBefore;
                 });
             }
@@ -287,9 +287,9 @@ class IdleSessionsIT {
         List<Connection> connections = new ArrayList<>();
         // Connects first, because an engine at its limit would refuse the connection that restores the limit.
         try (Connection operator = engine.connectAsOperator();
-                Statement limit = operator.createStatement()) {
+                Statement operatorStatement = operator.createStatement()) {
             String before = ProxyEngine.queryValue(operator, "SELECT @@global.max_connections");
-            limit.execute("SET GLOBAL max_connections = 15");
+            operatorStatement.execute("SET GLOBAL max_connections = 15");
             try {
                 for (int i = 0; i < 40; i++) {
                     Connection connection = leader.connect();
@@ -301,7 +301,7 @@ class IdleSessionsIT {
                             .isEqualTo("test");
                 }
             } finally {
-                limit.execute("SET GLOBAL max_connections = " + before);
+                operatorStatement.execute("SET GLOBAL max_connections = " + before);
                 for (Connection connection : connections) {
                     connection.close();
                 }
@@ -323,16 +323,16 @@ class IdleSessionsIT {
 
     @Test
     void interactiveClientsHaveASeparateTimeout() throws Exception {
-        ProxyConfig.Timeouts times = TestProxy.config().timeouts();
+        ProxyConfig.Timeouts timeouts = TestProxy.config().timeouts();
         ProxyConfig config = TestProxy.config()
                 .with(new ProxyConfig.Timeouts(
-                        times.handshake(),
-                        times.idle(),
+                        timeouts.handshake(),
+                        timeouts.idle(),
                         SHORT_TIMEOUT,
-                        times.slowReader(),
-                        times.engineIdle(),
-                        times.leaderWait(),
-                        times.ownWriteWait()));
+                        timeouts.slowReader(),
+                        timeouts.engineIdle(),
+                        timeouts.leaderWait(),
+                        timeouts.ownWriteWait()));
         try (TestProxy proxy = new TestProxy(config)) {
             proxy.cluster.engine(engine.localEngine());
             proxy.cluster.becomeLeader(1);
@@ -347,18 +347,18 @@ class IdleSessionsIT {
 
     @Test
     void connectionsPerAddressAreLimited() throws Exception {
-        try (TestProxy small = new TestProxy(TestProxy.config().withMaxPerAddress(2))) {
-            small.cluster.engine(engine.localEngine());
-            small.cluster.becomeLeader(1);
-            try (Connection first = small.connect()) {
-                try (Connection second = small.connect()) {
-                    SQLException refused = catchThrowableOfType(SQLException.class, small::connect);
+        try (TestProxy limitedProxy = new TestProxy(TestProxy.config().withMaxPerAddress(2))) {
+            limitedProxy.cluster.engine(engine.localEngine());
+            limitedProxy.cluster.becomeLeader(1);
+            try (Connection first = limitedProxy.connect()) {
+                try (Connection second = limitedProxy.connect()) {
+                    SQLException refused = catchThrowableOfType(SQLException.class, limitedProxy::connect);
                     assertThat(second.isValid(1)).isTrue();
                     assertThat(refused.getErrorCode()).isEqualTo(1226);
                     assertThat(refused.getMessage()).contains("max_connections_per_address");
                 }
-                TestProxy.eventually(() -> small.proxy.sessionCount() == 1);
-                small.connect().close();
+                TestProxy.eventually(() -> limitedProxy.proxy.sessionCount() == 1);
+                limitedProxy.connect().close();
                 assertThat(first.isValid(1)).isTrue();
             }
         }
@@ -366,19 +366,19 @@ class IdleSessionsIT {
 
     @Test
     void unauthenticatedConnectionsAreLimited() throws Exception {
-        try (TestProxy small = new TestProxy(TestProxy.config().withMaxUnauthenticated(2))) {
-            small.cluster.engine(engine.localEngine());
-            small.cluster.becomeLeader(1);
-            try (Connection authenticated = small.connect();
-                    RawClient first = connectWithoutLogin(small.port());
-                    RawClient second = connectWithoutLogin(small.port())) {
+        try (TestProxy limitedProxy = new TestProxy(TestProxy.config().withMaxUnauthenticated(2))) {
+            limitedProxy.cluster.engine(engine.localEngine());
+            limitedProxy.cluster.becomeLeader(1);
+            try (Connection authenticated = limitedProxy.connect();
+                    RawClient first = connectWithoutLogin(limitedProxy.port());
+                    RawClient second = connectWithoutLogin(limitedProxy.port())) {
                 assertThat(engine.clientCount()).isEqualTo(1);
-                SQLException refused = catchThrowableOfType(SQLException.class, small::connect);
+                SQLException refused = catchThrowableOfType(SQLException.class, limitedProxy::connect);
                 assertThat(refused.getErrorCode()).isEqualTo(1040);
                 assertThat(authenticated.isValid(1)).isTrue();
                 first.socket.shutdownOutput();
-                TestProxy.eventually(() -> small.proxy.sessionCount() == 2);
-                small.connect().close();
+                TestProxy.eventually(() -> limitedProxy.proxy.sessionCount() == 2);
+                limitedProxy.connect().close();
                 assertThat(second.socket.isClosed()).isFalse();
             }
         }

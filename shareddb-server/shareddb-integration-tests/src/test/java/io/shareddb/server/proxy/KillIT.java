@@ -213,16 +213,16 @@ class KillIT {
                     Connection adminOnNode = connect(node, ADMIN);
                     Connection aliceOnNode = connect(node, ALICE);
                     Connection root = node.connect()) {
-                String shown = ProxyEngine.queryValue(alice, "SELECT CONNECTION_ID()");
+                String aliceId = ProxyEngine.queryValue(alice, "SELECT CONNECTION_ID()");
                 assertThat(ProxyEngine.queryValue(
-                                root, "SELECT user FROM information_schema.processlist WHERE id = " + shown))
+                                root, "SELECT user FROM information_schema.processlist WHERE id = " + aliceId))
                         .isEqualTo("alice");
                 String adminId = ProxyEngine.queryValue(adminOnNode, "SELECT CONNECTION_ID()");
                 assertThat(errorCode(aliceOnNode, "KILL " + adminId)).isEqualTo(1095);
                 CompletableFuture<String> interrupted = startSleep(alice, true);
-                execute(adminOnNode, "KILL QUERY " + shown);
+                execute(adminOnNode, "KILL QUERY " + aliceId);
                 assertThat(interrupted.get(10, TimeUnit.SECONDS)).matches("1|.*interrupted.*");
-                execute(adminOnNode, "KILL " + shown);
+                execute(adminOnNode, "KILL " + aliceId);
                 assertThatThrownBy(() -> ProxyEngine.queryValue(alice, "SELECT 3"))
                         .isInstanceOf(SQLException.class);
             }
@@ -254,11 +254,11 @@ class KillIT {
                 try (Connection root = node.connect();
                         Statement statement = root.createStatement();
                         ResultSet list = statement.executeQuery("show processlist ;")) {
-                    Map<Long, String> shown = new HashMap<>();
+                    Map<Long, String> listed = new HashMap<>();
                     while (list.next()) {
-                        shown.put(list.getLong("Id"), list.getString("User") + " " + list.getString("Info"));
+                        listed.put(list.getLong("Id"), list.getString("User") + " " + list.getString("Info"));
                     }
-                    assertThat(shown)
+                    assertThat(listed)
                             .containsEntry(connectionId(alice), "alice SELECT SLEEP(60) + 0 FROM t")
                             .containsEntry(connectionId(admin), "boss null")
                             .containsEntry(connectionId(root), "root show processlist");
@@ -299,15 +299,15 @@ class KillIT {
         try (Connection victim = connect(second, ALICE);
                 Connection killer = connect(third, ALICE);
                 var prepared = killer.unwrap(JdbcConnection.class).serverPrepareStatement("KILL QUERY ?")) {
-            CompletableFuture<String> first = startSleep(victim, false);
+            CompletableFuture<String> firstSleep = startSleep(victim, false);
             prepared.setLong(1, connectionId(victim));
             prepared.execute();
-            assertThat(first).succeedsWithin(Duration.ofSeconds(30));
+            assertThat(firstSleep).succeedsWithin(Duration.ofSeconds(30));
 
-            CompletableFuture<String> again = startSleep(victim, false);
+            CompletableFuture<String> secondSleep = startSleep(victim, false);
             execute(killer, "SET @id = " + connectionId(victim));
             execute(killer, "KILL QUERY @id");
-            assertThat(again).succeedsWithin(Duration.ofSeconds(30));
+            assertThat(secondSleep).succeedsWithin(Duration.ofSeconds(30));
         }
     }
 

@@ -103,13 +103,13 @@ class LeaderProxyIT {
 
     @Test
     void sessionsNeverUseTheLocalhostAccount() throws Exception {
-        String other = "'" + ProxyEngine.CLIENT.user() + "'@localhost";
-        engine.execute("CREATE USER " + other + " IDENTIFIED BY 'another password'");
+        String localhostAccount = "'" + ProxyEngine.CLIENT.user() + "'@localhost";
+        engine.execute("CREATE USER " + localhostAccount + " IDENTIFIED BY 'another password'");
         try {
             assertSessionUsesClientAccount(0);
             assertSessionUsesClientAccount(0);
         } finally {
-            engine.execute("DROP USER " + other);
+            engine.execute("DROP USER " + localhostAccount);
         }
     }
 
@@ -369,9 +369,8 @@ class LeaderProxyIT {
                                         + " SLEEP(60)%'")
                         .equals("1"));
                 try (Statement statement = killer.createStatement()) {
-                    statement.execute(
-                            // In this mode the proxy cannot parse some other statements.
-                            "SET sql_mode = 'NO_BACKSLASH_ESCAPES'");
+                    // KILL must also work in this mode, in which the proxy cannot parse every statement.
+                    statement.execute("SET sql_mode = 'NO_BACKSLASH_ESCAPES'");
                     statement.execute("KILL QUERY " + id);
                 }
                 assertThat(sleeping.get(10, TimeUnit.SECONDS)).matches("1|.*interrupted.*");
@@ -453,7 +452,7 @@ class LeaderProxyIT {
         }
     }
 
-    /** Starts an insert and removes the leadership while the proxy holds its OK packet. */
+    /** Starts an insert and ends the node's leadership while the proxy holds its OK packet. */
     private CompletableFuture<Integer> startHeldInsert(Statement statement) {
         proxy.cluster.closeGate();
         CompletableFuture<Integer> insert = CompletableFuture.supplyAsync(() -> {
@@ -581,8 +580,8 @@ class LeaderProxyIT {
                     client.submit(() -> statement.execute("ALTER TABLE late ADD at DOUBLE DEFAULT (RAND())"));
             try {
                 TestProxy.eventually(() -> {
-                    proxy.cluster.becomeLeader(
-                            1); // Starts the timeout of the command, which is waiting to be rewritten.
+                    // Starts the timeout of the command, which is waiting to be rewritten.
+                    proxy.cluster.becomeLeader(1);
                     return alter.isDone();
                 });
             } finally {

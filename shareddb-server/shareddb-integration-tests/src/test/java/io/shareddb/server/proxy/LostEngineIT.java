@@ -69,11 +69,11 @@ class LostEngineIT {
         void run(Connection connection) throws SQLException;
     }
 
-    private static ConnectionAction executing(String... sql) {
+    private static ConnectionAction executing(String... statements) {
         return connection -> {
             try (Statement statement = connection.createStatement()) {
-                for (String statementInFlight : sql) {
-                    statement.execute(statementInFlight);
+                for (String sql : statements) {
+                    statement.execute(sql);
                 }
             }
         };

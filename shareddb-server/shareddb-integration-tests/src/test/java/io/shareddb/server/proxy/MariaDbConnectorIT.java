@@ -122,7 +122,7 @@ class MariaDbConnectorIT {
                 }
             }
         }
-        throw new AssertionError("no session_tied_by");
+        throw new AssertionError("the status has no row session_tied_by");
     }
 
     @ParameterizedTest
@@ -206,9 +206,9 @@ class MariaDbConnectorIT {
             first.setString(1, "");
             first.executeQuery().close();
             for (int i = 0; i < 2; i++) {
-                try (var broken = connection.prepareStatement("SELECT name FROM no_such_table WHERE name <> ?")) {
-                    broken.setString(1, "");
-                    assertThatThrownBy(broken::executeQuery)
+                try (var invalid = connection.prepareStatement("SELECT name FROM no_such_table WHERE name <> ?")) {
+                    invalid.setString(1, "");
+                    assertThatThrownBy(invalid::executeQuery)
                             .isInstanceOfSatisfying(SQLException.class, e -> assertThat(e.getErrorCode())
                                     .isEqualTo(1146));
                 }

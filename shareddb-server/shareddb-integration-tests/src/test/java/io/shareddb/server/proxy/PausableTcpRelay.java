@@ -15,7 +15,7 @@ final class PausableTcpRelay implements AutoCloseable {
     private final ServerSocket listener;
     private final int targetPort;
     private final List<Socket> clients = new CopyOnWriteArrayList<>();
-    private volatile boolean open = true;
+    private volatile boolean forwarding = true;
 
     PausableTcpRelay(int targetPort) throws IOException {
         this.listener = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
@@ -49,11 +49,11 @@ final class PausableTcpRelay implements AutoCloseable {
     }
 
     void resume() {
-        open = true;
+        forwarding = true;
     }
 
     void pause() {
-        open = false;
+        forwarding = false;
     }
 
     private void accept() throws IOException {
@@ -72,7 +72,7 @@ final class PausableTcpRelay implements AutoCloseable {
             byte[] bytes = new byte[1 << 16];
             InputStream in = from.getInputStream();
             for (int count = in.read(bytes); count >= 0; count = in.read(bytes)) {
-                while (!open) {
+                while (!forwarding) {
                     LockSupport.parkNanos(Duration.ofMillis(2).toNanos());
                 }
                 to.getOutputStream().write(bytes, 0, count);

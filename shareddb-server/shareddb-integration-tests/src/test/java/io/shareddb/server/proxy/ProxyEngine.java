@@ -92,6 +92,7 @@ final class ProxyEngine implements AutoCloseable {
         }
     }
 
+    /** Returns the first column of the first row, {@code "null"} for NULL, or {@code "nothing"} if there is no row. */
     static String queryValue(Connection connection, String sql) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet result = statement.executeQuery(sql)) {

@@ -105,8 +105,8 @@ final class ResponseTracker {
      * @param firstByte the first byte of the body, 0 to 255; ignored if {@code length} is 0
      * @return whether the packet was consumed
      */
-    private boolean skip(int length, int firstByte) {
-        boolean skipped =
+    private boolean consumeWithoutBody(int length, int firstByte) {
+        boolean consumed =
                 switch (expected) {
                     case ROWS -> !isEnd(length, firstByte);
                     case DEFINITIONS -> length > 0 && firstByte != ErrPacket.HEADER;
@@ -114,7 +114,7 @@ final class ResponseTracker {
                     case EVENTS -> length > 0 && firstByte == OkPacket.HEADER;
                     default -> false;
                 };
-        if (skipped) {
+        if (consumed) {
             part = switch (expected) {
                 case ROWS -> ResponsePart.ROW;
                 case EVENTS -> ResponsePart.EVENT;
@@ -125,7 +125,7 @@ final class ResponseTracker {
                 afterDefinition();
             }
         }
-        return skipped;
+        return consumed;
     }
 
     /**
@@ -148,7 +148,7 @@ final class ResponseTracker {
     ResponsePart accept(ByteBuf payload) {
         int length = payload.readableBytes();
         int firstByte = length == 0 ? 0 : payload.getUnsignedByte(payload.readerIndex());
-        if (skip(length, firstByte)) {
+        if (consumeWithoutBody(length, firstByte)) {
             return part;
         }
         if (length == 0 && expected != Expected.TEXT) {
@@ -172,7 +172,7 @@ final class ResponseTracker {
             return ResponsePart.ERROR;
         }
         return switch (expected) {
-            case FIRST -> onFirst(body, firstByte);
+            case FIRST -> onFirstPacket(body, firstByte);
             case PREPARED -> onPrepared(body);
             case DEFINITIONS_EOF -> onDefinitionsEof(body);
             case AUTHENTICATION -> onAuthentication(body, firstByte);
@@ -188,7 +188,7 @@ final class ResponseTracker {
         };
     }
 
-    private ResponsePart onFirst(ByteBuf body, int firstByte) {
+    private ResponsePart onFirstPacket(ByteBuf body, int firstByte) {
         if (firstByte == OkPacket.HEADER || firstByte == EofPacket.HEADER) {
             finishStatement(body);
             return ResponsePart.OK;

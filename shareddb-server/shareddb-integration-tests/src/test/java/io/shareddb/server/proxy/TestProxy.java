@@ -111,6 +111,7 @@ final class TestProxy implements AutoCloseable {
                 properties);
     }
 
+    /** Waits up to 10 seconds until {@code condition} is true. */
     static void eventually(Callable<Boolean> condition) {
         long deadlineNanos = System.nanoTime() + Duration.ofSeconds(10).toNanos();
         try {

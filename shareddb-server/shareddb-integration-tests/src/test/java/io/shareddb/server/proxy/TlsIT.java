@@ -149,20 +149,21 @@ class TlsIT {
         try (Connection connection = nodes.leader.connect()) {
             assertThat(ProxyEngine.queryValue(connection, "SELECT 1")).isEqualTo("1");
         }
-        try (TestProxy strict = new TestProxy(TestProxy.config().with(ClientTls.of(certificate.context(), true)))) {
-            strict.cluster.engine(nodes.leaderEngine.localEngine());
-            strict.cluster.becomeLeader(1);
-            assertThatThrownBy(strict::connect)
+        try (TestProxy tlsRequired =
+                new TestProxy(TestProxy.config().with(ClientTls.of(certificate.context(), true)))) {
+            tlsRequired.cluster.engine(nodes.leaderEngine.localEngine());
+            tlsRequired.cluster.becomeLeader(1);
+            assertThatThrownBy(tlsRequired::connect)
                     .isInstanceOfSatisfying(SQLException.class, e -> assertThat(e.getErrorCode())
                             .isEqualTo(3159));
-            try (Connection connection = connect(strict, "?sslMode=REQUIRED")) {
+            try (Connection connection = connect(tlsRequired, "?sslMode=REQUIRED")) {
                 assertThat(ProxyEngine.queryValue(connection, "SELECT 1")).isEqualTo("1");
             }
         }
-        try (TestProxy plain = new TestProxy()) {
-            plain.cluster.engine(nodes.leaderEngine.localEngine());
-            plain.cluster.becomeLeader(1);
-            assertThatThrownBy(() -> connect(plain, "?sslMode=REQUIRED")).isInstanceOf(SQLException.class);
+        try (TestProxy tlsDisabled = new TestProxy()) {
+            tlsDisabled.cluster.engine(nodes.leaderEngine.localEngine());
+            tlsDisabled.cluster.becomeLeader(1);
+            assertThatThrownBy(() -> connect(tlsDisabled, "?sslMode=REQUIRED")).isInstanceOf(SQLException.class);
         }
     }
 

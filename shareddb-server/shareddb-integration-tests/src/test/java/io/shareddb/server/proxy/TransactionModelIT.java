@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * responses and keep the same rows, whatever errors the application raises.
  */
 @Tag(Tags.RANDOM)
-@Tag(Tags.MARIADB) // The test queries @@in_transaction on the model.
+@Tag(Tags.MARIADB) // Only MariaDB has @@in_transaction, which the test queries on the model.
 class TransactionModelIT {
     private static final int STEPS = Depth.rounds("shareddb.transactions.steps", 500, 20_000);
     private static final String ROWS_QUERY = "SELECT GROUP_CONCAT(id ORDER BY id) FROM t";
@@ -140,7 +140,7 @@ class TransactionModelIT {
         assertThat(execute(actual, sql)).as(this::lastSteps).isEqualTo(execute(model, sql));
     }
 
-    /** Waits until the proxy has released the engine connection of a session that became idle later. */
+    /** Waits for the idle timeout to expire, by opening another session and waiting until its backend is released. */
     private void awaitIdleTimeout(TestProxy proxy) throws SQLException {
         trace.add("(idle)");
         try (Connection other = proxy.connect()) {

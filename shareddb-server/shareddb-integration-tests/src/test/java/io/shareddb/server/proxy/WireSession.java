@@ -39,8 +39,8 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client connection that records each response packet as a line of text. Two servers behave alike if their lines are
- * equal. Not thread-safe.
+ * A client connection that records each response packet as a line of text. Two servers behave identically if their
+ * lines are equal. Not thread-safe.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel; channelInactive handles it.
 final class WireSession implements AutoCloseable {
@@ -130,7 +130,7 @@ final class WireSession implements AutoCloseable {
         return response;
     }
 
-    /** Returns whether the last response had warnings or an error for {@code SHOW WARNINGS}. */
+    /** Returns whether the last response had warnings or an error, which {@code SHOW WARNINGS} would list. */
     boolean hasWarnings() {
         return receiver.warnings;
     }
@@ -167,7 +167,7 @@ final class WireSession implements AutoCloseable {
         channel.close().syncUninterruptibly();
     }
 
-    /** Collects responses. Event loop only. */
+    /** Collects responses. Its methods run on the event loop. */
     private static final class Receiver extends ChannelInboundHandlerAdapter {
         private final ClientSession session;
         private final Capabilities capabilities;
@@ -297,7 +297,7 @@ final class WireSession implements AutoCloseable {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-            lines.add("broken: " + cause);
+            lines.add("exception: " + cause);
             ctx.close();
         }
     }

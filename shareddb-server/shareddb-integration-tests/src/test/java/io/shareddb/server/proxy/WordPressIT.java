@@ -70,7 +70,7 @@ class WordPressIT {
             try {
                 installAndUseSite();
             } catch (AssertionError | IOException e) {
-                throw new AssertionError("PHP said: " + Files.readString(directory.resolve("php.txt")), e);
+                throw new AssertionError("output of PHP: " + Files.readString(directory.resolve("php.txt")), e);
             } finally {
                 php.descendants().forEach(ProcessHandle::destroy); // The workers would outlive the PHP server.
                 php.destroy();
@@ -160,7 +160,7 @@ class WordPressIT {
                 .redirectOutput(output.toFile());
         builder.environment().put("PHP_CLI_SERVER_WORKERS", "3");
         Process php = builder.start();
-        Poll.until("PHP serves", Duration.ofSeconds(60), () -> get("/wp-admin/install.php")
+        Poll.until("the PHP server responds", Duration.ofSeconds(60), () -> get("/wp-admin/install.php")
                 .contains("WordPress"));
         return php;
     }

@@ -132,7 +132,7 @@ public final class Engines {
                         .isEmpty();
     }
 
-    /** Returns the entries in which results of {@link #content} differ, with the value of each engine. */
+    /** Compares several results of {@link #content}, and returns each differing key with its value on each engine. */
     public static Map<String, List<String>> differences(List<Map<String, String>> contents) {
         Map<String, List<String>> differences = new TreeMap<>();
         contents.stream()

@@ -9,8 +9,8 @@ import java.util.List;
 /**
  * Finds free ports below the range that the system assigns to outgoing connections. Thread-safe.
  *
- * <p>A stopped node must find its ports free again. A JVM therefore hands out each port once, and claims a range of
- * ports against other JVMs by listening on the first port of that range until it exits.
+ * <p>The ports of a stopped node must still be free when it restarts. A JVM therefore allocates each port only once.
+ * To keep other JVMs out of a range of ports, it listens on the first port of that range until it exits.
  */
 public final class FreePorts {
     private static final int FIRST_PORT = 15_000;
@@ -39,10 +39,11 @@ public final class FreePorts {
                 return first;
             }
         }
-        throw new AssertionError("no " + count + " consecutive free ports from " + FIRST_PORT + " to " + END_PORT);
+        throw new AssertionError(
+                "cannot find " + count + " consecutive free ports from " + FIRST_PORT + " to " + END_PORT);
     }
 
-    /** Claims a new range. If all ranges are claimed, this JVM reuses its own, the oldest first. */
+    /** Claims a new range. If all ranges are claimed, this JVM reuses its own ranges, oldest first. */
     private static int nextRange() {
         for (int start = FIRST_PORT; start < END_PORT; start += RANGE_SIZE) {
             try {

@@ -54,6 +54,7 @@ public final class Poll {
             LockSupport.parkNanos(pauseNanos);
             pauseNanos = Math.min(2 * pauseNanos, MAX_PAUSE.toNanos());
         } while (System.nanoTime() < deadline && !Thread.currentThread().isInterrupted());
-        throw new AssertionError("not within " + timeout.toMillis() + " ms: " + description.get(), lastFailure);
+        throw new AssertionError(
+                "condition not met within " + timeout.toMillis() + " ms: " + description.get(), lastFailure);
     }
 }

@@ -15,14 +15,14 @@ public final class Processes {
     /** Sends SIGKILL, and waits for the process to exit. Does nothing if {@code pid} is 0. */
     public static void kill(long pid) {
         signal("KILL", pid);
-        Poll.until("process " + pid + " is gone", Duration.ofSeconds(10), () -> !isAlive(pid));
+        Poll.until("process " + pid + " has exited", Duration.ofSeconds(10), () -> !isAlive(pid));
     }
 
     /** Sends SIGSEGV, and waits for the process to exit. */
     public static void crash(long pid) {
         if (pid > 0) {
             signal("SEGV", pid);
-            Poll.until("process " + pid + " is gone", Duration.ofSeconds(30), () -> !isAlive(pid));
+            Poll.until("process " + pid + " has exited", Duration.ofSeconds(30), () -> !isAlive(pid));
         }
     }
 
@@ -105,10 +105,10 @@ public final class Processes {
                     .start();
             kill.waitFor(5, TimeUnit.SECONDS);
         } catch (IOException e) {
-            throw new AssertionError("kill -" + name + " " + pid, e);
+            throw new AssertionError("cannot run kill -" + name + " " + pid, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new AssertionError("interrupted", e);
+            throw new AssertionError("interrupted while sending SIG" + name, e);
         }
     }
 }

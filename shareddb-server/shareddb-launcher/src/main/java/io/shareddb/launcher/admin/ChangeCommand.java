@@ -18,7 +18,7 @@ abstract class ChangeCommand extends ApiCommand {
     private boolean dryRun;
 
     @Option(names = "--wait", order = 81, description = "Show the progress, and wait until the operation ends.")
-    private boolean wait;
+    private boolean waitForCompletion;
 
     /** Returns the change that the options describe. */
     abstract Change change();
@@ -49,9 +49,9 @@ abstract class ChangeCommand extends ApiCommand {
         JsonNode operation = response.path("operation");
         if (!operation.isObject()) {
             output.printMessage(response, change.successMessage.apply(response));
-        } else if (wait || !change.longRunning) {
-            JsonNode ended = OperationCommands.awaitSuccess(operation, cluster, output.terminal());
-            return printResult(change, ended, cluster, output);
+        } else if (waitForCompletion || !change.longRunning) {
+            JsonNode finishedOperation = OperationCommands.awaitSuccess(operation, cluster, output.terminal());
+            return printResult(change, finishedOperation, cluster, output);
         } else {
             String id = operation.path("id").asText();
             output.printMessage(
@@ -93,7 +93,7 @@ abstract class ChangeCommand extends ApiCommand {
         return allowed ? ExitCodes.OK : ExitCodes.REFUSED;
     }
 
-    /** A request, and the interaction with the user before and after it. */
+    /** An API request, with its confirmation prompt and its success message. */
     static final class Change {
         private final ApiRequest request;
         private final Function<JsonNode, String> successMessage;

@@ -106,7 +106,7 @@ final class ClusterCommands {
                 throw new CommandException(
                         ExitCodes.USAGE, "--last and --repair were both given (expected: only one of them)");
             }
-            return showLast ? print(cluster.call(ApiRequest.get(PATH)), output) : super.run(cluster, output);
+            return showLast ? printReport(cluster.call(ApiRequest.get(PATH)), output) : super.run(cluster, output);
         }
 
         @Override
@@ -129,13 +129,13 @@ final class ClusterCommands {
             JsonNode result = operation.path("result");
             try {
                 JsonNode report = cluster.call(ApiRequest.get(PATH));
-                return print(report.path("endedAt").equals(result.path("endedAt")) ? report : result, output);
+                return printReport(report.path("endedAt").equals(result.path("endedAt")) ? report : result, output);
             } catch (ApiException e) { // The detailed report requires the admin scope.
-                return print(result, output);
+                return printReport(result, output);
             }
         }
 
-        private int print(JsonNode report, Output output) {
+        private int printReport(JsonNode report, Output output) {
             output.printMessage(report, successMessage(report));
             output.printSection(
                     report.path("differences"),

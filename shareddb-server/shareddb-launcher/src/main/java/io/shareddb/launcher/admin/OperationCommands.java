@@ -118,12 +118,12 @@ final class OperationCommands {
         private String id = "";
 
         @Option(names = "--wait", description = "Show the progress, and wait until the operation ends.")
-        private boolean wait;
+        private boolean waitForCompletion;
 
         @Override
         int run(ManagementClient cluster, Output output) throws InterruptedException {
             JsonNode operation = cluster.call(ApiRequest.get(path(id)));
-            if (wait) {
+            if (waitForCompletion) {
                 operation = awaitSuccess(operation, cluster, output.terminal());
             }
             output.printList(operation, List.of(operation), COLUMNS);

@@ -35,7 +35,7 @@ import picocli.CommandLine.Help.Visibility;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code shareddb query}. */
+/** The {@code shareddb query} command, which runs one SQL statement through the API. */
 @Command(
         name = "query",
         description = {
@@ -51,7 +51,7 @@ import picocli.CommandLine.Parameters;
         })
 final class QueryCommand extends ApiCommand {
     /** The time to wait for the first row, in addition to the statement's time limit. */
-    private static final Duration FIRST_ROW_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration FIRST_ROW_GRACE_PERIOD = Duration.ofSeconds(10);
 
     @Parameters(arity = "0..1", paramLabel = "SQL", description = "The statement. Default: standard input.")
     private @Nullable String sql;
@@ -114,7 +114,7 @@ final class QueryCommand extends ApiCommand {
         body.put("timeoutSeconds", timeoutSeconds);
         ApiRequest request = ApiRequest.change("POST", "/v1/query", body)
                 .accepting("application/x-ndjson")
-                .withTimeout(FIRST_ROW_TIMEOUT.plusSeconds(timeoutSeconds));
+                .withTimeout(FIRST_ROW_GRACE_PERIOD.plusSeconds(timeoutSeconds));
         try (BufferedReader lines =
                 new BufferedReader(new InputStreamReader(cluster.stream(request), StandardCharsets.UTF_8))) {
             new ResultPrinter(output).print(lines);

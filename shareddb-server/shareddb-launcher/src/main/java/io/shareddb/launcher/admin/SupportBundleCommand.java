@@ -31,7 +31,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code shareddb support-bundle}. */
+/** The {@code shareddb support-bundle} command, which collects diagnostics in a ZIP file. */
 @Command(
         name = "support-bundle",
         description = {

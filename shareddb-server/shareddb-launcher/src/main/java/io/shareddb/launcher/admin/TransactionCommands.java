@@ -260,7 +260,7 @@ final class TransactionCommands {
         }
     }
 
-    /** {@code shareddb change stream}. */
+    /** The {@code shareddb change stream} command, which prints committed row changes. */
     @Command(
             name = "stream",
             description = {

@@ -26,17 +26,17 @@ public final class EventStream {
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
     private final ManagementClient client;
-    private final ApiRequest source;
+    private final ApiRequest baseRequest;
     private String lastEventId;
 
     /**
-     * Creates a stream of the events that {@code source} returns. It does not connect before {@link #follow}.
+     * Creates a stream of the events that {@code baseRequest} returns. It does not connect before {@link #follow}.
      *
-     * @param lastEventId the ID of the last event received, or an empty string for none
+     * @param lastEventId the ID of the last event received, or an empty string if there is none
      */
-    public EventStream(ManagementClient client, ApiRequest source, String lastEventId) {
+    public EventStream(ManagementClient client, ApiRequest baseRequest, String lastEventId) {
         this.client = client;
-        this.source = source;
+        this.baseRequest = baseRequest;
         this.lastEventId = lastEventId;
     }
 
@@ -96,7 +96,7 @@ public final class EventStream {
     }
 
     private ApiRequest request() {
-        ApiRequest request = source.accepting("text/event-stream");
+        ApiRequest request = baseRequest.accepting("text/event-stream");
         return lastEventId.isEmpty() ? request : request.withHeader("Last-Event-ID", lastEventId);
     }
 

@@ -40,8 +40,8 @@ public final class ManagementClient {
     /**
      * Creates a client, which connects at the first request.
      *
-     * @param nodes at least one; tried in this order
-     * @param tls the trusted certificates; empty for the trust store of the JVM
+     * @param nodes the nodes in the order in which they are tried; must not be empty
+     * @param tls the TLS context, or empty to use the trust store of the JVM
      */
     public ManagementClient(List<NodeAddress> nodes, Optional<SSLContext> tls) {
         this.nodes = List.copyOf(nodes);
@@ -98,9 +98,9 @@ public final class ManagementClient {
     private <T> HttpResponse<T> send(ApiRequest request, HttpResponse.BodyHandler<T> handler)
             throws InterruptedException {
         StringJoiner errors = new StringJoiner(System.lineSeparator());
-        int first = preferredIndex;
+        int startIndex = preferredIndex;
         for (int attempt = 0; attempt < nodes.size(); attempt++) {
-            int index = (first + attempt) % nodes.size();
+            int index = (startIndex + attempt) % nodes.size();
             NodeAddress node = nodes.get(index);
             try {
                 HttpResponse<T> response = LocalClient.send(http, toHttp(request, node), handler);

@@ -20,7 +20,9 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /** Trusts the certificates of a PEM file. A certificate authority is trusted for the host names that it certifies. A
- * node's own certificate is trusted under every name, because a node cannot know all of its names. Immutable. */
+ * node's own certificate is trusted for any host name, because a node cannot know every name under which clients reach
+ * it. Immutable.
+ */
 public final class TrustedCertificates extends X509ExtendedTrustManager {
     private final Collection<? extends Certificate> certificates;
     private final X509ExtendedTrustManager delegate;

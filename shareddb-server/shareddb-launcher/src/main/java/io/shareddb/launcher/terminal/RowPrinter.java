@@ -140,12 +140,14 @@ public interface RowPrinter extends AutoCloseable {
         private void printCells(List<@Nullable String> cells, boolean alignNumbers) {
             List<List<String>> columns = cells.stream().map(BoxTable::lines).toList();
             int height = columns.stream().mapToInt(List::size).max().orElse(1);
-            for (int y = 0; y < height; y++) {
+            for (int lineIndex = 0; lineIndex < height; lineIndex++) {
                 StringBuilder line = new StringBuilder("|");
-                for (int x = 0; x < widths.length; x++) {
-                    String text = y < columns.get(x).size() ? columns.get(x).get(y) : "";
+                for (int column = 0; column < widths.length; column++) {
+                    String text = lineIndex < columns.get(column).size()
+                            ? columns.get(column).get(lineIndex)
+                            : "";
                     line.append(' ')
-                            .append(TextWidth.pad(text, widths[x], alignNumbers && numeric.get(x)))
+                            .append(TextWidth.pad(text, widths[column], alignNumbers && numeric.get(column)))
                             .append(" |");
                 }
                 out.println(line);

@@ -41,12 +41,12 @@ public final class Terminal {
                 System.getenv().getOrDefault("NO_COLOR", "").isEmpty() && !"dumb".equals(System.getenv("TERM")));
     }
 
-    /** Prompts for a line of input. Returns empty without a terminal. */
+    /** Prompts for a line of input. Returns empty if there is no terminal. */
     public Optional<String> prompt(String question) {
         return console().map(console -> console.readLine("%s", question));
     }
 
-    /** Prompts for a password without echoing it. Returns empty without a terminal. */
+    /** Prompts for a password without echoing it. Returns empty if there is no terminal. */
     public Optional<String> promptPassword(String question) {
         return console().map(console -> console.readPassword("%s", question)).map(String::new);
     }
@@ -89,7 +89,10 @@ public final class Terminal {
         out.flush();
     }
 
-    /** Replaces the screen contents with {@code text}. Without a terminal, appends the text with a timestamp. */
+    /**
+     * Replaces the screen contents with {@code text}. If standard output is not a terminal, appends the text with a
+     * timestamp.
+     */
     public synchronized void redraw(String text) {
         if (isStdoutTerminal()) {
             // Move the cursor home, erase the rest of each line, and then erase the rest of the screen.

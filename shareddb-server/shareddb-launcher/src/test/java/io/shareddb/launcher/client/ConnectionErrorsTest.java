@@ -9,7 +9,7 @@ import java.security.cert.CertificateException;
 import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.Test;
 
-/** Uses the same exception chains that the JDK's HTTP client throws. */
+/** Tests the error descriptions with the exception chains that the JDK's HTTP client throws. */
 class ConnectionErrorsTest {
     private static String describe(IOException failure, Exception cause) {
         failure.initCause(cause);

@@ -58,13 +58,12 @@ public final class AccountOperations {
             throws IOException {
         NodeId leader = member.role().view().leader().orElse(null);
         List<Member> candidates = new ArrayList<>(member.members());
-        candidates.removeIf(other -> other.id().equals(member.localId()));
-        candidates.sort((one, other) ->
-                Boolean.compare(other.id().equals(leader), one.id().equals(leader)));
+        candidates.removeIf(peer -> peer.id().equals(member.localId()));
+        candidates.sort((a, b) -> Boolean.compare(b.id().equals(leader), a.id().equals(leader)));
         String lastError = "there is no other node";
-        for (Member other : candidates) {
+        for (Member peer : candidates) {
             try {
-                return peers.fetchAccounts(other.apiAddress(), new AccountQuery(user))
+                return peers.fetchAccounts(peer.apiAddress(), new AccountQuery(user))
                         .toCompletableFuture()
                         .join()
                         .accounts();
@@ -96,12 +95,12 @@ public final class AccountOperations {
      * @throws OperationException if this node is not a writable leader, or if the change is refused
      */
     public PasswordResult resetPasswordLocally(PasswordRequest request) {
-        EngineProcess running = member.engine()
+        EngineProcess leaderEngine = member.engine()
                 .filter(process -> member.role().view().writable())
                 .orElseThrow(() -> new OperationException(
                         "this node is not the leader, or does not accept writes now; try again"));
         try {
-            boolean created = proxy.resetPassword(running, request.user(), request.host(), request.password());
+            boolean created = proxy.resetPassword(leaderEngine, request.user(), request.host(), request.password());
             log.warn("password of {} was reset from a node's machine: created={}", request, created);
             return new PasswordResult(created);
         } catch (EngineException e) {

@@ -22,7 +22,7 @@ public record AccountRights(SessionMonitor sessions) {
 
     /** Returns whether {@code caller} may view the activity of other accounts. */
     boolean mayViewAll(Caller caller) {
-        return caller.login() == null || check(caller, sessions::maySeeAll);
+        return caller.login() == null || hasPrivilege(caller, sessions::maySeeAll);
     }
 
     /** Returns whether {@code caller} may kill sessions of {@code owner}. */
@@ -30,12 +30,13 @@ public record AccountRights(SessionMonitor sessions) {
         if (caller.login() == null) {
             return caller.scope().includes(Scope.OPERATE);
         }
-        return caller.name().equals(owner.user()) || check(caller, owner::mayBeKilledBy);
+        return caller.name().equals(owner.user()) || hasPrivilege(caller, owner::mayBeKilledBy);
     }
 
-    private static boolean check(Caller caller, BiFunction<String, InetAddress, CompletionStage<Boolean>> right) {
+    private static boolean hasPrivilege(
+            Caller caller, BiFunction<String, InetAddress, CompletionStage<Boolean>> privilegeCheck) {
         try {
-            return await(right.apply(caller.name(), InetAddress.getByName(caller.address())));
+            return await(privilegeCheck.apply(caller.name(), InetAddress.getByName(caller.address())));
         } catch (UnknownHostException e) {
             return false;
         }

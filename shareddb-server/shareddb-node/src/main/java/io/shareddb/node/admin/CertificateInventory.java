@@ -52,7 +52,7 @@ final class CertificateInventory {
                             : commonName(certificate.getIssuerX500Principal().getName()),
                     certificate.getNotAfter().toInstant().toString()));
         } catch (IOException e) {
-            log.warn("a certificate cannot be read: {}", e.getMessage());
+            log.warn("cannot read a certificate: {}", e.getMessage());
         }
     }
 

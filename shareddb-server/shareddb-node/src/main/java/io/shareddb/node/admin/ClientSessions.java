@@ -19,16 +19,16 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists and kills the sessions of this node's proxy. Sessions that use the local engine include the state that the
- * engine reports. Thread-safe.
+ * Lists and kills the sessions of this node's proxy. For a session on the local engine, the list also includes the
+ * state that the engine reports. Thread-safe.
  *
  * @param node this node's name
  * @param rights decides which sessions a caller may view and kill
  */
 public record ClientSessions(String node, SessionMonitor sessions, AccountRights rights, EngineMonitor engine)
         implements SessionSource {
-    private static final int ENGINE_TIMEOUT_MILLIS =
-            1_000; // This is shorter than the peers' timeout for the whole request.
+    /** This timeout must be shorter than the time that a peer waits for the whole request. */
+    private static final int ENGINE_TIMEOUT_MILLIS = 1_000;
 
     @Override
     public List<NodeSession> sessions(Caller caller) {
@@ -37,16 +37,16 @@ public record ClientSessions(String node, SessionMonitor sessions, AccountRights
         boolean mayViewAll = rights.mayViewAll(caller);
         List<SessionActivity> activities = await(sessions.all());
         Map<Long, ConnectionActivity> connections = await(pendingConnections);
-        Map<Long, Long> byConnection = new HashMap<>();
+        Map<Long, Long> sessionsByConnection = new HashMap<>();
         for (SessionActivity session : activities) {
             if (session.local() && session.connection() != 0) {
-                byConnection.put(session.connection(), session.id());
+                sessionsByConnection.put(session.connection(), session.id());
             }
         }
         return activities.stream()
                 .filter(session -> mayViewAll || session.user().equals(caller.name()))
-                .map(session ->
-                        describe(session, session.local() ? connections.get(session.connection()) : null, byConnection))
+                .map(session -> describe(
+                        session, session.local() ? connections.get(session.connection()) : null, sessionsByConnection))
                 .toList();
     }
 

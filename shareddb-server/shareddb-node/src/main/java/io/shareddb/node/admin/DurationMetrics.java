@@ -14,7 +14,7 @@ import io.shareddb.proxy.stats.StatementStatistics;
 import io.shareddb.proxy.stats.Totals;
 import org.HdrHistogram.Histogram;
 
-/** Converts the node's existing latency histograms to Prometheus snapshots. Thread-safe. */
+/** Converts the node's own latency histograms to Prometheus snapshots. Thread-safe. */
 public record DurationMetrics(TimingsSource timings, StatementStatistics statistics) {
     private static final double MICROS_PER_SECOND = 1e6;
     private static final double[] QUANTILES = {0.5, 0.9, 0.99};
@@ -25,11 +25,11 @@ public record DurationMetrics(TimingsSource timings, StatementStatistics statist
         SummarySnapshot.Builder summary = SummarySnapshot.builder()
                 .name("shareddb_commit_stage_seconds")
                 .help("Duration of each commit stage since the node started");
-        timings.timings().forEach((stage, histogram) -> summary.dataPoint(stage(stage, histogram)));
+        timings.timings().forEach((stage, histogram) -> summary.dataPoint(stageDataPoint(stage, histogram)));
         return summary.build();
     }
 
-    private static SummarySnapshot.SummaryDataPointSnapshot stage(String stage, Histogram histogram) {
+    private static SummarySnapshot.SummaryDataPointSnapshot stageDataPoint(String stage, Histogram histogram) {
         Quantiles.Builder quantiles = Quantiles.builder();
         for (double quantile : QUANTILES) {
             quantiles.quantile(

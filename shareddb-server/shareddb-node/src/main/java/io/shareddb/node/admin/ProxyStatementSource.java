@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ProxyStatementSource(String node, StatementStatistics statistics, AccountRights rights)
         implements StatementSource {
-    private static final int MAX_DIGESTS = 200; // The limit applies to each request.
+    private static final int MAX_DIGESTS = 200; // The maximum number of digests in one response.
 
     @Override
     public List<DigestTotals> statements(Caller caller, Duration range) {

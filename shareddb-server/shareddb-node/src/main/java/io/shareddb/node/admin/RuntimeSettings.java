@@ -58,8 +58,8 @@ public final class RuntimeSettings implements SettingsService {
             return json.isPresent()
                     ? ClusterJson.mapper().readValue(json.get(), ChangedSettings.class)
                     : ChangedSettings.NONE;
-            // The changes are not lost, because other nodes also store them.
         } catch (StateException | JsonProcessingException e) {
+            // The changes are not lost, because other nodes also store them.
             log.warn("cannot read the settings that were changed at runtime: {}", e.getMessage());
             return ChangedSettings.NONE;
         }
@@ -162,15 +162,15 @@ public final class RuntimeSettings implements SettingsService {
     @Override
     public ClientAccess access() {
         NodeConfig config = current();
-        String port = String.join(", ", ports());
+        String portList = String.join(", ", ports());
         List<ClientAccess.Rule> rules = new ArrayList<>();
         for (String address : config.access().allowedClients()) {
-            rules.add(new ClientAccess.Rule(address, port, address.startsWith("127.") ? "This machine" : ""));
+            rules.add(new ClientAccess.Rule(address, portList, address.startsWith("127.") ? "This machine" : ""));
         }
         config.access()
                 .flux()
                 .ifPresent(application -> rules.add(new ClientAccess.Rule(
-                        application.name(), port, "Machines on which this FluxOS application runs")));
+                        application.name(), portList, "Machines on which this FluxOS application runs")));
         return new ClientAccess(rules, CertificateInventory.of(config));
     }
 
@@ -198,7 +198,7 @@ public final class RuntimeSettings implements SettingsService {
                     .filter(rule -> AddressAllowList.parse(rule).allows(address))
                     .findFirst();
         } catch (UnknownHostException e) {
-            throw new IllegalStateException("address of " + bytes.length + " bytes", e);
+            throw new IllegalStateException("invalid IP address length: " + bytes.length + " bytes", e);
         }
     }
 

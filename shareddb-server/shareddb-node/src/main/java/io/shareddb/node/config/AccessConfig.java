@@ -69,7 +69,7 @@ public record AccessConfig(
      *
      * @param mode whether clients may or must use TLS on the client port
      * @param adminRequired whether other machines must use TLS on the admin port
-     * @param files the configured certificate; empty for a self-signed one
+     * @param files the configured certificate, or empty to use a self-signed certificate
      */
     public record TlsConfig(Mode mode, boolean adminRequired, Optional<Files> files) {
 

@@ -17,8 +17,8 @@ import java.util.Optional;
  * @param kind whether this node is a full node, a replica or a witness
  * @param replaceAfter the time without contact after which a voter is removed, if enough voters remain; if empty,
  *     voters are never removed automatically
- * @param adopt the name of the node whose data a new cluster adopts; if empty, the cluster adopts the data of the
- *     only node that has any
+ * @param adopt the name of the node whose data a new cluster adopts; if empty, the cluster adopts the data
+ *     of the only node whose engine is not empty
  * @param engineSyncsCommits whether the leader's engine syncs each commit, even though a quorum has it in the Raft log
  */
 public record ClusterConfig(

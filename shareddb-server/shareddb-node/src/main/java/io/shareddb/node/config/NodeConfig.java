@@ -112,7 +112,7 @@ public record NodeConfig(
     /**
      * The logging settings. Only the launcher applies them; an embedded node logs to the application's SLF4J provider.
      *
-     * @param file the log file; empty for standard output
+     * @param file the log file, or empty to log to standard output
      * @param level {@code ERROR}, {@code WARN}, {@code INFO} or {@code DEBUG}
      * @param json whether to write each message as one JSON object
      */

@@ -257,9 +257,9 @@ final class NodeConfigReader {
         String host = reader.text(Setting.ENGINE_HOST, HOST, "a name or address");
         Optional<Integer> port = reader.optionalPort(Setting.ENGINE_PORT);
         String relayHost = reader.text(Setting.RELAY_HOST, HOST, "a name or address");
-        for (Setting managed : List.of(Setting.ENGINE_OPTIONS, Setting.ENGINE_MEMORY)) {
-            if (!host.isEmpty() && reader.isSet(managed)) {
-                reader.addProblem(managed, "no value, because ENGINE_HOST names an external engine");
+        for (Setting managedOnlySetting : List.of(Setting.ENGINE_OPTIONS, Setting.ENGINE_MEMORY)) {
+            if (!host.isEmpty() && reader.isSet(managedOnlySetting)) {
+                reader.addProblem(managedOnlySetting, "no value, because ENGINE_HOST names an external engine");
             }
         }
         Optional<EngineProvider> provider = engineProvider(reader);
@@ -328,12 +328,11 @@ final class NodeConfigReader {
                 return localHost.getHostAddress();
             }
         } catch (UnknownHostException e) {
-            // The interfaces may still have an address.
+            // Fall back to the address of the default route.
         }
         try (DatagramSocket socket = new DatagramSocket()) {
-            socket.connect(
-                    // This selects the default route and sends nothing.
-                    new InetSocketAddress(DOCUMENTATION_ADDRESS, 9));
+            // Connecting a UDP socket selects the default route, but sends nothing.
+            socket.connect(new InetSocketAddress(DOCUMENTATION_ADDRESS, 9));
             return socket.getLocalAddress().isAnyLocalAddress()
                     ? hostName()
                     : socket.getLocalAddress().getHostAddress();

@@ -21,7 +21,7 @@ final class SettingReader {
 
     private static final Pattern BYTES = Pattern.compile("(\\d{1,7})([MGT])(i?)B");
 
-    /** Replaces a value whose file has a problem, so that the value is not also reported as missing. */
+    /** The placeholder for a value whose file is unreadable or empty, so that it is not also reported as missing. */
     private static final String UNREADABLE = "unreadable";
 
     private final SettingSources sources;

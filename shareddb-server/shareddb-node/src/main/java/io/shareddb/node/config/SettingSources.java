@@ -35,7 +35,7 @@ public final class SettingSources {
 
     private static final int MIN_TYPO_LENGTH = 7; // Shorter variables of other programs can be one edit away by chance.
 
-    private static final int MIN_TYPO_ALIAS_LENGTH = 8; // Applications have their own APP_PORT and DB_PORTS.
+    private static final int MIN_TYPO_ALIAS_LENGTH = 8; // APP_PORT and DB_PORTS are not typos of short aliases.
 
     private final Map<Setting, String> values = new EnumMap<>(Setting.class);
     private final Map<Setting, String> sources = new EnumMap<>(Setting.class);
@@ -123,7 +123,8 @@ public final class SettingSources {
     }
 
     /**
-     * Returns whether a source names {@code setting} but gives it no value, as an unset variable in a template does.
+     * Returns whether a source names {@code setting} but gives it no value, as when a template expands an unset
+     * variable.
      */
     boolean isBlank(Setting setting) {
         return values.containsKey(setting) && !isSet(setting);

@@ -15,7 +15,10 @@ final class StorageConfigReader {
         return read(reader, diskBytes(dataDirectory));
     }
 
-    /** Reads the limits. The defaults shrink with {@code diskBytes}, so that an empty small disk is not nearly full. */
+    /**
+     * Reads the limits. The defaults scale with {@code diskBytes}, so that a small disk does not count as nearly full
+     * while it is empty.
+     */
     static StorageLimits read(SettingReader reader, long diskBytes) {
         long refuseBytes =
                 size(reader, Setting.DISK_REFUSE, MIN_REFUSE_BYTES, Math.min(diskBytes / 100 * 8, 512_000_000));

@@ -13,7 +13,7 @@ import java.util.Optional;
 /**
  * The settings with which the nodes of a cluster authenticate each other.
  *
- * @param secret the cluster secret; empty for a single node, which generates its own
+ * @param secret the cluster secret, or empty on a single node that has not generated its secret yet
  * @param previous a second secret that is also accepted during a rotation
  * @param files the certificates to use instead of those derived from the secret
  * @param tls whether connections between nodes use mutual TLS

@@ -28,16 +28,16 @@ final class EnginePort {
     private EnginePort() {}
 
     /** Returns the engine's port. A port that this method chooses is stored in {@link NodeLayout#enginePort}. */
-    static int select(NodeConfig node, NodeLayout layout) throws IOException {
-        if (node.engine().port().isPresent()) {
-            return node.engine().port().get();
+    static int select(NodeConfig config, NodeLayout layout) throws IOException {
+        if (config.engine().port().isPresent()) {
+            return config.engine().port().get();
         }
         Optional<Integer> storedPort = read(layout.enginePort());
         if (storedPort.isPresent()
                 && (isOrphanedEngineRunning(layout) || tryBind(storedPort.get()).isPresent())) {
             return storedPort.get();
         }
-        int port = choose(node.ports());
+        int port = choose(config.ports());
         DurableFiles.write(layout.enginePort(), port + "\n");
         return port;
     }
@@ -48,13 +48,13 @@ final class EnginePort {
      * choose different ports.
      */
     private static int choose(Ports nodePorts) throws IOException {
-        int port = nodePorts.cluster() + nodePorts.bindAddress().hashCode();
+        int offset = nodePorts.cluster() + nodePorts.bindAddress().hashCode();
         for (int i = 0; i < MAX_ATTEMPTS; i++) {
-            int candidate = FIRST_PORT + Math.floorMod(port, PORT_COUNT);
+            int candidate = FIRST_PORT + Math.floorMod(offset, PORT_COUNT);
             if (tryBind(candidate).isPresent()) {
                 return candidate;
             }
-            port = ThreadLocalRandom.current().nextInt(PORT_COUNT);
+            offset = ThreadLocalRandom.current().nextInt(PORT_COUNT);
         }
         return tryBind(0).orElseThrow(() -> new IOException("no free port on 127.0.0.1 for the engine"));
     }

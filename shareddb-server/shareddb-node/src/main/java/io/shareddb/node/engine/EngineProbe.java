@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Polls the engine of a node that has no cluster yet, because an administrator may repair or fill the engine meanwhile.
- * On request, it also computes checksums for a comparison with other engines. Thread-safe.
+ * Polls the engine of a node that has no cluster yet, because an administrator may repair the engine or load data into
+ * it meanwhile. On request, it also computes checksums for a comparison with other engines. Thread-safe.
  */
 public final class EngineProbe implements BootstrapEngine, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(EngineProbe.class);
@@ -47,11 +47,11 @@ public final class EngineProbe implements BootstrapEngine, AutoCloseable {
     private final Optional<DigestFunction> digestFunction;
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile PollResult lastResult = new PollResult(Optional.empty(), "the engine has not been examined yet");
-    private volatile boolean compare;
+    private volatile boolean comparisonRequested;
     private volatile @Nullable ContentDigest digest;
     private boolean wasInUse; // This field and the next are confined to the probe thread.
     private long lastFailureNanos;
-    private volatile long digestNanos; // The time at which the digest was completed.
+    private volatile long digestCompletedNanos;
 
     private EngineProbe(
             String nodeName, Supplier<EngineProbeResult> inspector, Optional<DigestFunction> digestFunction) {
@@ -106,7 +106,7 @@ public final class EngineProbe implements BootstrapEngine, AutoCloseable {
 
     @Override
     public void startComparison() {
-        compare = true;
+        comparisonRequested = true;
     }
 
     /** Returns the reason why the engine's content is unknown, or empty if it is known. */
@@ -142,7 +142,7 @@ public final class EngineProbe implements BootstrapEngine, AutoCloseable {
                 return;
             }
             lastResult = new PollResult(Optional.of(found), "");
-            if (compare && digestFunction.isPresent() && isDigestDue()) {
+            if (comparisonRequested && digestFunction.isPresent() && isDigestDue()) {
                 digest = digestFunction.get().apply(progress -> {
                     ContentDigest previousDigest = digest;
                     // Keep a complete previous digest rather than replace it with a partial one.
@@ -150,8 +150,8 @@ public final class EngineProbe implements BootstrapEngine, AutoCloseable {
                         digest = progress;
                     }
                 });
-                digestNanos = System.nanoTime();
-                compare = false; // The next comparison needs a new request.
+                digestCompletedNanos = System.nanoTime();
+                comparisonRequested = false; // The next comparison needs a new request.
             }
         } catch (EngineException e) {
             wasInUse |= e instanceof EngineInUseException;
@@ -168,7 +168,7 @@ public final class EngineProbe implements BootstrapEngine, AutoCloseable {
         ContentDigest previousDigest = digest;
         return previousDigest == null
                 || !previousDigest.finished()
-                || System.nanoTime() - digestNanos > DIGEST_TTL_NANOS;
+                || System.nanoTime() - digestCompletedNanos > DIGEST_TTL_NANOS;
     }
 
     @Override

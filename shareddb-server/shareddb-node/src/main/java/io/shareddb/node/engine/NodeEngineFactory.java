@@ -62,10 +62,10 @@ public final class NodeEngineFactory {
         }
     }
 
-    /** Starts probing the engine. The result matters only to a node that has not agreed to a cluster yet. */
+    /** Starts probing the engine. The result matters only to a node that has not accepted a cluster plan yet. */
     public EngineProbe startProbe(LocalNode local) {
         if (local.acceptedPlan().isPresent()) {
-            return EngineProbe.fixed(EngineProbeResult.NONE); // The result is no longer requested.
+            return EngineProbe.fixed(EngineProbeResult.NONE); // Peers no longer request the result.
         }
         Optional<ExternalServer> external =
                 externalServer(new EngineOwner("", local.id().value()), ExistingData.REFUSE);
@@ -110,9 +110,9 @@ public final class NodeEngineFactory {
         }
     }
 
-    /** Returns the treatment of the engine's existing data, which was decided when the cluster formed. */
-    private ExistingData existingDataPolicy(Membership membership, NodeId own) {
-        if (own.equals(membership.adopted())) {
+    /** Returns the policy for the engine's existing data, which was decided when the cluster formed. */
+    private ExistingData existingDataPolicy(Membership membership, NodeId localId) {
+        if (localId.equals(membership.adopted())) {
             return ExistingData.KEEP;
         }
         return membership.adopts(config.cluster().adopt()) ? ExistingData.REPLACE : ExistingData.REFUSE;
@@ -171,13 +171,13 @@ public final class NodeEngineFactory {
         if (config.access().tls().mode() == TlsConfig.Mode.OFF) {
             return Optional.empty();
         }
-        CertificateFiles own = new CertificateFiles(layout.clientCertificate(), layout.clientKey());
+        CertificateFiles selfSigned = new CertificateFiles(layout.clientCertificate(), layout.clientKey());
         List<String> hosts = ServerCertificate.hosts(config.ports().advertiseHost());
-        ServerCertificate.ensureSelfSigned(own, config.nodeName(), hosts);
-        return Optional.of(new EngineInstallation.Certificate(own.certificate(), own.key()));
+        ServerCertificate.ensureSelfSigned(selfSigned, config.nodeName(), hosts);
+        return Optional.of(new EngineInstallation.Certificate(selfSigned.certificate(), selfSigned.key()));
     }
 
-    /** Chooses the program once, because each choice runs it and may be logged. Thread-safe. */
+    /** Locates the engine program and caches the result, because locating it runs the program. Thread-safe. */
     private synchronized EngineInstallation installation() {
         if (installation == null) {
             installation = provider.locate(config.engine());

@@ -43,7 +43,7 @@ public final class DirectoryDiagnosis {
         try {
             return String.valueOf(Files.getAttribute(Path.of("/proc/self"), "unix:uid"));
         } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {
-            return System.getProperty("user.name"); // Fall back on systems other than Linux.
+            return System.getProperty("user.name"); // Only Linux has /proc/self, so use the user name.
         }
     }
 }

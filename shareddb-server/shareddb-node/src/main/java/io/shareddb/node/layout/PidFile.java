@@ -16,15 +16,15 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A locked file that holds the ID of the only process that may use a directory. The lock is released however the
- * process terminates, so a stale file never blocks a start. Immutable and thread-safe.
+ * A locked file that holds the ID of the only process that may use a directory. The operating system releases the lock
+ * even if the process crashes, so a stale file never blocks a start. Immutable and thread-safe.
  */
 public final class PidFile implements AutoCloseable {
     /**
      * The locks that this process holds, by file key. Guarded by the class lock. These files must not be opened again,
      * because closing any descriptor of a file releases the process's POSIX lock on it.
      */
-    private static final Map<Object, PidFile> held = new HashMap<>();
+    private static final Map<Object, PidFile> heldLocks = new HashMap<>();
 
     private final FileChannel channel;
 
@@ -52,7 +52,7 @@ public final class PidFile implements AutoCloseable {
             String text = ProcessHandle.current().pid() + "\n";
             channel.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.US_ASCII)), 0);
             PidFile pidFile = new PidFile(channel);
-            held.put(fileKey(file), pidFile);
+            heldLocks.put(fileKey(file), pidFile);
             return pidFile;
         } catch (IOException | RuntimeException e) {
             channel.close();
@@ -62,7 +62,7 @@ public final class PidFile implements AutoCloseable {
 
     private static boolean isHeldByThisProcess(Path file) {
         try {
-            return held.containsKey(fileKey(file));
+            return heldLocks.containsKey(fileKey(file));
         } catch (IOException e) {
             return false; // The file does not exist, or the caller's attempt to open it will fail too.
         }
@@ -116,7 +116,7 @@ public final class PidFile implements AutoCloseable {
     @Override
     public void close() throws IOException {
         synchronized (PidFile.class) {
-            held.values().remove(this);
+            heldLocks.values().remove(this);
             try (channel) {
                 channel.truncate(0); // Keep the file, because another process may have opened it in order to lock it.
             }

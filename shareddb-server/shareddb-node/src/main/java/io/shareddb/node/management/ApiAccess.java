@@ -68,7 +68,7 @@ record ApiAccess(ManagementAccess access, List<EndpointGroup> endpoints) {
                                 node.settings().store(),
                                 new RotationAdapter(node, secrets, audit, monitor)))
                 .start(trust.secrets().size() > 1);
-        AccessControl control = new AccessControl(
+        AccessControl accessControl = new AccessControl(
                 LocalToken.create(layout.apiToken(), config.ports().admin()),
                 tokens,
                 trust.sealer(Purpose.BROWSER_SESSIONS),
@@ -81,18 +81,18 @@ record ApiAccess(ManagementAccess access, List<EndpointGroup> endpoints) {
                         .isPresent();
         AuditWriter auditWriter =
                 closer.register("audit log", new AuditWriter(audit, config.nodeName(), layout.auditSpool()));
-        IdempotencyKeys keys = new IdempotencyKeys(
+        IdempotencyKeys idempotencyKeys = new IdempotencyKeys(
                 metadata.idempotencyKeys(), trust.sealer(Purpose.IDEMPOTENCY_KEYS), Clock.systemUTC());
         return new ApiAccess(
                 new ManagementAccess(
-                        control,
+                        accessControl,
                         clients::allows,
                         node.tls(),
                         Optional.of(auditWriter),
-                        Optional.of(keys),
+                        Optional.of(idempotencyKeys),
                         !config.access().metricsLogin()),
                 List.of(
-                        new LoginEndpoints(control, nodes),
+                        new LoginEndpoints(accessControl, nodes),
                         new TokenEndpoints(tokens),
                         new SecretEndpoints(secrets, mayReadSecrets),
                         new AuditEndpoints(audit)));

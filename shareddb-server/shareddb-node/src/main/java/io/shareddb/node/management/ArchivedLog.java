@@ -46,12 +46,15 @@ record ArchivedLog(Supplier<Optional<ClusterMember>> member) implements LoggedTr
             return entries;
         }
         try (TransactionCursor cursor = log.read(fromSeq)) {
-            TransactionRecord next = cursor.next(READ_TIMEOUT);
-            while (next != null && next.timestampMillis() < endMillis && System.nanoTime() - deadline < 0) {
-                if (next.timestampMillis() >= startMillis) {
-                    entries.add(new Entry(next.seq(), summarize(next), next.timestampMillis()));
+            TransactionRecord transaction = cursor.next(READ_TIMEOUT);
+            while (transaction != null
+                    && transaction.timestampMillis() < endMillis
+                    && System.nanoTime() - deadline < 0) {
+                if (transaction.timestampMillis() >= startMillis) {
+                    entries.add(new Entry(transaction.seq(), summarize(transaction), transaction.timestampMillis()));
                 }
-                next = entries.size() == maxEntries || next.seq() == lastSeq ? null : cursor.next(READ_TIMEOUT);
+                transaction =
+                        entries.size() == maxEntries || transaction.seq() == lastSeq ? null : cursor.next(READ_TIMEOUT);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

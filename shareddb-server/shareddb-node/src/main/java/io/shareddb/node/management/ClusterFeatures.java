@@ -63,15 +63,15 @@ record ClusterFeatures(
                         version,
                         Clock.systemUTC()));
         OperationEndpoints operations = new OperationEndpoints(registry, monitor, nodes);
-        NodeBroadcaster peerQueries = new NodeBroadcaster(nodes, monitor);
+        NodeBroadcaster broadcaster = new NodeBroadcaster(nodes, monitor);
         return new ClusterFeatures(
                 monitor,
                 registry,
                 operations,
                 List.of(
-                        new ClusterEndpoints(service, monitor, operations, details, peerQueries),
+                        new ClusterEndpoints(service, monitor, operations, details, broadcaster),
                         operations,
                         new MonitoringEndpoints(monitor, nodes),
-                        new SettingsEndpoints(settings, monitor, peerQueries)));
+                        new SettingsEndpoints(settings, monitor, broadcaster)));
     }
 }

@@ -69,7 +69,7 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
      *
      * @param member supplies the cluster member, or empty until the node has joined its cluster
      * @param clients the addresses that may connect
-     * @param tls the TLS context of the admin port; empty if the port serves only plain HTTP
+     * @param tls the TLS context of the admin port, or empty if the port serves only plain HTTP
      */
     public record Node(
             RuntimeSettings settings,

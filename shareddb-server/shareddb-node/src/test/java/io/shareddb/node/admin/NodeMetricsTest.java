@@ -52,7 +52,7 @@ class NodeMetricsTest {
     private final StatementStatistics statements =
             new StatementStatistics(10, StatementDigest::of, System::currentTimeMillis);
     private final EngineMonitor engine = new EngineMonitor(Optional::empty);
-    private final Histogram sync = new Histogram(2);
+    private final Histogram logSyncTimings = new Histogram(2);
     private final NodeMetrics metrics = new NodeMetrics(
             new NodeMetrics.Sources(
                     () -> NodeStatus.withoutEngine(NodeState.LEADING, "", 3, null, 12),
@@ -60,7 +60,7 @@ class NodeMetricsTest {
                     () -> 7,
                     proxy,
                     engine),
-            new DurationMetrics(() -> Map.of("log_sync", sync), statements));
+            new DurationMetrics(() -> Map.of("log_sync", logSyncTimings), statements));
 
     @AfterEach
     void close() {
@@ -81,7 +81,7 @@ class NodeMetricsTest {
     void scrapeReturnsCurrentValues() {
         assertThat(metrics.scrape()).contains("shareddb_proxy_connections_total 0.0\n");
         proxy.increment(ProxyCounter.CONNECTIONS);
-        sync.recordValue(100);
+        logSyncTimings.recordValue(100);
         statements.record(
                 statements.counter("SELECT 1", "SELECT 1", true), "", new Execution(300, true, true, false, 1, 0));
 
@@ -156,9 +156,9 @@ class NodeMetricsTest {
     }
 
     private static String referenceRows(List<String> lines) {
-        Map<String, String> help = comments(lines, "HELP");
+        Map<String, String> help = metadataByMetric(lines, "HELP");
         StringBuilder rows = new StringBuilder();
-        comments(lines, "TYPE").forEach((name, type) -> {
+        metadataByMetric(lines, "TYPE").forEach((name, type) -> {
             String labels = lines.stream()
                     .filter(line -> line.startsWith(name + "{") || line.startsWith(name + "_bucket{"))
                     .flatMap(line -> LABEL.matcher(line).results())
@@ -171,7 +171,7 @@ class NodeMetricsTest {
     }
 
     /** Returns the text of the {@code HELP} or {@code TYPE} lines of Shared DB's own metrics, sorted by metric name. */
-    private static Map<String, String> comments(List<String> lines, String kind) {
+    private static Map<String, String> metadataByMetric(List<String> lines, String kind) {
         return new TreeMap<>(lines.stream()
                 .filter(line -> line.startsWith("# " + kind + " shareddb_"))
                 .map(line -> line.split(" ", 4))

@@ -29,7 +29,7 @@ class NodeConfigTest {
     Path directory;
 
     @Test
-    void passwordSecretAndPeersAreEnough() {
+    void onlyPasswordClusterSecretAndPeersAreRequired() {
         NodeConfig config = NodeConfig.read(
                 Map.of("DB_INIT_PASS", "secret", "CLUSTER_SECRET", "other", "PEERS", "db1:7071, db2,[::1]:9"),
                 Map.of());
@@ -152,7 +152,7 @@ class NodeConfigTest {
     }
 
     @Test
-    void passwordAloneGivesAClusterOfOne() {
+    void passwordAloneConfiguresASingleNodeCluster() {
         assertThat(NodeConfig.read(Map.of("DB_INIT_PASS", "secret"), Map.of())
                         .cluster()
                         .size())
@@ -270,7 +270,7 @@ class NodeConfigTest {
 
     @ParameterizedTest
     @CsvSource({"PEERS, ''", "DISCOVERY, ''", "PEERS, tcp://db1:7071", "SECRETS_BY_ADDRESS, true"})
-    void dangerousMistakesAreRejected(String variable, String value) {
+    void unsafeSettingValuesAreRejected(String variable, String value) {
         assertThat(problems(Map.of("DB_INIT_PASS", "secret", variable, value)))
                 .anyMatch(problem -> problem.startsWith(variable + ": "));
     }
@@ -363,13 +363,13 @@ class NodeConfigTest {
 
     @Test
     void clusterTlsCanBeDisabledOnlyOnLoopback() {
-        Map<String, String> plain = new HashMap<>(SINGLE_NODE);
-        plain.put("CLUSTER_TLS", "off");
+        Map<String, String> tlsOff = new HashMap<>(SINGLE_NODE);
+        tlsOff.put("CLUSTER_TLS", "off");
         assertThat(NodeConfig.read(SINGLE_NODE, Map.of()).trust().tls()).isTrue();
-        assertThat(NodeConfig.read(plain, Map.of()).trust().tls()).isFalse();
+        assertThat(NodeConfig.read(tlsOff, Map.of()).trust().tls()).isFalse();
 
-        plain.put("BIND_ADDRESS", "0.0.0.0");
-        assertThat(problems(plain))
+        tlsOff.put("BIND_ADDRESS", "0.0.0.0");
+        assertThat(problems(tlsOff))
                 .containsExactly(
                         "CLUSTER_TLS: off (expected: require, because other machines can reach BIND_ADDRESS 0.0.0.0)");
     }

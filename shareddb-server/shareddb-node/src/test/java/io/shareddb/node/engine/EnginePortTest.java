@@ -24,7 +24,7 @@ class EnginePortTest {
     void nodesThatStartTogetherChooseDifferentPorts() throws IOException {
         Set<Integer> chosen = new HashSet<>();
         for (int i = 0; i < 9; i++) {
-            chosen.add(EnginePort.select(node(7071 + 2 * i, Map.of()), layout("node" + i)));
+            chosen.add(EnginePort.select(nodeConfig(7071 + 2 * i, Map.of()), layout("node" + i)));
         }
 
         assertThat(chosen).hasSize(9).allMatch(port -> port >= 20_000 && port < 32_768);
@@ -32,23 +32,24 @@ class EnginePortTest {
 
     @Test
     void portIsKeptAcrossRestarts() throws IOException {
-        int first = EnginePort.select(node(7071, Map.of()), layout("node"));
+        int first = EnginePort.select(nodeConfig(7071, Map.of()), layout("node"));
 
-        assertThat(EnginePort.select(node(7081, Map.of()), layout("node"))).isEqualTo(first);
+        assertThat(EnginePort.select(nodeConfig(7081, Map.of()), layout("node")))
+                .isEqualTo(first);
     }
 
     @Test
     void newPortIsChosenIfStoredPortIsInUse() throws IOException {
-        int first = EnginePort.select(node(7071, Map.of()), layout("node"));
+        int first = EnginePort.select(nodeConfig(7071, Map.of()), layout("node"));
         try (ServerSocket otherListener = new ServerSocket(first, 1, InetAddress.getLoopbackAddress())) {
-            assertThat(EnginePort.select(node(7071, Map.of()), layout("node")))
+            assertThat(EnginePort.select(nodeConfig(7071, Map.of()), layout("node")))
                     .isNotEqualTo(otherListener.getLocalPort());
         }
     }
 
     @Test
     void configuredPortIsUsedUnchanged() throws IOException {
-        assertThat(EnginePort.select(node(7071, Map.of("ENGINE_PORT", "3306")), layout("node")))
+        assertThat(EnginePort.select(nodeConfig(7071, Map.of("ENGINE_PORT", "3306")), layout("node")))
                 .isEqualTo(3306);
     }
 
@@ -56,7 +57,7 @@ class EnginePortTest {
         return new NodeLayout(Files.createDirectories(directory.resolve(node)));
     }
 
-    private static NodeConfig node(int clusterPort, Map<String, String> extraSettings) {
+    private static NodeConfig nodeConfig(int clusterPort, Map<String, String> extraSettings) {
         Map<String, String> environment =
                 new HashMap<>(Map.of("DB_INIT_PASS", "secret", "CLUSTER_SIZE", "1", "CLUSTER_PORT", "" + clusterPort));
         environment.putAll(extraSettings);
