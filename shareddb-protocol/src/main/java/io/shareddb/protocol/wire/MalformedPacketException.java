@@ -19,7 +19,6 @@ public final class MalformedPacketException extends DecoderException {
         OUT_OF_ORDER
     }
 
-    /** The type of violation. */
     private final Reason reason;
 
     public MalformedPacketException(Reason reason, String message) {

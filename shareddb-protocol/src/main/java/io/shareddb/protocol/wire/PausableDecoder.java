@@ -19,7 +19,7 @@ public abstract class PausableDecoder extends ByteToMessageDecoder {
 
     private @Nullable ChannelHandlerContext context;
     private boolean paused;
-    private boolean reading;
+    private boolean inChannelRead;
     private boolean autoReadSuspended;
     private boolean failed;
 
@@ -40,7 +40,7 @@ public abstract class PausableDecoder extends ByteToMessageDecoder {
     public final void resume() {
         paused = false;
         ChannelHandlerContext ctx = context;
-        if (ctx == null || reading) {
+        if (ctx == null || inChannelRead) {
             return; // A running decode loop continues by itself.
         }
         if (autoReadSuspended) {
@@ -64,11 +64,11 @@ public abstract class PausableDecoder extends ByteToMessageDecoder {
 
     @Override
     public final void channelRead(ChannelHandlerContext ctx, Object input) throws Exception {
-        reading = true;
+        inChannelRead = true;
         try {
             super.channelRead(ctx, input);
         } finally {
-            reading = false;
+            inChannelRead = false;
         }
         if (paused && !autoReadSuspended && !ctx.isRemoved() && actualReadableBytes() > MAX_BUFFERED_BYTES) {
             autoReadSuspended = ctx.channel().config().isAutoRead();

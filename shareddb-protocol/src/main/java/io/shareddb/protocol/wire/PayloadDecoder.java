@@ -64,7 +64,7 @@ public final class PayloadDecoder extends PausableDecoder {
         } else {
             sequence.check(Packets.sequence(in));
         }
-        checkSize(length); // Check first, so that a hostile header cannot make us buffer the body.
+        checkSize(length); // Check first, so that a hostile header cannot make the decoder buffer the body.
         if (in.readableBytes() < HEADER_BYTES + length) {
             return; // Nothing was consumed; Netty calls again when more bytes arrive.
         }

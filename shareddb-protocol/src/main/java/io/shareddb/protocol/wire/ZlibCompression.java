@@ -32,32 +32,32 @@ final class ZlibCompression implements Compression {
 
     @Override
     public boolean compress(ByteBuf in, ByteBuf out) {
-        int limit = in.readableBytes() - 1;
+        int maxOutputBytes = in.readableBytes() - 1;
         int start = out.writerIndex();
         Deflater deflater = deflaters.get();
         try {
             for (ByteBuffer part : in.nioBuffers()) {
                 deflater.setInput(part);
                 while (!deflater.needsInput()) {
-                    deflate(deflater, out, limit);
-                    if (out.writerIndex() - start > limit) {
+                    deflate(deflater, out, maxOutputBytes);
+                    if (out.writerIndex() - start > maxOutputBytes) {
                         return false;
                     }
                 }
             }
             deflater.finish();
             while (!deflater.finished()) {
-                deflate(deflater, out, limit);
+                deflate(deflater, out, maxOutputBytes);
             }
             in.skipBytes(in.readableBytes());
-            return out.writerIndex() - start <= limit;
+            return out.writerIndex() - start <= maxOutputBytes;
         } finally {
             deflater.reset();
         }
     }
 
-    private static void deflate(Deflater deflater, ByteBuf out, int limit) {
-        out.ensureWritable(Math.min(CHUNK_BYTES, limit + OVERHEAD_BYTES));
+    private static void deflate(Deflater deflater, ByteBuf out, int maxOutputBytes) {
+        out.ensureWritable(Math.min(CHUNK_BYTES, maxOutputBytes + OVERHEAD_BYTES));
         int count = deflater.deflate(out.nioBuffer(out.writerIndex(), out.writableBytes()));
         out.writerIndex(out.writerIndex() + count);
     }

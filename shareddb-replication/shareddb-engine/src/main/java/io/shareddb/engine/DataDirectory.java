@@ -14,7 +14,7 @@ public interface DataDirectory {
      */
     void sync();
 
-    /** Returns the support for file-level snapshots, or empty if the family has none. */
+    /** Returns the interface for file snapshots, or empty if the family does not support them. */
     default Optional<FileSnapshots> fileSnapshots() {
         return Optional.empty();
     }

@@ -75,8 +75,8 @@ public interface Engine {
     void openForWrites();
 
     /**
-     * Blocks new writes. This waits for commits that are waiting for the capture, so it succeeds only if no commit is
-     * stuck.
+     * Blocks new writes. This method first waits until the capture has acknowledged all pending commits, so it succeeds
+     * only if no commit is stuck.
      *
      * @return false if the timeout elapsed first
      */
@@ -90,7 +90,8 @@ public interface Engine {
     default void replicateVariables() {}
 
     /**
-     * Immediately records the leader's changes for {@link #replicateVariables}. Returns when a quorum has them.
+     * Records the leader's changed settings immediately, instead of at the next call of {@link #replicateVariables}.
+     * Returns when a quorum has stored them.
      */
     default void recordVariables() {}
 

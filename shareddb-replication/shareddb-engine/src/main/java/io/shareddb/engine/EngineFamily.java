@@ -13,9 +13,9 @@ public interface EngineFamily extends PositionCodec {
     String product();
 
     /**
-     * Returns whether everything that an engine holds beyond {@code end} was written by that engine as the leader of
-     * {@code epoch}, as far as its state shows. The cluster then tries to append those transactions to the log. A
-     * family that cannot capture them later returns false, and the engine is reseeded.
+     * Returns whether {@code state} shows that the engine wrote all of its transactions beyond {@code end} itself, as
+     * the leader of {@code epoch}. The cluster then tries to append those transactions to the log. A family that cannot
+     * capture them later returns false, and the engine is reseeded.
      *
      * @param end the end of the committed history, which lies in {@code epoch}
      */

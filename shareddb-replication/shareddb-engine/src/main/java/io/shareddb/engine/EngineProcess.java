@@ -15,7 +15,9 @@ public interface EngineProcess extends AutoCloseable {
      */
     boolean start() throws InterruptedException;
 
-    /** Returns the engine's files, or empty for an external engine. Whether they are present never changes. */
+    /**
+     * Returns the engine's files, or empty for an external engine. The result is either always present or always empty.
+     */
     Optional<DataDirectory> data();
 
     /**

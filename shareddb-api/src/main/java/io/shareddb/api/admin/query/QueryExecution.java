@@ -66,7 +66,7 @@ public final class QueryExecution {
         try {
             return statement.execute();
         } catch (SQLException e) {
-            dialect.checkMistyped(request.statement().sql(), e);
+            dialect.throwIfSyntaxError(request.statement().sql(), e);
             throw e;
         }
     }

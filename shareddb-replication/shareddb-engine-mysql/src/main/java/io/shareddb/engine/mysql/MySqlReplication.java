@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class MySqlReplication implements EngineReplication {
     private static final long CONNECT_TIMEOUT_SECONDS = 5;
 
-    /** The current file, and the previous one, whose end the capture may still be reading. */
+    /** Keeps the current file and the previous one, which the capture may still be reading. */
     private static final int BINLOG_FILES_TO_KEEP = 2;
 
     private final MySqlProcess process;

@@ -3,7 +3,7 @@ package io.shareddb.engine.admin;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The identity on whose behalf a request runs. Nodes trust each other, so they pass it on with forwarded requests.
+ * The identity on whose behalf a request runs. Nodes trust each other, so a forwarded request carries this identity.
  *
  * @param name the database account, the name of the API token, or {@code local} for a user who can read the node's data
  *     directory

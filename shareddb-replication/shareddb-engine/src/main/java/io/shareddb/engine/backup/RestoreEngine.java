@@ -21,7 +21,7 @@ public interface RestoreEngine {
      *
      * @param engine supplies the node's engine, and throws an exception if the engine is not ready
      * @param login the login to the node's own proxy, whose sessions {@code fence} does not block
-     * @param owner the user who owns the restored objects that name no owner
+     * @param owner the default owner of restored objects that do not specify one
      */
     record Cluster(
             Supplier<EngineProcess> engine,
@@ -81,8 +81,8 @@ public interface RestoreEngine {
     /**
      * The changes that a restore would make now.
      *
-     * @param onlyRows whether the restore changes only rows. It then runs as one transaction, for which clients wait.
-     *     Any other restore makes the proxy reject client writes.
+     * @param onlyRows whether the restore changes only rows. Such a restore runs as one transaction, and clients wait
+     *     for it. During any other restore, the proxy rejects client writes.
      * @param obstacles the problems that prevent the restore, as sentences for the user
      * @param warnings the problems that do not prevent it
      */

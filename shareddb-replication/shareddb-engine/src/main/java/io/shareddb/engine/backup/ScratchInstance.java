@@ -32,7 +32,7 @@ public interface ScratchInstance extends AutoCloseable {
      * Loads a dump, and reads {@code dump} to its end.
      *
      * @param trusted true if {@link BackupEngine#dump} wrote the dump, and false if a user uploaded it
-     * @param database the database for content that names none; may be empty
+     * @param database the default database for a dump that does not select one; may be empty
      * @return a warning for the administrator, for example about skipped statements
      * @throws DumpException if the dump itself caused the failure
      */

@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
  * An order-independent checksum of the rows of a table. It detects accidental differences, not deliberate tampering.
  *
  * @param checksum the sum of a 64-bit hash of each row, in hexadecimal
- * @param engine the engine's own digest; null outside manifests and in manifests of older versions
+ * @param engine the engine's own digest, which only backup manifests contain; null elsewhere and in manifests of older
+ *     versions
  */
 public record TableChecksum(
         String database,

@@ -19,8 +19,8 @@ public interface Checksummer {
     ConsistentRead connect() throws IOException;
 
     /**
-     * Returns those of {@code objects} that may have changed after {@code seq} in a way that a consistent read does not
-     * hide, for example by DDL. Reads the log.
+     * Returns the subset of {@code objects} that may have changed after {@code seq} in a way that a consistent read
+     * does not isolate, for example by DDL. Reads the log.
      *
      * @param nonTransactional the objects for which row changes count as well
      */

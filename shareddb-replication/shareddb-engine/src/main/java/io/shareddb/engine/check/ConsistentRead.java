@@ -34,8 +34,8 @@ public interface ConsistentRead extends AutoCloseable {
     Fingerprint fingerprint(DatabaseObject object, boolean withRows) throws IOException;
 
     /**
-     * Returns the checksums of {@code buckets}, grouped into buckets by hash prefixes of length {@code bits}. Scans the
-     * entire table.
+     * Returns the checksums of the rows in {@code buckets}, grouped by the first {@code bits} bits of their key hash.
+     * Scans the entire table.
      */
     Map<Long, Checksum> checksums(DatabaseObject table, Buckets buckets, int bits) throws IOException;
 

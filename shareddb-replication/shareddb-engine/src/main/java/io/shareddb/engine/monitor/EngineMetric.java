@@ -1,6 +1,6 @@
 package io.shareddb.engine.monitor;
 
-/** The figures of an engine that a node exports as metrics. A figure that an engine does not report is 0. */
+/** The engine statistics that a node exports as metrics. A statistic that an engine does not report is 0. */
 public enum EngineMetric {
     UPTIME("engine.uptime", "seconds", false, "Time since the engine started"),
     CONNECTIONS("engine.connections", "", false, "Connections to the engine"),

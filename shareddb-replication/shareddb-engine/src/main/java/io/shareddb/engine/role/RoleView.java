@@ -25,8 +25,8 @@ public record RoleView(
         boolean readable,
         boolean switching) {
     /**
-     * Returns the epoch that settles the outcome of transactions from older epochs. If an older epoch reported a
-     * transaction and the history does not contain it after this call, the history will never contain it.
+     * Returns the epoch that settles the outcome of transactions from older epochs. If the history does not contain
+     * such a transaction after this call, it never will.
      *
      * <p>This is normally the most recently opened epoch. However, no epoch settles outcomes while the node that opened
      * it may still append earlier transactions from its engine.

@@ -25,8 +25,7 @@ public interface FileSnapshots {
      *
      * @param in the output of {@link #source}; not closed by this method
      * @return a lower bound of the snapshot's position
-     * @throws io.shareddb.engine.EngineException if the snapshot cannot be used on this node and another donor's could
-     *     not be used either
+     * @throws io.shareddb.engine.EngineException if this node cannot use file snapshots from any donor
      */
     EnginePosition receive(InputStream in, Consumer<SnapshotProgress> progress) throws IOException;
 

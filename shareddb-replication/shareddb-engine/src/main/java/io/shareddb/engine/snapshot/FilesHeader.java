@@ -72,7 +72,7 @@ public record FilesHeader(
             folders.add(in.readUTF());
         }
         List<Entry> files = new ArrayList<>();
-        for (int left = readCount(in); left > 0; left--) {
+        for (int remainingFiles = readCount(in); remainingFiles > 0; remainingFiles--) {
             String name = in.readUTF();
             long bytes = in.readLong();
             if (bytes < 0) {

@@ -67,7 +67,7 @@ public final class FilesReader {
                     long offset = block.readLong();
                     byte[] bytes = block.readAllBytes();
                     if (offset < 0 || offset > file.bytes() - bytes.length) {
-                        throw new SnapshotFormatException("piece at " + offset + " of " + bytes.length
+                        throw new SnapshotFormatException("chunk at offset " + offset + " of " + bytes.length
                                 + " bytes lies outside " + file.name() + ", whose size is " + file.bytes());
                     }
                     target.seek(offset);

@@ -99,6 +99,7 @@ public final class FilesWriter {
                 throw new EOFException("file became shorter than " + (offset + length) + " bytes while it was sent");
             }
         }
+        // A chunk of zeros is omitted.
         if (Arrays.mismatch(chunk.array(), CHUNK_HEADER_BYTES, chunk.capacity(), new byte[length], 0, length) >= 0) {
             out.write(chunk.array());
         }

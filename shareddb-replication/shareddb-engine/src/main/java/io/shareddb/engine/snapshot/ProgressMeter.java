@@ -41,7 +41,7 @@ public final class ProgressMeter {
     }
 
     /** Records that {@code count} more rows of a table were copied. */
-    public synchronized void rows(int id, long count) {
+    public synchronized void addRows(int id, long count) {
         rows += count;
         TableProgress table = activeTables.get(id);
         if (table != null) {

@@ -8,7 +8,8 @@ import java.util.Optional;
  * The settings of a node's engine.
  *
  * @param family the name of the engine's provider
- * @param external the address of an external engine; empty for a managed engine, which the other components configure
+ * @param external the address of an external engine; empty for a managed engine, which the parameters from {@code
+ *     binary} on configure
  * @param relayHost the address at which an external engine reaches the node; empty for the source address of the node's
  *     connections
  * @param binary the server program to run; empty for the packaged one

@@ -35,7 +35,8 @@ public interface EngineProvider {
     /**
      * Chooses one of {@code providers}.
      *
-     * @param name the provider's name, or an empty string for the only provider or else the default one
+     * @param name the provider's name; an empty string selects the only provider, or the default one if there are
+     *     several
      * @throws IllegalArgumentException if no provider matches; the message says what was expected
      */
     static EngineProvider select(List<EngineProvider> providers, String name) {
@@ -57,7 +58,7 @@ public interface EngineProvider {
     /** Returns the name by which the setting {@code ENGINE_FAMILY} selects this provider, such as {@code mysql}. */
     String name();
 
-    /** Returns whether a node chooses this provider among several if its settings name none. */
+    /** Returns whether this provider is the default when several are available and the settings do not select one. */
     default boolean isDefault() {
         return false;
     }
@@ -68,7 +69,7 @@ public interface EngineProvider {
      */
     List<EngineFamily> families();
 
-    /** Returns the port of an external engine for which the settings name none. */
+    /** Returns the default port of an external engine. */
     int defaultPort();
 
     /**

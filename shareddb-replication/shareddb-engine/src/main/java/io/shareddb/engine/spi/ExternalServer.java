@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * A database server that an administrator runs, before a node uses it as its external engine. Thread-safe.
+ * An externally managed database server that a node has not yet opened as its engine. Thread-safe.
  *
  * <p>All methods except {@link #open} block, change nothing on the server, and throw {@link EngineException} if the
  * server is unreachable or unusable.

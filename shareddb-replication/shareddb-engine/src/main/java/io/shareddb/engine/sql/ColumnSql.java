@@ -10,7 +10,7 @@ public interface ColumnSql {
     /** Returns the expression that equals the column's displayed value, which may be rounded. */
     String displayedValue();
 
-    /** Returns a condition that holds if the value contains the text of one placeholder. */
+    /** Returns a condition with one parameter, which is true if the value contains the text of that parameter. */
     String contains();
 
     /** Returns whether the column's type is meant for long text, bytes or JSON. */
@@ -52,8 +52,8 @@ public interface ColumnSql {
     Optional<String> epochSeconds();
 
     /**
-     * Returns a loose bound with which the engine can use an index to find the rows that follow a value of {@link
-     * #epochSeconds}, or empty if there is no such bound.
+     * Returns an approximate range condition that lets the engine use an index to find the rows after {@code seconds},
+     * a value of {@link #epochSeconds}. Returns empty if there is no such condition.
      */
     Optional<String> indexBound(long seconds, boolean descending);
 }

@@ -38,7 +38,7 @@ public interface SqlConnections {
      * The options of a session.
      *
      * @param database the default database; empty for none
-     * @param write whether the session may modify data; if false, no statement in it can
+     * @param write whether the session may modify data; if false, the session is read-only
      * @param consistency the consistency level of reads, as a value of {@code shareddb_consistency}; empty for the
      *     node's default
      * @param timeout the time limit for each statement; the session is unusable after a timeout

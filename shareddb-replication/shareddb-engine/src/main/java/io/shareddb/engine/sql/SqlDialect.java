@@ -36,8 +36,11 @@ public interface SqlDialect {
     /** Converts a database error to a problem with a matching HTTP status. */
     ProblemException toProblem(SQLException error);
 
-    /** Throws a syntax error if a read-only session has mistaken the mistyped statement {@code sql} for a write. */
-    default void checkMistyped(String sql, SQLException error) {}
+    /**
+     * Throws a syntax error if a read-only session rejected {@code sql} as a write only because the statement is
+     * mistyped.
+     */
+    default void throwIfSyntaxError(String sql, SQLException error) {}
 
     /**
      * All databases that are visible to an account, with their tables.

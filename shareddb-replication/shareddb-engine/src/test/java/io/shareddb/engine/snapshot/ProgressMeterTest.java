@@ -12,9 +12,9 @@ class ProgressMeterTest {
         meter.begin(1_000);
         meter.beginTable(1, new TableSize(10, 900));
         meter.beginTable(2, new TableSize(1_000, 100));
-        meter.rows(2, 500);
+        meter.addRows(2, 500);
         assertThat(meter.percent()).isEqualTo(5);
-        meter.rows(1, 5);
+        meter.addRows(1, 5);
         assertThat(meter.percent()).isEqualTo(50);
         meter.endTable(2);
         assertThat(meter.percent()).isEqualTo(55);
@@ -27,7 +27,7 @@ class ProgressMeterTest {
     void underestimatedTableStaysBelowOneHundredPercentUntilItEnds() {
         meter.begin(100);
         meter.beginTable(1, new TableSize(10, 100));
-        meter.rows(1, 1_000);
+        meter.addRows(1, 1_000);
         assertThat(meter.percent()).isEqualTo(99);
         meter.begin(100);
         assertThat(meter.percent()).isZero();
@@ -38,7 +38,7 @@ class ProgressMeterTest {
     void emptySnapshotReportsZeroPercent() {
         meter.begin(0);
         meter.beginTable(1, TableSize.UNKNOWN);
-        meter.rows(1, 3);
+        meter.addRows(1, 3);
         meter.endTable(1);
         assertThat(meter.percent()).isZero();
     }

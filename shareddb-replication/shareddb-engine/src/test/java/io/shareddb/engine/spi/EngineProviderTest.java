@@ -45,7 +45,7 @@ class EngineProviderTest {
     }
 
     @Test
-    void namesAModuleIfThereIsNoProvider() throws IOException {
+    void suggestsAModuleIfThereIsNoProvider() throws IOException {
         List<EngineProvider> providers = load();
 
         assertThatIllegalArgumentException()

@@ -48,23 +48,23 @@ public record ActivityReader(String rowsReadColumn, LockWaits locks) implements 
         try (Statement statement = administration.createStatement()) {
             statement.setQueryTimeout(QUERY_TIMEOUT_SECONDS);
             Map<String, Transaction> transactions = readTransactions(statement);
-            boolean waits =
+            boolean anyWaiting =
                     transactions.values().stream().anyMatch(open -> open.state().waits());
-            Map<Long, Long> blockers = waits ? findBlockers(transactions, locks.read(statement)) : Map.of();
-            Map<Long, OpenTransaction> open = new HashMap<>();
-            transactions.values().forEach(found -> open.put(found.connection(), found.state()));
+            Map<Long, Long> blockers = anyWaiting ? findBlockers(transactions, locks.read(statement)) : Map.of();
+            Map<Long, OpenTransaction> byConnection = new HashMap<>();
+            transactions.values().forEach(found -> byConnection.put(found.connection(), found.state()));
             List<ConnectionActivity> connections = new ArrayList<>();
             try (ResultSet rows = statement.executeQuery(
                     "SELECT ID, STATE, " + rowsReadColumn + " FROM information_schema.PROCESSLIST")) {
                 while (rows.next()) {
                     long id = rows.getLong(1);
                     String state = Objects.requireNonNullElse(rows.getString(2), "");
-                    long read = rows.getLong(3);
-                    OpenTransaction transaction = open.get(id);
+                    long rowsRead = rows.getLong(3);
+                    OpenTransaction transaction = byConnection.get(id);
                     connections.add(new ConnectionActivity(
                             id,
                             state,
-                            rows.wasNull() ? null : read,
+                            rows.wasNull() ? null : rowsRead,
                             transaction,
                             blockers.getOrDefault(id, 0L),
                             (transaction != null && transaction.waits()) || isLockWait(state),
@@ -97,11 +97,11 @@ public record ActivityReader(String rowsReadColumn, LockWaits locks) implements 
      */
     private static Map<Long, Long> findBlockers(Map<String, Transaction> transactions, List<Wait> waits) {
         Map<Long, Long> blockers = new HashMap<>();
-        for (boolean waiting : new boolean[] {false, true}) {
+        for (boolean blockerWaits : new boolean[] {false, true}) {
             for (Wait wait : waits) {
                 Transaction waiter = transactions.get(wait.waiting());
                 Transaction blocker = transactions.get(wait.blocking());
-                if (waiter != null && blocker != null && blocker.state().waits() == waiting) {
+                if (waiter != null && blocker != null && blocker.state().waits() == blockerWaits) {
                     blockers.putIfAbsent(waiter.connection(), blocker.connection());
                 }
             }

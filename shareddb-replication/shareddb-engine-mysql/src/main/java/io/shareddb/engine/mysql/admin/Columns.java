@@ -38,20 +38,20 @@ public record Columns(
     public static Columns of(AdminSession session, TableName table) {
         Builder columns = new Builder();
         boolean hasPeriodColumns = false;
-        String generated = "";
+        String lastGeneratedName = "";
         for (Column column : Catalog.of(session).columns(table.database(), table.name())) {
             hasPeriodColumns |= column.isPeriod();
             if (column.isPeriod() || !column.isGenerated()) {
                 columns.add(Quoting.identifier(column.name()), column.dataType());
             } else {
-                generated = Quoting.identifier(column.name());
+                lastGeneratedName = Quoting.identifier(column.name());
             }
         }
         if (table.isVersioned() && !hasPeriodColumns) {
             List.of("row_start", "row_end").forEach(hidden -> columns.add(hidden, "timestamp"));
         }
-        if (columns.names.isEmpty() && !generated.isEmpty()) {
-            columns.add(generated, GENERATED);
+        if (columns.names.isEmpty() && !lastGeneratedName.isEmpty()) {
+            columns.add(lastGeneratedName, GENERATED);
         }
         return columns.build();
     }
@@ -120,9 +120,9 @@ public record Columns(
             return this;
         }
 
-        private void addExpressions(String expression, String load) {
-            selectExpressions.add(expression);
-            loadExpressions.add(load);
+        private void addExpressions(String selectExpression, String loadExpression) {
+            selectExpressions.add(selectExpression);
+            loadExpressions.add(loadExpression);
         }
 
         public Columns build() {

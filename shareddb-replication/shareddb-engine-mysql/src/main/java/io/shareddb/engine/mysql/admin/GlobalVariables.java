@@ -55,19 +55,19 @@ public final class GlobalVariables {
 
     private static final String APPLY_LOCK = "'shareddb.variables'";
 
-    private final RefusalTable refused;
+    private final RefusalTable refusals;
     private final boolean supportsPersist;
     private volatile boolean isLeader;
-    private Map<String, String> lastValues = Map.of(); // On the leader: the recorded or initial values.
-    private long lastAppliedChange; // The number of the newest change that this engine has.
+    private Map<String, String> lastValues = Map.of(); // On the leader: the values at the last scan.
+    private long lastAppliedChange; // The number of the newest change that this engine has applied.
 
     /**
      * Creates an instance for one engine.
      *
      * @param supportsPersist whether the engine supports {@code SET PERSIST}
      */
-    GlobalVariables(RefusalTable refused, boolean supportsPersist) {
-        this.refused = refused;
+    GlobalVariables(RefusalTable refusals, boolean supportsPersist) {
+        this.refusals = refusals;
         this.supportsPersist = supportsPersist;
     }
 
@@ -113,16 +113,16 @@ public final class GlobalVariables {
     }
 
     private long applyChanges(AdminSession session, String condition, long afterChange) {
-        String changes = "SELECT name, value, changed FROM " + TABLE + " WHERE changed > " + afterChange + " AND "
+        String changesQuery = "SELECT name, value, changed FROM " + TABLE + " WHERE changed > " + afterChange + " AND "
                 + condition + " ORDER BY changed LIMIT " + Integer.MAX_VALUE;
-        if (session.rows(changes).isEmpty()) {
+        if (session.rows(changesQuery).isEmpty()) {
             return afterChange;
         }
         session.execute("DO GET_LOCK(" + APPLY_LOCK + ", 1)"); // An older value must not overwrite a newer one.
         try {
             long newest = afterChange;
             Map<String, String> currentValues = readValues(session);
-            for (Map<String, @Nullable String> change : session.rows(changes)) {
+            for (Map<String, @Nullable String> change : session.rows(changesQuery)) {
                 String name = AdminSession.text(change, "name");
                 @Nullable String value = change.get("value");
                 if (isReplicated(name)
@@ -180,9 +180,8 @@ public final class GlobalVariables {
         Map<String, String> currentValues = readValues(session);
         Map<String, @Nullable String> changed = new TreeMap<>();
         currentValues.forEach((name, value) -> {
-            boolean appeared =
-                    !lastValues.containsKey(name) && !name.startsWith(PERSISTED_PREFIX); // Added by a plugin.
-            if (!value.equals(lastValues.get(name)) && !appeared && isReplicated(name)) {
+            boolean isNew = !lastValues.containsKey(name) && !name.startsWith(PERSISTED_PREFIX); // Added by a plugin.
+            if (!value.equals(lastValues.get(name)) && !isNew && isReplicated(name)) {
                 changed.put(name, value);
             }
         });
@@ -224,7 +223,7 @@ public final class GlobalVariables {
     private boolean isReplicated(String name) {
         String variable = name.replace(PERSISTED_PREFIX, "");
         return !UnsharedVariables.contains(variable)
-                && refused.variable(variable.toUpperCase(Locale.ROOT)).isEmpty();
+                && refusals.variable(variable.toUpperCase(Locale.ROOT)).isEmpty();
     }
 
     /**
@@ -269,7 +268,7 @@ public final class GlobalVariables {
         private static final String MEMORY = "machines differ in memory";
         private static final String PATHS = "machines differ in paths";
         private static final String ONE_TIME_COMMAND = "a one-time command to a single engine";
-        private static final String OPERATOR = "the operator changes it itself";
+        private static final String OPERATOR = "the operator manages this variable";
 
         private static final List<Exemption> EXEMPTIONS = List.of(
                 new Exemption("innodb_buffer_pool_size*", MEMORY),

@@ -6,7 +6,10 @@ import java.time.Duration;
 
 /** A lock in the engine ({@code GET_LOCK}) that coordinates the operator's sessions. Closing a session releases it. */
 public enum NamedLock {
-    /** Held while the applier is paused temporarily. A stopped applier is then left alone, because it will restart. */
+    /**
+     * Held while the applier is paused temporarily. A stopped applier then still counts as running, because it will
+     * restart.
+     */
     APPLIER("'shareddb.applier'", "the engine's applier is paused for a copy, or is restarting (try again later)"),
 
     /** Serializes the code that disables MySQL's {@code super_read_only}. */

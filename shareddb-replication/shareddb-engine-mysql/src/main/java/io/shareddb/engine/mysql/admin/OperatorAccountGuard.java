@@ -66,7 +66,7 @@ public final class OperatorAccountGuard implements AutoCloseable {
                     pause();
                 }
             } catch (EngineException e) { // The engine is down or shutting down.
-                log.debug("the operator's account cannot be looked after now: {}", e.getMessage());
+                log.debug("cannot check the operator's account: {}", e.getMessage());
                 if (isAccessDenied(e) && !isClosed()) {
                     log.error("the engine no longer accepts the operator's account");
                     onLockedOut.run();

@@ -36,12 +36,12 @@ public final class Sessions {
                 killed++;
             } catch (SQLException e) {
                 if (e.getErrorCode() != EngineErrors.UNKNOWN_THREAD) {
-                    throw new EngineException("cannot end a session of the engine: " + e.getMessage(), e);
+                    throw new EngineException("cannot kill a session on the engine: " + e.getMessage(), e);
                 }
             }
         }
         if (killed > 0) {
-            log.info("ended sessions on the engine: count={}", killed);
+            log.info("killed sessions on the engine: count={}", killed);
         }
     }
 }

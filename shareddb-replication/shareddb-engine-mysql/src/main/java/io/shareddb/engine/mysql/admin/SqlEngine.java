@@ -25,8 +25,8 @@ public abstract class SqlEngine implements MySqlAdministration {
     private static final Logger log = LoggerFactory.getLogger(SqlEngine.class);
     private static final int PARALLEL_APPLIERS = 8;
     /**
-     * The leader scans its variables once in this many polls. The scan only catches changes by routines and events,
-     * because changes by statements are recorded immediately.
+     * The number of polls between two scans of the leader's variables. The scan only catches changes by routines and
+     * events, because changes by statements are recorded immediately.
      */
     private static final int POLLS_PER_VARIABLE_SCAN = 25;
 
@@ -189,9 +189,9 @@ public abstract class SqlEngine implements MySqlAdministration {
     }
 
     /**
-     * Sets the commit durability for the engine's role. A follower stores its position in InnoDB with its data, so the
-     * log supplies again any transactions that a power loss drops. InnoDB's flush setting is 2 rather than 0: that
-     * costs a write but no sync, and a process crash then loses nothing.
+     * Sets the commit durability for the engine's role. A follower stores its position in InnoDB with its data, so
+     * transactions that are lost in a power failure are replayed from the log. A follower uses {@code
+     * innodb_flush_log_at_trx_commit=2} rather than 0, which costs a write but no sync and survives a process crash.
      */
     protected final void configureDurability(AdminSession session, boolean leading) {
         syncCommits(
@@ -257,7 +257,7 @@ public abstract class SqlEngine implements MySqlAdministration {
                 variables.applyChanges(session);
             }
         } catch (EngineException e) {
-            log.debug("global variables are not shared: {}", e.getMessage());
+            log.debug("cannot replicate global variables: {}", e.getMessage());
         }
     }
 
@@ -278,7 +278,8 @@ public abstract class SqlEngine implements MySqlAdministration {
 
     /**
      * Configures group commit, because fewer and larger groups need fewer syncs and messages. A group waits for all
-     * current writers, for at most 0.7 to 2.6 ms depending on their number. A single writer must never wait.
+     * current writers, for at most 0.7 to 2.6 ms depending on their number. With fewer than four writers, commits do
+     * not wait.
      */
     protected final void configureGroupCommit(AdminSession session, int writers) {
         int count = writers < MIN_WRITERS_FOR_GROUP_COMMIT ? 0 : Math.min(writers, MAX_GROUP_SIZE);

@@ -72,7 +72,7 @@ public final class Capture implements AutoCloseable {
     private volatile @Nullable ByteBuffer format;
 
     // Log's thread only.
-    private long committedSoFar;
+    private long localCommittedCount;
 
     // Written on the log's thread.
     private volatile long committedCount;
@@ -292,8 +292,8 @@ public final class Capture implements AutoCloseable {
         @Override
         public void onCommitted(List<CapturedTransaction> transactions, long appendedNanos) {
             long now = System.nanoTime();
-            committedSoFar += transactions.size();
-            committedCount = committedSoFar;
+            localCommittedCount += transactions.size();
+            committedCount = localCommittedCount;
             CaptureStream stream = currentStream;
             for (int i = transactions.size() - 1; i >= 0; i--) {
                 CapturedTransaction newest = transactions.get(i);

@@ -20,8 +20,8 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends the commands from the login to the dump command, one at a time, and then replaces itself with the stream in the
- * pipeline. Event loop only.
+ * Sends the setup commands that follow the login, one at a time. After the last one, which is the dump command, this
+ * handler replaces itself in the pipeline with the {@link CaptureStream}. Event loop only.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel; channelInactive handles it.
 final class CaptureSetup extends ChannelInboundHandlerAdapter {

@@ -36,7 +36,7 @@ final class CaptureStream extends ChannelInboundHandlerAdapter implements EventS
     private final FragmentBuffer formatEvent = new FragmentBuffer();
 
     private EventRole role = EventRole.SKIP;
-    private boolean acknowledge;
+    private boolean currentAckRequested;
     private long beginNanos;
     private @Nullable Throwable failure;
 
@@ -121,7 +121,7 @@ final class CaptureStream extends ChannelInboundHandlerAdapter implements EventS
 
     @Override
     public void onEventStart(EventHeader newHeader, ByteBuf head, boolean ackRequested) {
-        acknowledge = ackRequested;
+        currentAckRequested = ackRequested;
         role = framer.next(newHeader, head);
         switch (role) {
             case ROTATE -> rotate(head);
@@ -177,7 +177,7 @@ final class CaptureStream extends ChannelInboundHandlerAdapter implements EventS
                         connectionNumber,
                         framer.gtid(),
                         offsetTracker.coordinates(),
-                        acknowledge,
+                        currentAckRequested,
                         beginNanos,
                         System.nanoTime()));
             }

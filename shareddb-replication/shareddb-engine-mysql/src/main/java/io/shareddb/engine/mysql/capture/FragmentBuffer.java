@@ -8,7 +8,7 @@ import java.util.Arrays;
 final class FragmentBuffer {
     private static final int INITIAL_BYTES = 4 << 10;
 
-    /** The size from which the array itself is handed to the caller instead of a copy. */
+    /** The minimum size at which {@link #take} returns the array itself instead of a copy. */
     private static final int LARGE_BYTES = 64 << 10;
 
     private byte[] content = new byte[INITIAL_BYTES];
@@ -21,8 +21,8 @@ final class FragmentBuffer {
     private int expectedBytes = INITIAL_BYTES;
 
     /**
-     * Moves bytes from {@code source} until this buffer holds at most {@code maxBytes}. The caller keeps ownership
-     * of {@code source}.
+     * Moves bytes from {@code source} until it is empty or this buffer holds {@code maxBytes}. The caller keeps
+     * ownership of {@code source}.
      */
     void append(ByteBuf source, int maxBytes) {
         int length = Math.min(source.readableBytes(), maxBytes - size);

@@ -89,7 +89,7 @@ final class StreamDecoder extends ByteToMessageDecoder {
             return;
         }
         if (bodyLength < PREFIX_BYTES + EventHeader.BYTES) {
-            throw new MalformedPacketException("binlog event packet of " + bodyLength + " bytes");
+            throw new MalformedPacketException("binlog event packet is too short: " + bodyLength + " bytes");
         }
         if (in.readableBytes() < Packets.HEADER_BYTES + PREFIX_BYTES + EventHeader.BYTES) {
             return;
@@ -106,18 +106,18 @@ final class StreamDecoder extends ByteToMessageDecoder {
             throw new MalformedPacketException(
                     "binlog event of " + header.length() + " bytes in a packet of " + bodyLength + " bytes");
         }
-        long head = Math.min(header.length(), TransactionFramer.MAX_HEAD_BYTES);
-        if (rest.readableBytes() < head) {
+        long headBytes = Math.min(header.length(), TransactionFramer.MAX_HEAD_BYTES);
+        if (rest.readableBytes() < headBytes) {
             return;
         }
         boolean ackRequested = in.getByte(start + 2) != 0;
         in.skipBytes(Packets.HEADER_BYTES + PREFIX_BYTES);
         packetRemaining = bodyLength - PREFIX_BYTES;
         payloadContinues = bodyLength == Packets.MAX_BODY_BYTES;
-        if (header.type() == EventType.FORMAT_DESCRIPTION && head == header.length()) {
-            hasChecksums = rest.getByte((int) head - CHECKSUM_BYTES - 1) != 0;
+        if (header.type() == EventType.FORMAT_DESCRIPTION && headBytes == header.length()) {
+            hasChecksums = rest.getByte((int) headBytes - CHECKSUM_BYTES - 1) != 0;
         }
-        beginEvent(header, rest.slice(0, (int) Math.min(head, header.length() - trailerBytes)), ackRequested);
+        beginEvent(header, rest.slice(0, (int) Math.min(headBytes, header.length() - trailerBytes)), ackRequested);
         readBody(in);
     }
 

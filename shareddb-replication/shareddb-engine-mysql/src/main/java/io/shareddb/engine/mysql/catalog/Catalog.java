@@ -119,7 +119,7 @@ public final class Catalog<E extends Exception> {
 
     /** Returns a catalog whose lists omit the given databases instead of {@link #SYSTEM_DATABASES}. */
     public Catalog<E> hiding(List<String> databases) {
-        // No database has an empty name. It keeps the list valid if there are no other names.
+        // The leading '' matches no database, and keeps the SQL list valid if there are no names.
         return new Catalog<>(
                 connection,
                 databases.stream().map(name -> "," + Quoting.string(name)).collect(Collectors.joining("", "(''", ")")));

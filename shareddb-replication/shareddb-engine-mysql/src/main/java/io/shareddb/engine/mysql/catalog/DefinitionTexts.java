@@ -55,8 +55,7 @@ public final class DefinitionTexts {
                             + " FROM information_schema.statistics" + WHERE_TABLE,
                     "SELECT column_name, referenced_table_name, referenced_column_name"
                             + " FROM information_schema.key_column_usage" + WHERE_TABLE,
-                    // Each engine runs cascades itself. RESTRICT and NO ACTION are equivalent, and a snapshot may swap
-                    // them.
+                    // Each engine runs cascades itself. A snapshot may swap RESTRICT and its synonym NO ACTION.
                     "SELECT referenced_table_name, REPLACE(CONCAT(update_rule, delete_rule), 'NO ACTION', 'RESTRICT')"
                             + " FROM information_schema.referential_constraints"
                             + " WHERE constraint_schema=%1$s AND table_name=%2$s",

@@ -146,8 +146,8 @@ public final class ShowCreateReader {
     }
 
     /**
-     * Returns whether an introducer such as {@code _latin1} precedes a literal. Otherwise the engine puts a space or a
-     * symbol there.
+     * Returns whether an introducer such as {@code _latin1} precedes a literal. A literal without an introducer follows
+     * a space or a symbol.
      */
     private static boolean hasIntroducer(String definition, int literalStart) {
         return Character.isLetterOrDigit(definition.charAt(literalStart - 1));

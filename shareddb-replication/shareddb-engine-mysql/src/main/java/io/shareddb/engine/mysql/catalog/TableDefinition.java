@@ -29,7 +29,10 @@ public record TableDefinition(String database, String table, String sql) {
 
     private static final Pattern ACTION = Pattern.compile(" ON (DELETE|UPDATE) (SET \\w+|NO ACTION|\\w+)");
 
-    /** Returns the columns of the primary key, or none if there is no such key or a part is not a whole column. */
+    /**
+     * Returns the columns of the primary key. The list is empty if the table has no primary key, or if a key part is
+     * not a whole column.
+     */
     public List<String> primaryKey() {
         Matcher key = PRIMARY_KEY.matcher(sql);
         return key.find()
@@ -68,7 +71,10 @@ public record TableDefinition(String database, String table, String sql) {
                 action(key.group(7), "UPDATE"));
     }
 
-    /** Engines omit their default action, which has the effect of {@code RESTRICT}. */
+    /**
+     * Returns the referential action for {@code event}. Engines omit their default action, which is equivalent to
+     * {@code RESTRICT}.
+     */
     private static String action(String actions, String event) {
         return ACTION.matcher(actions)
                 .results()

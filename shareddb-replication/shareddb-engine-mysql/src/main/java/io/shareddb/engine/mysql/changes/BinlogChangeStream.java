@@ -240,7 +240,7 @@ public final class BinlogChangeStream implements ChangeStream {
      * The parts of a transaction that were rolled back. Immutable.
      *
      * <p>Engines usually remove these parts from the binlog. If the transaction has also created a temporary table or
-     * changed a non-transactional table, they log the parts, followed by the {@code ROLLBACK}. The rows of a
+     * changed a non-transactional table, engines log the parts, followed by the {@code ROLLBACK}. The rows of a
      * non-transactional table are logged as a separate transaction.
      */
     private static final class RolledBackEvents {

@@ -25,7 +25,7 @@ public final class EventCursor {
     /** The maximum number of bytes that are read of a query event. */
     static final int MAX_STATEMENT_BYTES = 1 << 20;
 
-    /** The size of the largest event that is decoded. An event holds whole rows, so its size has no useful bound. */
+    /** The size of the largest event that is decoded. An event holds whole rows, so it can be arbitrarily large. */
     private static final int MAX_DECODED_BYTES = 4 << 20;
 
     /** The offset of the flags in table map and rows events, which follow the table id. */
@@ -93,7 +93,7 @@ public final class EventCursor {
         headerCopied = false;
         long length = EventHeader.length(head());
         if (length < EventHeader.BYTES + Checksum.CRC32.bytes()) {
-            throw new LogCorruptException("binlog event of " + length + " bytes in the log");
+            throw new LogCorruptException("binlog event in the log is too short: " + length + " bytes");
         }
         end = start + length;
         return true;

@@ -59,7 +59,7 @@ public final class EventFilter {
         }
         if (event.type() == EventType.TABLE_MAP || event.hasRows()) {
             if (lookahead.end() <= event.start()) {
-                readStatement();
+                scanAheadToStatementEnd();
             }
             if (event.start() == lastVisibleRowsOffset) {
                 event.markStatementEnd();
@@ -72,7 +72,7 @@ public final class EventFilter {
         return CONTROL_EVENTS.contains(event.type());
     }
 
-    private void readStatement() {
+    private void scanAheadToStatementEnd() {
         visibleTables.clear();
         lastVisibleRowsOffset = NONE;
         while (lookahead.next()) {

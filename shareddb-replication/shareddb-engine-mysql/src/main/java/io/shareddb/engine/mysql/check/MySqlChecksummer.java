@@ -57,8 +57,8 @@ public record MySqlChecksummer(MySqlProcess process, LogArchive archive, RelayGa
     }
 
     /**
-     * Finds the changes that a consistent read does not hide: DDL and writes to non-transactional tables. Such changes
-     * can make healthy engines appear to differ. Stateless.
+     * Finds the changes that a consistent read does not isolate: DDL and writes to non-transactional tables. Such
+     * changes can make healthy engines appear to differ. Stateless.
      */
     private static final class LaterChanges {
         private static final long OVERVIEW_BYTES = 1 << 20;
@@ -72,7 +72,7 @@ public record MySqlChecksummer(MySqlProcess process, LogArchive archive, RelayGa
         private LaterChanges() {}
 
         /**
-         * Returns those of {@code objects} that such a change may have affected after {@code seq}. Reads the log.
+         * Returns the subset of {@code objects} that such a change may have affected after {@code seq}. Reads the log.
          *
          * @param nonTransactional the objects for which row changes count as well
          */

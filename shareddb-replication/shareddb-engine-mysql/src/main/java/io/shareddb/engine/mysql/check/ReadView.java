@@ -34,7 +34,7 @@ final class ReadView implements ConsistentRead {
 
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
-    private static final Duration YIELD_AFTER = Duration.ofSeconds(1);
+    private static final Duration MIN_SCAN_TIME_BEFORE_YIELD = Duration.ofSeconds(1);
 
     /** The storage engines whose rows are compared. All others store their rows elsewhere or lose them at a restart. */
     private static final Set<String> PERSISTENT_ENGINES = Set.of("innodb", "myisam", "aria", "csv", "archive");
@@ -43,7 +43,7 @@ final class ReadView implements ConsistentRead {
     private final EngineAccess access;
     private final TransactionArchive archive;
     private final RelayGate gate;
-    private final BulkConnection innodbConnection; // Reads only InnoDB tables, which savepoints require.
+    private final BulkConnection innodbConnection; // InnoDB tables only: savepoints require that.
     private final BulkConnection auxiliaryConnection;
     private final ObjectCatalog catalog;
     private @Nullable ActiveScan activeScan; // Guarded by this, so that a KILL never hits the next statement.
@@ -87,7 +87,7 @@ final class ReadView implements ConsistentRead {
                             innodbConnection, () -> archive.committed().position())
                     .map(archive::resolve)
                     .filter(resolved -> !resolved.diverged() && resolved.nextSeq() > minSeq)
-                    .map(place -> place.nextSeq() - 1);
+                    .map(resolved -> resolved.nextSeq() - 1);
             if (seq.isPresent()) {
                 return seq.get();
             }
@@ -179,11 +179,11 @@ final class ReadView implements ConsistentRead {
             connection.read(scan.sql(), sink);
         } finally {
             setActiveScan(null);
-            releaseTable();
+            releaseTableLock();
         }
     }
 
-    private void releaseTable() throws IOException {
+    private void releaseTableLock() throws IOException {
         try {
             innodbConnection.execute("ROLLBACK TO SAVEPOINT before_table");
         } catch (EngineException e) {
@@ -199,7 +199,7 @@ final class ReadView implements ConsistentRead {
     @Override
     public synchronized void yieldToWaiters() {
         ActiveScan current = activeScan;
-        if (current == null || System.nanoTime() - current.sinceNanos() < YIELD_AFTER.toNanos()) {
+        if (current == null || System.nanoTime() - current.sinceNanos() < MIN_SCAN_TIME_BEFORE_YIELD.toNanos()) {
             return;
         }
         try (AdminSession session = AdminSession.open(access.administration(), LEASE)) {

@@ -39,7 +39,7 @@ final class RowHasher implements RowSink {
     @Override
     public void beginValue(long length) {
         if (column++ == keyColumns) {
-            keyHash = finish();
+            keyHash = finishHash();
             update(keyHash);
         }
         update(length);
@@ -52,7 +52,7 @@ final class RowHasher implements RowSink {
 
     @Override
     public void endRow() {
-        long rowHash = finish();
+        long rowHash = finishHash();
         listener.onRow(column > keyColumns ? keyHash : rowHash, rowHash);
         column = 0;
     }
@@ -61,7 +61,7 @@ final class RowHasher implements RowSink {
         digest.update(longBuffer.clear().putLong(value).flip());
     }
 
-    private long finish() {
+    private long finishHash() {
         return ByteBuffer.wrap(digest.digest()).getLong();
     }
 }

@@ -123,7 +123,7 @@ public final class AdminSession implements AutoCloseable {
     /** Returns the first column of a single-row query. */
     public String value(String sql) {
         return row(sql).map(row -> row.values().iterator().next())
-                .orElseThrow(() -> new EngineException("no answer to: " + sql));
+                .orElseThrow(() -> new EngineException("the query returned no row: " + sql));
     }
 
     public Connection connection() {
@@ -148,7 +148,7 @@ public final class AdminSession implements AutoCloseable {
         // This Connector/J exception has no error code.
         if (e.getClass().getSimpleName().equals("PacketTooBigException")) {
             return new EngineException(
-                    "too long for the operator's heap (see -Xmx in operator.jvm): "
+                    "the statement or its result is too large for the operator's heap (see -Xmx in operator.jvm): "
                             + redactedSql.substring(0, Math.min(redactedSql.length(), MAX_SQL_CHARACTERS_IN_MESSAGE)),
                     e);
         }

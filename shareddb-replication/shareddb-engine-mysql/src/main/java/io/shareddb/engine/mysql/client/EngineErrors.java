@@ -5,7 +5,8 @@ import java.sql.SQLException;
 import java.util.Set;
 
 /**
- * The error numbers of MariaDB and MySQL that this module reacts to or sends, and the groups that it treats alike.
+ * The error numbers of MariaDB and MySQL that this module handles or sends, and the sets of numbers that it handles in
+ * the same way.
  *
  * @see <a href="https://mariadb.com/kb/en/mariadb-error-code-reference/">MariaDB's errors</a>
  * @see <a href="https://dev.mysql.com/doc/mysql-errors/8.0/en/server-error-reference.html">MySQL's errors</a>
@@ -60,8 +61,8 @@ public final class EngineErrors {
     public static final Set<Integer> DANGLING_GRANT = Set.of(1054, 1146, 1305, 3530, 1698);
 
     /**
-     * Concurrent DDL has disturbed a read on MariaDB: a changed table definition, a lock wait timeout, a wrong object
-     * type, or an unknown database, table, trigger or sequence.
+     * Concurrent DDL has interfered with a read on MariaDB: a changed table definition, a lock wait timeout, a wrong
+     * object type, or an unknown database, table, trigger or sequence.
      */
     public static final Set<Integer> CONCURRENT_DDL = Set.of(1412, 1205, 1049, 1146, 1360, 1347, 4089);
 

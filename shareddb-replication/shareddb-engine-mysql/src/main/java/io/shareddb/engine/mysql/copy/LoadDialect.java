@@ -27,7 +27,7 @@ public interface LoadDialect {
      * @param product the product name for messages
      * @param setup the statements that run before the first change; they configure the session and stop replication
      * @param rowSessionSetup the statement that configures a connection that loads rows
-     * @param statementBytes the number of bytes of text that one statement loads
+     * @param statementBytes the amount of data in bytes after which a {@code LOAD DATA} statement is ended
      */
     record Settings(String family, String product, List<String> setup, String rowSessionSetup, long statementBytes) {}
 

@@ -44,7 +44,7 @@ final class ParallelTableLoader implements AutoCloseable {
     void begin(SnapshotFrame.Table table) throws IOException {
         if (openLoads.size() >= MAX_TABLES) { // More open tables would deadlock.
             throw new SnapshotFormatException(
-                    "snapshot has more than " + MAX_TABLES + " tables at a time, the next is " + table.name());
+                    "snapshot has more than " + MAX_TABLES + " tables open at once; rejected table: " + table.name());
         }
         waitFor(() -> permits.tryAcquire(POLL_MILLIS, TimeUnit.MILLISECONDS));
         TableLoad load = new TableLoad(table, dialect.settings().statementBytes(), meter);
@@ -81,7 +81,7 @@ final class ParallelTableLoader implements AutoCloseable {
         }
     }
 
-    /** Enqueues a chunk of rows. Blocks while the engine is behind with earlier chunks. */
+    /** Enqueues a chunk of rows. Blocks while the table's queue is full. */
     void rows(SnapshotFrame.Rows rows) throws IOException {
         TableLoad load = findLoad(rows.table());
         waitFor(() -> load.offer(rows, POLL_MILLIS));

@@ -134,7 +134,7 @@ public final class SqlSnapshotLoader implements SnapshotLoader {
         private final Consumer<SnapshotProgress> progress;
         private final DdlExecutor ddlExecutor;
         private EnginePosition position = dialect.position("");
-        private long rows; // The number of rows received in the snapshot.
+        private long receivedRows;
         private long reportedBytes;
         private String phase = "";
         private boolean done;
@@ -159,7 +159,7 @@ public final class SqlSnapshotLoader implements SnapshotLoader {
         public Boolean header(SnapshotFrame.Header header) {
             position = dialect.position(header.position());
             meter.begin(header.estimatedBytes());
-            rows = 0;
+            receivedRows = 0;
             ddlExecutor.reset();
             report("removing the old data");
             session.execute("COMMIT");
@@ -196,7 +196,7 @@ public final class SqlSnapshotLoader implements SnapshotLoader {
         @Override
         public Boolean rows(SnapshotFrame.Rows batch) throws IOException {
             tables.rows(batch);
-            rows += batch.count();
+            receivedRows += batch.count();
             if (reader.uncompressedBytes() - reportedBytes >= REPORT_INTERVAL_BYTES) {
                 report(phase);
             }
@@ -211,8 +211,9 @@ public final class SqlSnapshotLoader implements SnapshotLoader {
 
         @Override
         public Boolean end(SnapshotFrame.End end) throws IOException {
-            if (end.rows() != rows) {
-                throw new SnapshotFormatException("snapshot has " + rows + " rows (expected: " + end.rows() + ")");
+            if (end.rows() != receivedRows) {
+                throw new SnapshotFormatException(
+                        "snapshot has " + receivedRows + " rows (expected: " + end.rows() + ")");
             }
             done = true;
             return true;
@@ -274,7 +275,7 @@ public final class SqlSnapshotLoader implements SnapshotLoader {
             try {
                 execute(statement);
             } catch (SQLException e) {
-                throw createFailure(statement, e);
+                throw cannotCreate(statement, e);
             }
         }
 
@@ -341,12 +342,12 @@ public final class SqlSnapshotLoader implements SnapshotLoader {
         /** Skips a statement that cannot succeed, which means that its object is invalid on the source as well. */
         private static void skipInvalid(SnapshotFrame.Statement statement, SQLException cause) {
             if (statement.kind() == Kind.GRANT && !EngineErrors.DANGLING_GRANT.contains(cause.getErrorCode())) {
-                throw createFailure(statement, cause);
+                throw cannotCreate(statement, cause);
             }
             log.warn("skipping an invalid definition in the copy: {} reason={}", statement.name(), cause.getMessage());
         }
 
-        private static EngineException createFailure(SnapshotFrame.Statement statement, SQLException cause) {
+        private static EngineException cannotCreate(SnapshotFrame.Statement statement, SQLException cause) {
             return new EngineException(
                     "cannot create " + statement.name() + ": error " + cause.getErrorCode() + " " + cause.getMessage(),
                     cause);

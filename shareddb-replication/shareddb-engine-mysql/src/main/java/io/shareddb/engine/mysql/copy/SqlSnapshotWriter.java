@@ -146,7 +146,7 @@ public final class SqlSnapshotWriter implements SnapshotSink {
             writer.write(new SnapshotFrame.Rows(tableId, rowsInChunk, chunk));
             chunk.clear();
             totalRows += rowsInChunk;
-            meter.rows(tableId, rowsInChunk);
+            meter.addRows(tableId, rowsInChunk);
             rowsInChunk = 0;
             onChunkWritten.run();
         }

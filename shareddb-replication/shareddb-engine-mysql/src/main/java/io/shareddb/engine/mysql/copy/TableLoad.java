@@ -166,7 +166,7 @@ final class TableLoad implements RowSource {
                 interrupted.initCause(e);
                 throw interrupted;
             }
-            Optional.ofNullable(current).ifPresent(consumed -> meter.rows(table.id(), consumed.count()));
+            Optional.ofNullable(current).ifPresent(consumed -> meter.addRows(table.id(), consumed.count()));
             current = next;
             if (next.last()) {
                 endReached = true;
@@ -234,7 +234,7 @@ final class TableLoad implements RowSource {
 
         private final int columns;
         private int column;
-        private int lengthBytes; // The bytes of the next value's length that were read so far.
+        private int lengthBytesRead; // The number of bytes read so far of the next length prefix.
         private int length;
         private int valueRemaining; // The unread bytes of the current value.
         private long rows;
@@ -250,7 +250,7 @@ final class TableLoad implements RowSource {
 
         /** Returns whether the encoder is between two rows. */
         boolean isAtRowBoundary() {
-            return column == 0 && lengthBytes == 0 && valueRemaining == 0;
+            return column == 0 && lengthBytesRead == 0 && valueRemaining == 0;
         }
 
         /**
@@ -267,10 +267,10 @@ final class TableLoad implements RowSource {
                     position = copyEscaped(values, out, position);
                 } else {
                     length = length << 8 | (values.get() & 0xff);
-                    if (++lengthBytes < Integer.BYTES) {
+                    if (++lengthBytesRead < Integer.BYTES) {
                         continue;
                     }
-                    lengthBytes = 0;
+                    lengthBytesRead = 0;
                     if (length < 0) {
                         throw new SnapshotFormatException("value of " + length + " bytes (expected: at least 0)");
                     }
@@ -280,7 +280,7 @@ final class TableLoad implements RowSource {
                         out[position++] = 'N';
                     }
                 }
-                if (valueRemaining == 0 && lengthBytes == 0) {
+                if (valueRemaining == 0 && lengthBytesRead == 0) {
                     length = 0;
                     if (++column < columns) {
                         out[position++] = '\t';

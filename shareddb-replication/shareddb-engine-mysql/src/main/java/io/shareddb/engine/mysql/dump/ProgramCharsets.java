@@ -9,11 +9,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The client character sets in which stored programs are recreated. The engine records the character set of a program's
- * author but shows the text as UTF-8, so a restore converts the text back.
+ * The client character sets in which stored programs are recreated. The engine records the character set of the session
+ * that created a program but shows the text as UTF-8, so a restore converts the text back.
  *
- * <p>The table contains the single-byte character sets that Java and the engines map identically. A program in any
- * other character set is created as UTF-8 unless it is plain ASCII.
+ * <p>{@link #JAVA_NAMES} contains the single-byte character sets that Java and the engines map identically. A program
+ * in any other character set is created as UTF-8 unless it is plain ASCII.
  */
 public final class ProgramCharsets {
     private static final Pattern CLIENT_CHARSET = Pattern.compile("character_set_client='(\\w+)'");

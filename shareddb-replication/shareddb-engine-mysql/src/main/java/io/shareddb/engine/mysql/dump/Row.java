@@ -16,13 +16,13 @@ public final class Row implements RowSink, AutoCloseable {
             + " sql_mode='NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES'"
             + " /*M!101100 , check_constraint_checks=0, system_versioning_insert_history=1 */";
 
-    private static final String SPECIAL = "\0\n\r\032'\\";
-    private static final String ESCAPED = "0nrZ'\\";
+    private static final String SPECIAL_CHARACTERS = "\0\n\r\032'\\";
+    private static final String ESCAPE_CODES = "0nrZ'\\";
     private static final byte[] ESCAPES = new byte[256];
 
     static {
-        for (int i = 0; i < SPECIAL.length(); i++) {
-            ESCAPES[SPECIAL.charAt(i)] = (byte) ESCAPED.charAt(i);
+        for (int i = 0; i < SPECIAL_CHARACTERS.length(); i++) {
+            ESCAPES[SPECIAL_CHARACTERS.charAt(i)] = (byte) ESCAPE_CODES.charAt(i);
         }
     }
 
@@ -149,7 +149,8 @@ public final class Row implements RowSink, AutoCloseable {
                 text.read(offsets[column] + format.prefix.length()).readNBytes((int) Math.min(length, 2L * maxBytes));
         int count = 0;
         for (int i = 0; i < bytes.length && count < maxBytes; i++) {
-            bytes[count++] = bytes[i] == '\\' ? (byte) SPECIAL.charAt(ESCAPED.indexOf(bytes[++i])) : bytes[i];
+            bytes[count++] =
+                    bytes[i] == '\\' ? (byte) SPECIAL_CHARACTERS.charAt(ESCAPE_CODES.indexOf(bytes[++i])) : bytes[i];
         }
         return Optional.of(Arrays.copyOf(bytes, count));
     }

@@ -214,15 +214,15 @@ public final class Schema {
 
     private static SchemaObject readObject(
             AdminSession session, Kind kind, String database, String name, String table) {
-        SchemaObject named = new SchemaObject(kind, database, name, table, "", "");
-        Definition definition = ShowCreateReader.definition(session, kind.keyword(), named.quoted());
+        SchemaObject nameOnly = new SchemaObject(kind, database, name, table, "", "");
+        Definition definition = ShowCreateReader.definition(session, kind.keyword(), nameOnly.quoted());
         String sql =
                 kind == Kind.TABLE ? DIRECTORY_OPTION.matcher(definition.sql()).replaceAll("") : definition.sql();
-        return new SchemaObject(kind, database, name, table, settings(definition, named.id() + sql), sql);
+        return new SchemaObject(kind, database, name, table, settings(definition, nameOnly.id() + sql), sql);
     }
 
     /**
-     * Returns the session settings of an object. Keeps the author's character set if {@link ProgramCharsets} can encode
+     * Returns the session settings of an object. Keeps the original character set if {@link ProgramCharsets} can encode
      * {@code text} in it.
      */
     private static String settings(Definition definition, String text) {

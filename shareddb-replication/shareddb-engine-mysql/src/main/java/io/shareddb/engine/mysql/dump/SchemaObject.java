@@ -64,12 +64,12 @@ public record SchemaObject(Kind kind, String database, String name, String table
         return "DROP " + kind.keyword() + " IF EXISTS " + quoted();
     }
 
-    /** Returns the keys in the statement of a table. */
+    /** Returns a view of a table's DDL that gives access to its keys. */
     public TableDefinition definition() {
         return new TableDefinition(database, name, sql);
     }
 
-    /** Returns the next {@code AUTO_INCREMENT} value of a table, or 1 if its definition names none. */
+    /** Returns the next {@code AUTO_INCREMENT} value of a table, or 1 if its definition does not specify one. */
     public BigInteger nextAutoIncrement() {
         Matcher counter = AUTO_INCREMENT_OPTION.matcher(sql);
         return counter.find() ? new BigInteger(counter.group(2)) : BigInteger.ONE;
@@ -93,8 +93,8 @@ public record SchemaObject(Kind kind, String database, String name, String table
         return withSql(EVENT_STATE.matcher(sql).replaceFirst(enabled ? "ENABLE" : "DISABLE"));
     }
 
-    public SchemaObject withSql(String other) {
-        return new SchemaObject(kind, database, name, table, settings, other);
+    public SchemaObject withSql(String newSql) {
+        return new SchemaObject(kind, database, name, table, settings, newSql);
     }
 
     /**

@@ -107,21 +107,21 @@ public final class Spool extends OutputStream {
      */
     public InputStream read(long offset) {
         return new BulkInputStream() {
-            private long at = offset;
+            private long readOffset = offset;
 
             @Override
             protected int readBulk(byte[] buffer, int from, int length) throws IOException {
-                if (at >= size()) {
+                if (readOffset >= size()) {
                     return -1;
                 }
-                int count = (int) Math.min(length, (at < fileBytes ? fileBytes : size()) - at);
-                if (file != null && at < fileBytes) {
-                    file.seek(at);
+                int count = (int) Math.min(length, (readOffset < fileBytes ? fileBytes : size()) - readOffset);
+                if (file != null && readOffset < fileBytes) {
+                    file.seek(readOffset);
                     file.readFully(buffer, from, count);
                 } else {
-                    System.arraycopy(tail, (int) (at - fileBytes), buffer, from, count);
+                    System.arraycopy(tail, (int) (readOffset - fileBytes), buffer, from, count);
                 }
-                at += count;
+                readOffset += count;
                 return count;
             }
         };

@@ -108,7 +108,7 @@ public final class SqlScript {
             } else if (skip(DELIMITER)) {
                 delimiter = restOfLine().strip().split("\\s", 2)[0].replaceFirst("^(['\"`])(.+)\\1$", "$2");
                 if (delimiter.isEmpty()) {
-                    throw new DumpException("line " + line + ": DELIMITER names no delimiter");
+                    throw new DumpException("line " + line + ": DELIMITER requires an argument");
                 }
             } else if (!copyComment(OutputStream.nullOutputStream()) && !skip(delimiter) && !skipByteOrderMark()) {
                 return;
@@ -232,8 +232,8 @@ public final class SqlScript {
     }
 
     /**
-     * Consumes one byte. Drops a carriage return before a line feed, as the client does, except in a Shared DB backup,
-     * whose routines keep theirs.
+     * Consumes one byte. Drops a carriage return before a line feed, as the {@code mysql} client does. A Shared DB
+     * backup keeps carriage returns, so that routine bodies are restored exactly.
      */
     private int consume() throws IOException {
         if (peek(0) == '\r' && peek(1) == '\n' && !ownDump) {

@@ -14,7 +14,9 @@ import java.nio.charset.StandardCharsets;
 public final class StatementBatch implements AutoCloseable {
     private static final int MAX_INSERT_BYTES = 512 << 10;
 
-    /** Engines stop using the index if a statement has many more ranges than fit into this size. */
+    /**
+     * Keeps the number of ranges in a {@code DELETE} low, because engines stop using the index if there are too many.
+     */
     private static final int MAX_DELETE_BYTES = 8 << 10;
 
     private final String prefix;

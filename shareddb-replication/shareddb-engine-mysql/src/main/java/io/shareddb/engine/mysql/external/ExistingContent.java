@@ -17,7 +17,7 @@ final class ExistingContent {
     /**
      * Checks whether a node may claim the engine. Changes nothing.
      *
-     * @param problems receives the reasons why it may not
+     * @param problems receives the reasons why the engine cannot be claimed
      * @return the empty databases to drop, such as those that container images create
      */
     static List<String> check(AdminSession session, ExistingData existing, List<EngineProblem> problems) {

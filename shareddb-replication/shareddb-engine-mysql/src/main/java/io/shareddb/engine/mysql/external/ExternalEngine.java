@@ -236,7 +236,7 @@ public final class ExternalEngine implements MySqlProcess {
         }
         Credentials operator = account;
         if (operator == null) {
-            throw new IllegalStateException("the engine was taken without an account");
+            throw new IllegalStateException("the engine was claimed without an operator account");
         }
         String address = resolveAddress();
         DataSourceFactory.Connections opened = config.connections().open(address, config.port(), operator);
@@ -297,7 +297,7 @@ public final class ExternalEngine implements MySqlProcess {
     private boolean claim(AdminSession session) {
         if (!session.value("SELECT GET_LOCK('shareddb_node', " + LOCK_TIMEOUT_SECONDS + ")")
                 .equals("1")) {
-            throw new EngineException("another operator is taking the engine at " + config.address());
+            throw new EngineException("another operator is claiming the engine at " + config.address());
         }
         MySqlFlavor found = detectFlavor(config, session);
         if (!found.name().equals(dialect.flavor().name())) {
@@ -307,9 +307,11 @@ public final class ExternalEngine implements MySqlProcess {
         EngineOwner owner = config.owner();
         Optional<OwnerMarker> marker = OwnerMarker.read(session);
         marker.ifPresent(stored -> stored.requireOwner(session, config.address(), owner));
-        Optional<OwnerMarker> inherited = marker.filter(it -> !it.node().equals(owner.node()));
+        Optional<OwnerMarker> inherited = marker.filter(stored -> !stored.node().equals(owner.node()));
         boolean newHistory = marker.isEmpty()
-                || inherited.filter(it -> !it.cluster().equals(owner.cluster())).isPresent();
+                || inherited
+                        .filter(stored -> !stored.cluster().equals(owner.cluster()))
+                        .isPresent();
         ExistingData existing = existingDataPolicy();
         List<EngineProblem> problems = new ArrayList<>(dialect.problems(session));
         List<String> emptyDatabases = marker.isEmpty() ? ExistingContent.check(session, existing, problems) : List.of();
@@ -333,12 +335,13 @@ public final class ExternalEngine implements MySqlProcess {
             session.execute("FLUSH NO_WRITE_TO_BINLOG ENGINE LOGS");
         }
         createAccount(session);
-        inherited.ifPresent(it -> log.info("took over the engine at {} from node {}", config.address(), it.node()));
+        inherited.ifPresent(
+                stored -> log.info("took over the engine at {} from node {}", config.address(), stored.node()));
         dialect.endSetup(session);
         return newHistory && existing != ExistingData.KEEP;
     }
 
-    /** Existing data can only be kept as the start of a history that is still empty. */
+    /** Returns the configured policy, except that existing data can be kept only while the history is empty. */
     private ExistingData existingDataPolicy() {
         boolean tooLate = config.existingData() == ExistingData.KEEP
                 && !committedPosition.get().text().isEmpty();
@@ -406,7 +409,7 @@ public final class ExternalEngine implements MySqlProcess {
         exitFuture.complete(0);
     }
 
-    /** Terminates the activity of clients on the engine, unless a later start has already done so. */
+    /** Terminates the client sessions on the engine, unless a later start has already fenced it. */
     private synchronized void fence() {
         if (alive) {
             return;

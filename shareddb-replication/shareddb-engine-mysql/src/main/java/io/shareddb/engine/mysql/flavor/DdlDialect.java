@@ -5,9 +5,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Rewrites DDL so that it has the same result on every engine. DDL is replicated as text, and each engine evaluates by
- * itself whatever the text leaves open: the values of new columns, the order in which rows are numbered, and anything
- * that depends on session settings. Stateless and thread-safe.
+ * Rewrites DDL so that it has the same result on every engine. DDL is replicated as text, and each engine independently
+ * evaluates whatever the text does not specify: the values of new columns, the order in which rows are numbered, and
+ * anything that depends on session settings. Stateless and thread-safe.
  */
 public interface DdlDialect {
     /**

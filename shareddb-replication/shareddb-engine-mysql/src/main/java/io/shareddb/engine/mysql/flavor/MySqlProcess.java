@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 /** The process of a MariaDB or MySQL server, with its connections and its dialects. Thread-safe. */
 public interface MySqlProcess extends EngineProcess {
     /**
-     * Returns the MySQL view of a process that was passed through a neutral interface.
+     * Downcasts a process that was passed through a family-independent interface.
      *
      * @throws IllegalArgumentException if the process belongs to another family
      */
@@ -30,8 +30,7 @@ public interface MySqlProcess extends EngineProcess {
 
     /**
      * Sets the source of the committed position. Call this method before the first {@link #start}. A start may truncate
-     * transactions beyond that position, provided that the history supplies them again if they turn out to be
-     * committed.
+     * transactions beyond that position, because they are replayed from the history if they turn out to be committed.
      *
      * @param committedPosition supplies the position that this node knows to be committed, which may lag behind the
      *     cluster; it is called from any thread and must not block for long
@@ -44,7 +43,7 @@ public interface MySqlProcess extends EngineProcess {
      */
     default void beforeDdl() {}
 
-    /** Returns whether {@link #syncDdl} is due. */
+    /** Returns whether the applier has received DDL that {@link #syncDdl} has not yet made durable. */
     default boolean hasUnsyncedDdl() {
         return false;
     }

@@ -57,8 +57,8 @@ public interface RelayDialect {
     EnginePosition withoutOtherSources(EnginePosition reader, EnginePosition history);
 
     /**
-     * Returns the statements that replace one that a reader may not see, so that the reader still counts its GTID as
-     * executed.
+     * Returns the placeholders for a statement that is hidden from a reader. With them, the reader still counts the
+     * GTID of that statement as executed.
      */
     List<String> placeholderStatements();
 

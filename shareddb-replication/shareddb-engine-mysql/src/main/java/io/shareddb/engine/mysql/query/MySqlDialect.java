@@ -175,7 +175,7 @@ public final class MySqlDialect implements SqlDialect {
     }
 
     @Override
-    public void checkMistyped(String sql, SQLException error) {
+    public void throwIfSyntaxError(String sql, SQLException error) {
         SqlProblems.checkFirstWord(sql, error);
     }
 

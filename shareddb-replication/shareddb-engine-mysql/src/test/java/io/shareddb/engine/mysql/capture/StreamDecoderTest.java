@@ -127,24 +127,26 @@ class StreamDecoderTest {
             ByteBuf corrupted = stream.copy();
             corrupted.setByte(i, corrupted.getByte(i) ^ 1);
             RecordingSink recorded = new RecordingSink();
-            EmbeddedChannel other = new EmbeddedChannel(new StreamDecoder(recorded));
+            EmbeddedChannel corruptedChannel = new EmbeddedChannel(new StreamDecoder(recorded));
             int index = i;
             assertThatThrownBy(() -> {
-                        other.writeInbound(corrupted);
-                        other.checkException();
+                        corruptedChannel.writeInbound(corrupted);
+                        corruptedChannel.checkException();
                     })
                     .as("byte %s", index)
                     .isInstanceOf(MalformedPacketException.class);
             assertThat(recorded.events).isEmpty();
-            other.finishAndReleaseAll();
+            corruptedChannel.finishAndReleaseAll();
         }
     }
 
     @Test
     void deliversMultiPacketEventsInChunks() {
-        // The payload fills its packet exactly, so an empty packet follows.
-        int full = 0xffffff - 3 - EventHeader.BYTES - 4;
-        for (int length : new int[] {full - 1, full, full + 1, 2 * 0xffffff - 26, 2 * 0xffffff}) {
+        // With this body length, the payload fills its packet exactly, so an empty packet follows.
+        int fullPacketBodyBytes = 0xffffff - 3 - EventHeader.BYTES - 4;
+        for (int length : new int[] {
+            fullPacketBodyBytes - 1, fullPacketBodyBytes, fullPacketBodyBytes + 1, 2 * 0xffffff - 26, 2 * 0xffffff
+        }) {
             byte[] body = new byte[length];
             Arrays.fill(body, (byte) 'x');
             sink.events.clear();
@@ -208,14 +210,14 @@ class StreamDecoderTest {
                 bytes[4] = 0;
                 bytes[5] = (byte) 0xef;
             }
-            EmbeddedChannel noise = new EmbeddedChannel(new StreamDecoder(new RecordingSink()));
+            EmbeddedChannel noiseChannel = new EmbeddedChannel(new StreamDecoder(new RecordingSink()));
             try {
-                noise.writeInbound(Unpooled.wrappedBuffer(bytes));
+                noiseChannel.writeInbound(Unpooled.wrappedBuffer(bytes));
             } catch (DecoderException expected) {
                 assertThat(expected).isNotNull();
             }
             try {
-                noise.finishAndReleaseAll();
+                noiseChannel.finishAndReleaseAll();
             } catch (DecoderException expected) {
                 assertThat(expected).isNotNull();
             }

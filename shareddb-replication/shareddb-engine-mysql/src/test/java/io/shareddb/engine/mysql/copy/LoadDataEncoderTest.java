@@ -36,7 +36,7 @@ class LoadDataEncoderTest {
             int buffer = 16 + random.nextInt(50);
             int chunk = 1 + random.nextInt(40);
             assertThat(convert(encoder, rows.toByteArray(), buffer, chunk))
-                    .as("buffer %d piece %d", buffer, chunk)
+                    .as("buffer %d chunk %d", buffer, chunk)
                     .isEqualTo(expected);
             assertThat(encoder.rows()).isEqualTo(50);
             assertThat(encoder.isAtRowBoundary()).isTrue();
@@ -76,10 +76,10 @@ class LoadDataEncoderTest {
 
     private static byte[] values(@Nullable String... texts) throws Exception {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        for (String encoder : texts) {
-            byte[] bytes = encoder == null ? new byte[0] : encoder.getBytes(StandardCharsets.ISO_8859_1);
+        for (String text : texts) {
+            byte[] bytes = text == null ? new byte[0] : text.getBytes(StandardCharsets.ISO_8859_1);
             out.write(ByteBuffer.allocate(4)
-                    .putInt(encoder == null ? 0 : bytes.length + 1)
+                    .putInt(text == null ? 0 : bytes.length + 1)
                     .array());
             out.write(bytes);
         }

@@ -40,7 +40,9 @@ public interface ChangeDecoder {
      */
     Scan scan(TransactionRecord transaction, Predicate<String> wantsKeys, BiConsumer<String, String> keys);
 
-    /** Returns the keys that a user's {@code key} may stand for, in the form that {@link #scan} reports. */
+    /**
+     * Returns the possible representations of a key that a user has entered, in the form that {@link #scan} reports.
+     */
     List<String> keyRepresentations(String key);
 
     /**
@@ -56,7 +58,7 @@ public interface ChangeDecoder {
     /**
      * Returns the changes of one row in order.
      *
-     * @param key a user's text for the primary key before or after the change
+     * @param key the primary key as a user entered it; it may match the row before or after a change
      * @param maxBytes the approximate heap limit for the result; the first change is always returned
      */
     List<RowChange> changesOfRow(TransactionRecord transaction, String table, String key, long maxBytes);

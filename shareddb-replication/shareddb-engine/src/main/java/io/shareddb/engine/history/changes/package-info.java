@@ -1,4 +1,7 @@
-/** The content of transactions in a form that no engine family defines. A family implements {@link ChangeDecoder}. */
+/**
+ * The content of transactions in a form that is independent of the engine family. A family implements {@link
+ * ChangeDecoder}.
+ */
 @NullMarked
 package io.shareddb.engine.history.changes;
 

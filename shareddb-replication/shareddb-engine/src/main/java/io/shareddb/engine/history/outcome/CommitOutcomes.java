@@ -25,22 +25,22 @@ import org.slf4j.LoggerFactory;
  * Issues commit tokens on the leader, and resolves the tokens of any leader. Thread-safe and non-blocking.
  *
  * <p>A transaction is committed if the log contains its {@link CommitMarker}. It is rolled back if the marker is
- * missing and can no longer reach the log. This applies to transactions of an earlier {@link EpochGeneration},
- * transactions ended by their local session, and transactions revoked before {@code COMMIT}. These conditions are
- * evaluated before the log is searched.
+ * missing and can no longer reach the log. The marker can no longer reach the log if the transaction belongs to an
+ * earlier {@link EpochGeneration}, was ended by its local session, or was revoked before {@code COMMIT}. These
+ * conditions are evaluated before the log is searched.
  */
 public final class CommitOutcomes {
     private static final Logger log = LoggerFactory.getLogger(CommitOutcomes.class);
     private static final int MARKER_BYTES = 16;
-    private static final int MAX_TRACKED = 20_000;
-    private static final int MAX_SEARCHES = 1_000;
+    private static final int MAX_TRACKED_TRANSACTIONS = 20_000;
+    private static final int MAX_RESUMABLE_SEARCHES = 1_000;
     private static final int BARRIER_TIMEOUT_SECONDS = 2;
 
     private final NodeId localNode;
     private final LogArchive archive;
     private final TransactionHistory history;
     private final Leader leader;
-    private final Executor readers;
+    private final Executor searchExecutor;
     private final SecureRandom random = new SecureRandom();
     private final Map<TransactionToken, TrackedTransaction> tracked = new ConcurrentHashMap<>();
 
@@ -55,14 +55,14 @@ public final class CommitOutcomes {
      */
     public record Leader(LongSupplier writableEpoch, Supplier<CompletionStage<Long>> readBarrier) {}
 
-    /** Creates an instance. The threads of {@code readers} read the log, and must not be interrupted. */
+    /** Creates an instance. The threads of {@code searchExecutor} read the log, and must not be interrupted. */
     public CommitOutcomes(
-            NodeId localNode, LogArchive archive, TransactionHistory history, Leader leader, Executor readers) {
+            NodeId localNode, LogArchive archive, TransactionHistory history, Leader leader, Executor searchExecutor) {
         this.localNode = localNode;
         this.archive = archive;
         this.history = history;
         this.leader = leader;
-        this.readers = readers;
+        this.searchExecutor = searchExecutor;
     }
 
     /**
@@ -73,7 +73,7 @@ public final class CommitOutcomes {
      * @return the tracked transaction, or empty if too many transactions are undecided
      */
     public Optional<TrackedTransaction> track(long epoch, Consumer<TrackedTransaction> rollBack) {
-        if (tracked.size() >= MAX_TRACKED) {
+        if (tracked.size() >= MAX_TRACKED_TRANSACTIONS) {
             writableGeneration()
                     .ifPresent(generation -> tracked.values().forEach(transaction -> transaction.expire(generation)));
             return Optional.empty();
@@ -92,7 +92,7 @@ public final class CommitOutcomes {
 
     private Optional<EpochGeneration> writableGeneration() {
         EpochGeneration generation =
-                EpochGeneration.current(archive); // read first: writes stop before the next generation starts
+                EpochGeneration.current(archive); // Read first: writes stop before a new generation.
         return Optional.of(generation)
                 .filter(current -> current.epoch() > 0
                         && current.epoch() == leader.writableEpoch().getAsLong());
@@ -118,9 +118,12 @@ public final class CommitOutcomes {
                 .get()
                 .toCompletableFuture()
                 .orTimeout(BARRIER_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .thenApplyAsync(lastSeq -> search(token, lastSeq, decided), readers)
+                .thenApplyAsync(lastSeq -> search(token, lastSeq, decided), searchExecutor)
                 .exceptionally(failure -> {
-                    log.debug("no outcome of a transaction after {}: {}", token.afterSeq(), failure.toString());
+                    log.debug(
+                            "cannot determine the outcome of a transaction after seq {}: {}",
+                            token.afterSeq(),
+                            failure.toString());
                     return CommitOutcome.pending("the leader is busy, has no quorum, or cannot read its Raft log");
                 });
     }
@@ -143,7 +146,7 @@ public final class CommitOutcomes {
             return CommitOutcome.committed(search.seq());
         }
         if (search.seq() <= lastSeq) {
-            if (resumeSeqs.size() >= MAX_SEARCHES) {
+            if (resumeSeqs.size() >= MAX_RESUMABLE_SEARCHES) {
                 resumeSeqs.clear();
             }
             resumeSeqs.put(token, search.seq());

@@ -45,7 +45,8 @@ public final class TrackedTransaction {
     }
 
     /**
-     * Records that the engine has rejected the {@code COMMIT}, or that the log contains everything that it committed.
+     * Records the response to the {@code COMMIT}: either the engine rejected it, or the log already contains the
+     * committed changes.
      */
     public synchronized void onCommitResponse() {
         commitGeneration = null;
@@ -72,13 +73,13 @@ public final class TrackedTransaction {
     }
 
     /**
-     * Ends the transaction if its {@code COMMIT} was sent before the generation {@code writable}, provided that this
-     * generation accepts writes and is still the latest.
+     * Ends the transaction if its {@code COMMIT} was sent before the generation {@code writableGeneration}, provided
+     * that this generation accepts writes and is still the latest.
      */
-    synchronized void expire(EpochGeneration writable) {
+    synchronized void expire(EpochGeneration writableGeneration) {
         if (commitGeneration != null
-                && !commitGeneration.equals(writable)
-                && writable.equals(EpochGeneration.current(archive))) {
+                && !commitGeneration.equals(writableGeneration)
+                && writableGeneration.equals(EpochGeneration.current(archive))) {
             commitGeneration = null;
             release();
         }

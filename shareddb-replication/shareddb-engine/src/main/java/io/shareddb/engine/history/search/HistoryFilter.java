@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 public record HistoryFilter(Optional<String> table, Optional<Kind> kind, Optional<String> text, Optional<String> key) {
     public HistoryFilter {
         if (key.isPresent() && table.isEmpty()) {
-            throw new IllegalArgumentException("key: " + key.get() + " (expected: together with a table)");
+            throw new IllegalArgumentException("a filter by key requires a table (key: " + key.get() + ")");
         }
     }
 

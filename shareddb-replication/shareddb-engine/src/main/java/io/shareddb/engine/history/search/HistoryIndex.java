@@ -126,8 +126,8 @@ public final class HistoryIndex {
         private static final int MAX_KEYS_PER_TRANSACTION = 70_000;
 
         /**
-         * The transaction size from which the overview is stored in the block. Overviews of smaller transactions are
-         * read from the log.
+         * The minimum size of a transaction whose overview is stored in the block. Overviews of smaller transactions
+         * are read from the log.
          */
         private static final long LARGE_TRANSACTION_BYTES = 16 << 10;
 
@@ -160,14 +160,14 @@ public final class HistoryIndex {
          * exception.
          */
         void add(TransactionRecord transaction, ChangeDecoder decoder, Runnable throttle) {
-            int limit = postingCount + MAX_KEYS_PER_TRANSACTION;
+            int postingLimit = postingCount + MAX_KEYS_PER_TRANSACTION;
             Set<String> overflowedTables = new HashSet<>();
             Predicate<String> wantsKeys = table -> {
                 throttle.run();
-                if (postingCount >= limit) {
+                if (postingCount >= postingLimit) {
                     overflowedTables.add(table);
                 }
-                return postingCount < limit;
+                return postingCount < postingLimit;
             };
             ChangeDecoder.Scan scan =
                     decoder.scan(transaction, wantsKeys, (table, key) -> addPosting(IndexTerms.key(table, key)));

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * blocking file I/O.
  */
 final class HistoryReader implements AutoCloseable {
-    /** The number of bytes of a transaction that are read for an overview that is not in the index. */
+    /** The maximum number of bytes that are read of a transaction whose overview is not in the index. */
     private static final long MAX_OVERVIEW_BYTES = 1 << 20;
 
     /** The distance at which scanning forward costs about as much as seeking to a checkpoint. */

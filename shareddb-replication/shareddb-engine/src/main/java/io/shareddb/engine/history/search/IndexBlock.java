@@ -115,11 +115,11 @@ final class IndexBlock {
     }
 
     private static void find(RandomAccessFile in, int count, long term, BitSet found) throws IOException {
-        long lowest = posting(term, 0);
+        long firstPostingOfTerm = posting(term, 0);
         int low = 0;
         for (int high = count; high - low > READ_AHEAD_POSTINGS; ) {
             int middle = (low + high) >>> 1;
-            if (readPostings(in, middle, 1).getLong() < lowest) {
+            if (readPostings(in, middle, 1).getLong() < firstPostingOfTerm) {
                 low = middle;
             } else {
                 high = middle;
@@ -128,7 +128,7 @@ final class IndexBlock {
         for (; low < count; low += READ_AHEAD_POSTINGS) {
             ByteBuffer batch = readPostings(in, low, Math.min(READ_AHEAD_POSTINGS, count - low));
             while (batch.hasRemaining()) {
-                long offset = batch.getLong() - lowest;
+                long offset = batch.getLong() - firstPostingOfTerm;
                 if (offset >= 1 << OFFSET_BITS) {
                     return;
                 }

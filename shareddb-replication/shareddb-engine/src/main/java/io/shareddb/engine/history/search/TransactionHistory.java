@@ -254,7 +254,7 @@ public final class TransactionHistory {
     }
 
     private static HistoryBucket toBucket(List<TransactionOverview> examined, long transactions, HistoryFilter filter) {
-        long[] sums = new long[4];
+        long[] sums = new long[4]; // Transactions, inserted rows, updated rows, deleted rows.
         for (TransactionOverview transaction : examined) {
             if (!filter.matches(transaction)) {
                 continue;

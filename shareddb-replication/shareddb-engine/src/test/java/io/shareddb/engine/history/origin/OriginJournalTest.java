@@ -22,7 +22,7 @@ class OriginJournalTest {
     Path directory;
 
     @Test
-    void accountIsPagedAcrossFilesUntilTheyAreDropped() throws IOException {
+    void findByAccountPagesAcrossFilesAndOldFilesAreDeleted() throws IOException {
         OriginJournal journal = new OriginJournal(directory);
         List.of(16_384L, 5L, 16_383L, 90_000L).forEach(seq -> journal.record(seq, ANN));
         journal.record(6, BOB);

@@ -57,7 +57,7 @@ final class MariaDbEngine extends SqlEngine {
     @Override
     public EngineState state() {
         try (AdminSession session = openSession()) {
-            Map<String, @Nullable String> local = session.row(
+            Map<String, @Nullable String> globals = session.row(
                             "SELECT @@GLOBAL.gtid_slave_pos AS applied, @@GLOBAL.gtid_binlog_pos AS originated,"
                                     + " @@GLOBAL.read_only AS readonly")
                     .orElseThrow();
@@ -65,15 +65,15 @@ final class MariaDbEngine extends SqlEngine {
             boolean applierLocked = NamedLock.APPLIER.isHeld(session);
             Optional<Map<String, @Nullable String>> replicaStatus = replicaStatus(session);
             return new EngineState(
-                    MariaDbPosition.parse(AdminSession.text(local, "applied")),
-                    MariaDbPosition.parse(AdminSession.text(local, "originated"))
+                    MariaDbPosition.parse(AdminSession.text(globals, "applied")),
+                    MariaDbPosition.parse(AdminSession.text(globals, "originated"))
                             .last()
                             .map(MariaDbTransactionId::new),
                     replicaStatus
                             .filter(status -> applierLocked || isApplierRunning(status))
                             .isPresent(),
                     replicaStatus.flatMap(SqlEngine::followError),
-                    !AdminSession.text(local, "readonly").equals("0"));
+                    !AdminSession.text(globals, "readonly").equals("0"));
         }
     }
 
@@ -121,12 +121,14 @@ final class MariaDbEngine extends SqlEngine {
      * this method repeats the comparison.
      */
     private static void setPosition(AdminSession session, EnginePosition from) {
-        Optional<MariaDbGtid> local = MariaDbPosition.parse(session.value("SELECT @@GLOBAL.gtid_binlog_pos"))
+        Optional<MariaDbGtid> lastLocalGtid = MariaDbPosition.parse(session.value("SELECT @@GLOBAL.gtid_binlog_pos"))
                 .last();
         Optional<MariaDbGtid> last = ((MariaDbPosition) from).last();
-        if (local.isPresent() && !local.equals(last) && (last.isEmpty() || !isBefore(local.get(), last.get()))) {
-            throw new DivergedException("the engine's binlog ends with " + local.get() + ", which is not at or before '"
-                    + from.text() + "', the position to follow from");
+        if (lastLocalGtid.isPresent()
+                && !lastLocalGtid.equals(last)
+                && (last.isEmpty() || !isBefore(lastLocalGtid.get(), last.get()))) {
+            throw new DivergedException("the engine's binlog ends with " + lastLocalGtid.get()
+                    + ", which is not at or before '" + from.text() + "', the position to follow from");
         }
         if (session.value("SELECT @@GLOBAL.gtid_slave_pos").equals(from.text())) {
             return;
@@ -227,9 +229,9 @@ final class MariaDbEngine extends SqlEngine {
         /**
          * The session settings for loading rows. History rows are inserted unchanged.
          *
-         * <p>{@code unique_checks} stays on. With it off as well, MariaDB fills an empty table in bulk, which is a
-         * quarter faster but can deadlock (seen with 11.4.5). At its end, the bulk insert holds the root page and waits
-         * for the index, while a reader of the table holds the index and waits for the root page.
+         * <p>{@code unique_checks} stays on. With it off as well, MariaDB fills an empty table in bulk, which is about
+         * 25% faster but can deadlock (seen with 11.4.5). At its end, the bulk insert holds the root page and waits for
+         * the index, while a reader of the table holds the index and waits for the root page.
          */
         private static final String ROW_SESSION = ROW_SESSION_SETUP
                 + ", max_statement_time=0, check_constraint_checks=0, system_versioning_insert_history=1";

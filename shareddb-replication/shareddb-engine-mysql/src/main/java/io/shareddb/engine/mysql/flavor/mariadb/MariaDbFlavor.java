@@ -98,7 +98,7 @@ public final class MariaDbFlavor extends MySqlFlavor {
 
     @Override
     public DataDirectoryCopier dataDirectoryCopier() {
-        return new MariaDbFileStage();
+        return new MariaDbDataDirectoryCopier();
     }
 
     @Override

@@ -100,8 +100,8 @@ final class MariaDbSnapshotSource implements SqlSnapshotSource {
 
     /** One attempt to take the snapshot. */
     private static final class SnapshotAttempt {
-        private final RowReaders readers; // The consistent read; InnoDB only, as savepoints require.
-        private final BulkConnection nonTransactionalReader; // Reads non-transactional tables.
+        private final RowReaders readers; // The consistent read. Savepoints restrict it to InnoDB tables.
+        private final BulkConnection nonTransactionalReader;
         private final AdminSession admin; // Reads everything else.
         private final SnapshotSink target;
 

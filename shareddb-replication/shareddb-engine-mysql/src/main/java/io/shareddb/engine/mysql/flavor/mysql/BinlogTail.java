@@ -138,7 +138,7 @@ public final class BinlogTail {
 
     private static ByteBuf readEvent(FileChannel channel, long offset, EventHeader header) throws IOException {
         if (header.length() > MAX_EVENT_BYTES) {
-            throw new MalformedPacketException("event of " + header.length() + " bytes");
+            throw new MalformedPacketException("event is too large: " + header.length() + " bytes");
         }
         return read(channel, offset, (int) header.length());
     }

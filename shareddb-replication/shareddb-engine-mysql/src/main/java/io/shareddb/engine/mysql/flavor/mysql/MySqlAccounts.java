@@ -49,7 +49,7 @@ final class MySqlAccounts {
                             + withoutDefaultRoles(session.value("SHOW CREATE USER " + name))
                                     .substring("CREATE USER ".length())));
             String lifetime = AdminSession.text(row, "l");
-            // SHOW CREATE USER shows only one of the two.
+            // SHOW CREATE USER omits the password lifetime if the password has expired.
             if (AdminSession.text(row, "e").equals("Y") && !lifetime.isEmpty()) {
                 String expires = lifetime.equals("0") ? " NEVER" : " INTERVAL " + lifetime + " DAY";
                 frames.add(statementFrame(name, "ALTER USER " + name + " PASSWORD EXPIRE" + expires));

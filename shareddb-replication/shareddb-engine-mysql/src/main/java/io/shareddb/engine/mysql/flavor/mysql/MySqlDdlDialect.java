@@ -166,10 +166,10 @@ final class MySqlDdlDialect implements DdlDialect {
         if (earlier.mayReplaceTable(alter.name())) {
             return hazards; // The table cannot be inspected yet.
         }
-        boolean isNew = item.column().isPresent()
+        boolean isNewColumn = item.column().isPresent()
                 || earlier.mayAddColumn(item.autoIncrementColumn().replace("`", ""));
-        String rows = "(SELECT COUNT(*) FROM (SELECT 1 FROM " + alter.table() + " s"
-                + (isNew ? "" : " WHERE IFNULL(s." + item.autoIncrementColumn() + ",0)=0") + " LIMIT 2) few)";
+        String rowCountUpToTwo = "(SELECT COUNT(*) FROM (SELECT 1 FROM " + alter.table() + " s"
+                + (isNewColumn ? "" : " WHERE IFNULL(s." + item.autoIncrementColumn() + ",0)=0") + " LIMIT 2) few)";
         String ordered = existsCondition(alter, "tables", "s.engine='InnoDB'") + " AND "
                 + existsCondition(
                         alter,
@@ -177,14 +177,15 @@ final class MySqlDdlDialect implements DdlDialect {
                         "s.non_unique=0 GROUP BY s.index_name HAVING MAX(s.index_name='PRIMARY')"
                                 + " OR SUM(s.nullable='YES' OR s.sub_part IS NOT NULL OR s.column_name IS NULL)=0");
         hazards.add(new Hazard(
-                existsCondition(alter, "tables", "TRUE") + " AND NOT (" + ordered + ") AND " + rows + "=2",
+                existsCondition(alter, "tables", "TRUE") + " AND NOT (" + ordered + ") AND " + rowCountUpToTwo + "=2",
                 UNORDERED_ROWS_REFUSAL));
         if (item.column().isPresent()
                 && alter.items().stream().anyMatch(other -> containsPattern(other.text(), "^(MODIFY|CHANGE)"))
                 && alter.items().stream().noneMatch(other -> containsPattern(other.text(), "AUTO_INCREMENT[ =]+\\d"))) {
 
             hazards.add(new Hazard(
-                    existsCondition(alter, "columns", "s.extra LIKE '%auto_increment%'") + " AND " + rows + ">0",
+                    existsCondition(alter, "columns", "s.extra LIKE '%auto_increment%'") + " AND " + rowCountUpToTwo
+                            + ">0",
                     AUTO_INCREMENT_REFUSAL));
         }
         return hazards;

@@ -91,7 +91,7 @@ final class MySqlEngine extends SqlEngine {
     }
 
     /**
-     * Makes the engine read-only persistently, so that it is still read-only after a crash. That step fails while a
+     * Makes the engine read-only persistently, so that it is still read-only after a crash. This fails while a
      * commit is waiting for an acknowledgement, so semi-sync can safely be disabled afterwards.
      */
     private static void persistReadOnly(AdminSession session) {
@@ -146,8 +146,8 @@ final class MySqlEngine extends SqlEngine {
     }
 
     /**
-     * Prepares the engine to lead. Rotating the binlog separates the new transactions from those of earlier epochs,
-     * also for the appliers, which read the transaction numbering of the file.
+     * Prepares the engine to lead. The binlog is rotated to separate the new transactions from those of earlier epochs.
+     * This also matters to appliers, which rely on the transaction numbering within a file.
      */
     @Override
     public void prepareToLead(long epoch) {

@@ -67,8 +67,8 @@ final class MySqlLoadDialect implements LoadDialect {
     public void afterAccounts(AdminSession session) {}
 
     /**
-     * Returns the statements that clear rows that already exist. Creating the accounts has written password history,
-     * and a new engine already has time zones.
+     * Returns the statements that clear rows that already exist. Creating the accounts has added rows to the password
+     * history, and a new engine already has time zones.
      */
     @Override
     public List<String> beforeRows(SnapshotFrame.Table table) {

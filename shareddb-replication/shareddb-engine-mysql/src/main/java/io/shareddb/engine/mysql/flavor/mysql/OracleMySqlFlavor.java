@@ -99,7 +99,7 @@ public final class OracleMySqlFlavor extends MySqlFlavor {
 
     @Override
     public DataDirectoryCopier dataDirectoryCopier() {
-        return new MySqlFileStage();
+        return new MySqlDataDirectoryCopier();
     }
 
     @Override

@@ -37,21 +37,22 @@ class MariaDbEngineIT {
     void leaderAndFollowerSwapRoles() throws Exception {
         try (TestEngine first = TestEngine.started(directory.resolve("a"));
                 TestEngine second = TestEngine.started(directory.resolve("b"))) {
-            Engine a = first.administration();
-            Engine b = second.administration();
-            assertThat(a.info().product()).isEqualTo("MariaDB");
+            Engine firstAdmin = first.administration();
+            Engine secondAdmin = second.administration();
+            assertThat(firstAdmin.info().product()).isEqualTo("MariaDB");
             assertDocumentedSkipListIsAccepted(first);
-            assertThat(a.info().version()).startsWith(EngineUnderTest.binaries().version() + "-MariaDB");
-            assertThat(a.state().applied()).isEqualTo(MariaDbPosition.EMPTY);
-            assertThat(a.state().originated()).isEmpty();
-            assertThat(a.state().readOnly()).isTrue();
-            assertThat(a.state().following()).isFalse();
+            assertThat(firstAdmin.info().version())
+                    .startsWith(EngineUnderTest.binaries().version() + "-MariaDB");
+            assertThat(firstAdmin.state().applied()).isEqualTo(MariaDbPosition.EMPTY);
+            assertThat(firstAdmin.state().originated()).isEmpty();
+            assertThat(firstAdmin.state().readOnly()).isTrue();
+            assertThat(firstAdmin.state().following()).isFalse();
 
-            a.prepareToLead(5);
-            a.openForWrites();
-            follow(b, second, first, MariaDbPosition.EMPTY);
+            firstAdmin.prepareToLead(5);
+            firstAdmin.openForWrites();
+            follow(secondAdmin, second, first, MariaDbPosition.EMPTY);
             assertThat(second.queryValue("SELECT @@slave_parallel_threads")).isEqualTo("0");
-            b.applyInParallel(true);
+            secondAdmin.applyInParallel(true);
             assertThat(second.queryValue("SELECT @@slave_parallel_threads")).isEqualTo("8");
             write(
                     first,
@@ -61,15 +62,15 @@ class MariaDbEngineIT {
                     "CREATE DEFINER='nobody'@'%' EVENT d.e ON SCHEDULE EVERY 1 HOUR DO INSERT INTO d.t VALUES"
                             + " (2, 'two')",
                     "CREATE EVENT d.off ON SCHEDULE EVERY 1 HOUR DISABLE DO SELECT 1");
-            assertThat(a.state().originated()).contains(MariaDbTransactionId.parse("0-105-5"));
-            assertThat(b.awaitApplied(MariaDbPosition.parse("0-105-5"), TIMEOUT))
+            assertThat(firstAdmin.state().originated()).contains(MariaDbTransactionId.parse("0-105-5"));
+            assertThat(secondAdmin.awaitApplied(MariaDbPosition.parse("0-105-5"), TIMEOUT))
                     .isTrue();
-            assertThat(b.awaitApplied(MariaDbPosition.parse("0-105-6"), Duration.ofMillis(50)))
+            assertThat(secondAdmin.awaitApplied(MariaDbPosition.parse("0-105-6"), Duration.ofMillis(50)))
                     .isFalse();
-            assertThat(b.state().applied().text()).isEqualTo("0-105-5");
-            assertThat(b.state().originated()).isEmpty();
-            assertThat(b.state().following()).isTrue();
-            assertThat(b.state().followError()).isEmpty();
+            assertThat(secondAdmin.state().applied().text()).isEqualTo("0-105-5");
+            assertThat(secondAdmin.state().originated()).isEmpty();
+            assertThat(secondAdmin.state().following()).isTrue();
+            assertThat(secondAdmin.state().followError()).isEmpty();
             assertThat(second.query("SELECT @@sync_binlog, @@innodb_flush_log_at_trx_commit, @@server_id"))
                     .containsExactly(List.of("0", "2", "1"));
             assertThat(first.query("SELECT @@sync_binlog, @@innodb_flush_log_at_trx_commit, @@server_id"))
@@ -77,36 +78,36 @@ class MariaDbEngineIT {
             assertThat(second.queryValue("SELECT status FROM information_schema.events WHERE event_name='e'"))
                     .isEqualTo("SLAVESIDE_DISABLED");
 
-            b.applyInParallel(false);
+            secondAdmin.applyInParallel(false);
             assertThat(second.queryValue("SELECT @@slave_parallel_threads")).isEqualTo("0");
-            assertThat(b.state().following()).isTrue();
+            assertThat(secondAdmin.state().following()).isTrue();
 
-            a.expectWriters(16);
+            firstAdmin.expectWriters(16);
             assertThat(first.queryValue("SELECT @@binlog_commit_wait_count")).isEqualTo("16");
 
-            assertThat(a.closeForWrites(TIMEOUT)).isTrue();
-            b.stopFollowing();
-            b.prepareToLead(6);
-            b.openForWrites();
+            assertThat(firstAdmin.closeForWrites(TIMEOUT)).isTrue();
+            secondAdmin.stopFollowing();
+            secondAdmin.prepareToLead(6);
+            secondAdmin.openForWrites();
             // Appliers lose the disabled state of an event, and this test did not make the first engine record it.
             assertThat(second.query("SELECT event_name, status, definer FROM information_schema.events ORDER BY 1"))
                     .containsExactly(List.of("e", "ENABLED", "nobody@%"), List.of("off", "ENABLED", "root@%"));
-            follow(a, first, second, MariaDbPosition.parse("0-105-5"));
+            follow(firstAdmin, first, second, MariaDbPosition.parse("0-105-5"));
             write(second, "INSERT INTO d.t VALUES (3, 'three')");
-            assertThat(b.state().originated()).contains(MariaDbTransactionId.parse("0-106-6"));
-            assertThat(a.awaitApplied(MariaDbPosition.parse("0-106-6"), TIMEOUT))
+            assertThat(secondAdmin.state().originated()).contains(MariaDbTransactionId.parse("0-106-6"));
+            assertThat(firstAdmin.awaitApplied(MariaDbPosition.parse("0-106-6"), TIMEOUT))
                     .isTrue();
             assertThat(first.query("SELECT * FROM d.t")).containsExactly(List.of("1", "one"), List.of("3", "three"));
             assertThat(first.queryValue("SELECT @@event_scheduler")).isEqualTo("OFF");
             assertThat(first.queryValue("SELECT @@binlog_commit_wait_count")).isEqualTo("0");
 
             // Every step is idempotent.
-            b.prepareToLead(6);
-            b.openForWrites();
-            follow(a, first, second, MariaDbPosition.parse("0-106-6"));
-            assertThat(a.state().following()).isTrue();
-            a.stopFollowing();
-            a.stopFollowing();
+            secondAdmin.prepareToLead(6);
+            secondAdmin.openForWrites();
+            follow(firstAdmin, first, second, MariaDbPosition.parse("0-106-6"));
+            assertThat(firstAdmin.state().following()).isTrue();
+            firstAdmin.stopFollowing();
+            firstAdmin.stopFollowing();
         }
     }
 

@@ -128,7 +128,7 @@ class MariaDbStatementPolicyTest {
                 "UPDATE gtid_slave_pos SET seq_no=1",
             })
     void unsafeStatementsAreRefused(String sql) {
-        assertThat(refuse(sql)).as(sql).isPresent();
+        assertThat(refusalOf(sql)).as(sql).isPresent();
     }
 
     @ParameterizedTest
@@ -207,7 +207,7 @@ class MariaDbStatementPolicyTest {
                 "CALL reset_master()",
             })
     void harmlessStatementsAreAllowed(String sql) {
-        assertThat(refuse(sql)).as(sql).isEmpty();
+        assertThat(refusalOf(sql)).as(sql).isEmpty();
     }
 
     @Test
@@ -219,9 +219,9 @@ class MariaDbStatementPolicyTest {
 
     @Test
     void dynamicSqlThatIsTooDeepToCheckIsRefused() {
-        assertThat(refuse(nest("SELECT 'RESET MASTER'", 4))).isEmpty();
-        assertThat(refuse(nest("RESET MASTER", 4))).isPresent();
-        assertThat(refuse(nest("RESET MASTER", 5))).isPresent();
+        assertThat(refusalOf(nest("SELECT 'RESET MASTER'", 4))).isEmpty();
+        assertThat(refusalOf(nest("RESET MASTER", 4))).isPresent();
+        assertThat(refusalOf(nest("RESET MASTER", 5))).isPresent();
     }
 
     private static String nest(String sql, int levels) {
@@ -231,11 +231,11 @@ class MariaDbStatementPolicyTest {
     @Test
     void refusalNamesStatementAndReason() {
         Refusal refusal =
-                refuse("SET @@GLOBAL.Rpl_Semi_Sync_Master_Timeout = 10").orElseThrow();
+                refusalOf("SET @@GLOBAL.Rpl_Semi_Sync_Master_Timeout = 10").orElseThrow();
         assertThat(refusal.statement()).isEqualTo("SET rpl_semi_sync_*");
         assertThat(refusal.reason()).contains("commits must wait for a quorum");
-        assertThat(refuse("shutdown").orElseThrow().statement()).isEqualTo("SHUTDOWN");
-        assertThat(refuse("reset   master").orElseThrow().statement()).isEqualTo("RESET MASTER");
+        assertThat(refusalOf("shutdown").orElseThrow().statement()).isEqualTo("SHUTDOWN");
+        assertThat(refusalOf("reset   master").orElseThrow().statement()).isEqualTo("RESET MASTER");
     }
 
     @Test
@@ -259,7 +259,7 @@ class MariaDbStatementPolicyTest {
         }
     }
 
-    private Optional<Refusal> refuse(String sql) {
+    private Optional<Refusal> refusalOf(String sql) {
         Optional<Refusal> textResult = policy.findRefusal(sql, true);
         ByteBuf bytes =
                 Unpooled.copiedBuffer("xx" + sql, StandardCharsets.UTF_8).skipBytes(2);
@@ -271,7 +271,7 @@ class MariaDbStatementPolicyTest {
     @ParameterizedTest
     @ValueSource(strings = {"DO SET ", "DO CREATE DEFINER "})
     void textThatWouldTakeQuadraticTimeIsRefused(String words) {
-        assertThat(refuse("/* binlog */ " + words.repeat(200_000))).isPresent();
+        assertThat(refusalOf("/* binlog */ " + words.repeat(200_000))).isPresent();
     }
 
     @ParameterizedTest

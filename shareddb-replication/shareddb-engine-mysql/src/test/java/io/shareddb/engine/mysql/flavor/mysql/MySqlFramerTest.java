@@ -71,8 +71,8 @@ class MySqlFramerTest {
     }
 
     /**
-     * The heartbeat gives the binlog offset of the requested start position. A commit whose acknowledgement was lost is
-     * waiting for that offset.
+     * The heartbeat gives the binlog offset of the requested start position. Acknowledging that offset releases a
+     * commit whose acknowledgement was lost.
      */
     @Test
     void heartbeatBetweenTransactionsMayBeAcknowledged() {

@@ -130,7 +130,7 @@ final class DdlTextRewriter {
     }
 
     private String rewriteDynamicSql(String sql, Optional<String> prepared) {
-        int first = DdlParser.parsePrepared(sql, backslashEscapes)
+        int firstPreparedOffset = DdlParser.parsePrepared(sql, backslashEscapes)
                 .map(DdlParser.Prepared::begin)
                 .orElse(-1);
         StringBuilder out = new StringBuilder(sql.length());
@@ -138,13 +138,13 @@ final class DdlTextRewriter {
         for (DynamicSql.Source source : DynamicSql.unknownSources(sql, backslashEscapes)) {
             String expression = sql.substring(source.begin(), source.end());
             Optional<String> sourceText =
-                    source.begin() == first ? source.literal().or(() -> prepared) : source.literal();
+                    source.begin() == firstPreparedOffset ? source.literal().or(() -> prepared) : source.literal();
             out.append(sql, copiedUpTo, source.begin());
             if (sourceText.isPresent()) {
                 String inner = rewriteText(
                         sourceText.get(),
                         Optional.empty(),
-                        source.begin() == first ? Placement.LATER : Placement.NESTED);
+                        source.begin() == firstPreparedOffset ? Placement.LATER : Placement.NESTED);
                 out.append(inner.equals(sourceText.get()) ? expression : literal(inner));
             } else {
                 out.append(DynamicSqlGuard.wrap(expression, session.settings(), backslashEscapes));

@@ -34,8 +34,8 @@ final class DeterministicAlter {
                     + " FOR BEGIN NOT ATOMIC DECLARE shareddb_rows,";
 
     /**
-     * The row count from which an {@code UPDATE} needs an index. Without one, followers scan the whole table for each
-     * updated row.
+     * The minimum row count at which an {@code UPDATE} needs an index. Without one, followers scan the whole table for
+     * each updated row.
      */
     private static final int SMALL_TABLE_ROWS = 2_000;
 

@@ -28,13 +28,13 @@ record SessionFacts(Set<String> tokens) {
         SINCE_11_2,
         /** The session's {@code sql_mode} hides options in {@code SHOW CREATE TABLE}. */
         HIDES_OPTIONS,
-        /** All engines number the rows identically in the table that the first statement alters. */
+        /** The table that the first statement alters has the same row order on all engines. */
         ORDERED,
         /** The first statement renames a temporary table. This cannot be detected before MariaDB 11.2. */
         RENAMES_TEMPORARY,
         /** One of the altered tables is partitioned. */
         PARTITIONED,
-        /** Adding any column copies one of the altered tables. */
+        /** For one of the altered tables, adding any column requires a table copy. */
         COPIES
     }
 

@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
  *
  * @see <a href="https://mariadb.com/kb/en/backup-stage/">BACKUP STAGE</a>
  */
-final class MariaDbFileStage implements DataDirectoryCopier {
-    private static final Logger log = LoggerFactory.getLogger(MariaDbFileStage.class);
+final class MariaDbDataDirectoryCopier implements DataDirectoryCopier {
+    private static final Logger log = LoggerFactory.getLogger(MariaDbDataDirectoryCopier.class);
     private static final int LOCK_TIMEOUT_SECONDS = 5; // If DDL runs longer, a logical snapshot can be used.
     private static final int MAX_ATTEMPTS = 3;
     private static final Duration PRE_FLUSH_TIMEOUT = Duration.ofSeconds(20); // The applier keeps running.
@@ -87,8 +87,8 @@ final class MariaDbFileStage implements DataDirectoryCopier {
                 MariaDbPosition position = MariaDbPosition.parse(session.value("SELECT @@GLOBAL.gtid_slave_pos"));
                 copy.copyTo(
                         target,
-                        (copiedBytes, all) -> progress.accept(new SnapshotProgress(
-                                "copying files", 100.0 * copiedBytes / Math.max(1, all), 0, copiedBytes)));
+                        (copiedBytes, totalBytes) -> progress.accept(new SnapshotProgress(
+                                "copying files", 100.0 * copiedBytes / Math.max(1, totalBytes), 0, copiedBytes)));
                 String lsnAfter = FlushStatus.of(session).lsn();
                 if (lsnAfter.equals(lsnBefore)) {
                     log.info("files copied: position={} lsn={} attempt={}", position.text(), lsnBefore, attempt);
@@ -180,16 +180,16 @@ final class MariaDbFileStage implements DataDirectoryCopier {
      */
     private record FlushStatus(String lsn, long dirtyPages) {
         static FlushStatus of(AdminSession session) {
-            Map<String, String> all = new HashMap<>();
+            Map<String, String> values = new HashMap<>();
             for (Map<String, @Nullable String> row : session.rows("SHOW GLOBAL STATUS WHERE Variable_name IN"
                     + " ('Innodb_lsn_current','Innodb_buffer_pool_pages_dirty')")) {
-                all.put(
+                values.put(
                         AdminSession.text(row, "variable_name").toLowerCase(Locale.ROOT),
                         AdminSession.text(row, "value"));
             }
             return new FlushStatus(
-                    all.getOrDefault("innodb_lsn_current", ""),
-                    Long.parseLong(all.getOrDefault("innodb_buffer_pool_pages_dirty", "1")));
+                    values.getOrDefault("innodb_lsn_current", ""),
+                    Long.parseLong(values.getOrDefault("innodb_buffer_pool_pages_dirty", "1")));
         }
     }
 
@@ -216,7 +216,7 @@ final class MariaDbFileStage implements DataDirectoryCopier {
                 session.execute("SET GLOBAL innodb_max_dirty_pages_pct=" + previousMaxDirtyPercent);
                 session.execute("SET GLOBAL innodb_max_dirty_pages_pct_lwm=" + previousLowWaterMark);
             } catch (EngineException e) { // The engine has stopped. A restart restores its configured values.
-                log.debug("the engine's limit of changed pages stays as it is: {}", e.toString());
+                log.debug("cannot restore the engine's dirty page limits: {}", e.toString());
             }
         }
     }

@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
  *
  * @see <a href="https://dev.mysql.com/doc/refman/8.4/en/clone-plugin-local.html">Cloning data locally</a>
  */
-final class MySqlFileStage implements DataDirectoryCopier {
-    private static final Logger log = LoggerFactory.getLogger(MySqlFileStage.class);
+final class MySqlDataDirectoryCopier implements DataDirectoryCopier {
+    private static final Logger log = LoggerFactory.getLogger(MySqlDataDirectoryCopier.class);
     private static final int POLL_MILLIS = 200;
 
     @Override
