@@ -20,7 +20,7 @@ import java.util.function.UnaryOperator;
  * The backup endpoints of Flux Shared DB. Long-running work continues as an operation, which the response identifies.
  * Thread-safe.
  *
- * @param features the groups with the current endpoints to which requests are delegated
+ * @param features the groups of {@code /v1} endpoints to which requests are delegated
  */
 public record FluxBackupEndpoints(List<EndpointGroup> features) implements EndpointGroup {
     private static final String BACKUPS_PATH = "/v1/backups";

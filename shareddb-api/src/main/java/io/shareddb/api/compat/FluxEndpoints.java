@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The endpoints of Flux Shared DB that still have a meaning in Shared DB. Thread-safe. */
+/** The endpoints of Flux Shared DB that also apply to Shared DB. Thread-safe. */
 public final class FluxEndpoints implements EndpointGroup {
     private static final int MAX_ENTRIES = 10_000;
 
@@ -53,7 +53,7 @@ public final class FluxEndpoints implements EndpointGroup {
     /**
      * Creates the endpoints.
      *
-     * @param features the groups with the current endpoints to which some requests are delegated
+     * @param features the groups of {@code /v1} endpoints to which some requests are delegated
      */
     public FluxEndpoints(ManagementService service, LoggedTransactions log, List<EndpointGroup> features) {
         this.service = service;

@@ -16,7 +16,7 @@ import org.xnio.XnioIoThread;
  * Limits the connections of a server that have no authenticated request in progress. Thread-safe.
  *
  * <p>Such a connection can be closed in every phase: before a request, during its body and during its response. A
- * client without credentials therefore cannot hold the server's connections, however it stalls.
+ * client without credentials therefore cannot exhaust the server's connections by stalling.
  */
 public final class AnonymousConnections {
     private static final AttachmentKey<Runnable> EXEMPTION = AttachmentKey.create(Runnable.class);
@@ -43,7 +43,10 @@ public final class AnonymousConnections {
         };
     }
 
-    /** Lets {@code next} exempt its requests. A connection with a recent request is the last one to be closed. */
+    /**
+     * Wraps {@code next} so that it can call {@link #exempt}. A connection with a recent request is the last one to be
+     * closed.
+     */
     HttpHandler around(HttpHandler next) {
         return exchange -> {
             InetSocketAddress peer = exchange.getSourceAddress();

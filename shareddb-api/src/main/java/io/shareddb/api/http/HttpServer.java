@@ -120,7 +120,7 @@ public final class HttpServer implements AutoCloseable {
      * Starts a public server that speaks both HTTPS and plain HTTP on one port. The handler decides which requests it
      * answers without TLS.
      *
-     * @param context holds the certificate that clients see
+     * @param context holds the server certificate
      * @throws HttpBindException if the address cannot be bound
      */
     public static HttpServer start(InetSocketAddress bindAddress, SSLContext context, HttpHandler handler) {

@@ -97,7 +97,7 @@ public final class ClusterServer implements AutoCloseable {
 
     private ClusterServer(
             InetSocketAddress bind,
-            Optional<PendingConnections> proxied,
+            Optional<PendingConnections> proxiedConnections,
             String nodeName,
             Optional<NodeTls> tls,
             ClusterService service) {
@@ -119,8 +119,8 @@ public final class ClusterServer implements AutoCloseable {
                 .blocking("GET", "/v1/snapshot", this::sendSnapshot)
                 .handler();
         HttpHandler checked = tls.isPresent() ? routes : withCrossSiteCheck(routes);
-        this.server = HttpServer.startForNodes(bind, proxied.isPresent(), tls, nodeName, exchange -> {
-            proxied.ifPresent(pending -> pending.remove(exchange.getSourceAddress()));
+        this.server = HttpServer.startForNodes(bind, proxiedConnections.isPresent(), tls, nodeName, exchange -> {
+            proxiedConnections.ifPresent(pending -> pending.remove(exchange.getSourceAddress()));
             checked.handleRequest(exchange);
         });
     }

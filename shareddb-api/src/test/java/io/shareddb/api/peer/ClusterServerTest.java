@@ -300,8 +300,8 @@ class ClusterServerTest {
 
     @Test
     void crossSiteRequestIsRejectedWithoutTls() throws Exception {
-        InetSocketAddress free = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        try (ClusterServer plain = new ClusterServer(free, "node1", Optional.empty(), service);
+        InetSocketAddress anyFreePort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        try (ClusterServer plain = new ClusterServer(anyFreePort, "node1", Optional.empty(), service);
                 HttpPeerClient peer = new HttpPeerClient(CALLER, Optional.empty())) {
             int port = plain.address().getPort();
             assertThat(await(peer.fetchReport(new PeerAddress("127.0.0.1", port)))

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param adopted the node whose database is adopted, or empty if the cluster starts without data
  * @param problem the reason why no choice is possible, or an empty string if a choice was made
- * @param conflict whether several engines hold data and none is named, so that they should be compared
+ * @param conflict whether the engines must be compared, because several hold data and {@code ADOPT} is not set
  * @param replaces the ids of the clusters to which the engines belonged; see {@link RebootstrapRules}
  */
 record AdoptionDecision(Optional<NodeId> adopted, String problem, boolean conflict, List<String> replaces) {
@@ -101,7 +101,7 @@ record AdoptionDecision(Optional<NodeId> adopted, String problem, boolean confli
             }
         }
         // Sorting makes all nodes report the same message.
-        candidates.sort(Comparator.comparing(entry -> entry.member().name()));
+        candidates.sort(Comparator.comparing(candidate -> candidate.member().name()));
         return of(candidates);
     }
 
@@ -110,49 +110,49 @@ record AdoptionDecision(Optional<NodeId> adopted, String problem, boolean confli
         if (incompatibility.isPresent()) {
             return unresolved(incompatibility.get());
         }
-        Set<String> names = new LinkedHashSet<>();
-        candidates.forEach(candidate -> names.add(candidate.adopt()));
-        if (names.size() > 1) {
+        Set<String> adoptSettings = new LinkedHashSet<>();
+        candidates.forEach(candidate -> adoptSettings.add(candidate.adopt()));
+        if (adoptSettings.size() > 1) {
             return unresolved("ADOPT is not the same on all nodes: "
                     + String.join(
                             ", ",
                             candidates.stream()
-                                    .map(entry -> entry.member().name() + " has '" + entry.adopt() + "'")
+                                    .map(candidate -> candidate.member().name() + " has '" + candidate.adopt() + "'")
                                     .toList()));
         }
         List<String> unexamined = candidates.stream()
-                .filter(each -> each.engine() == null)
-                .map(each -> each.member().describe())
+                .filter(candidate -> candidate.engine() == null)
+                .map(candidate -> candidate.member().describe())
                 .toList();
         if (!unexamined.isEmpty()) {
             return unresolved("the engine has not been examined yet on " + String.join(", ", unexamined));
         }
         List<Candidate> withData =
                 candidates.stream().filter(Candidate::holdsData).toList();
-        String name = names.iterator().next();
-        if (candidates.stream().anyMatch(each -> each.previousOwner().isPresent())) {
+        String name = adoptSettings.iterator().next();
+        if (candidates.stream().anyMatch(candidate -> candidate.previousOwner().isPresent())) {
             return RebootstrapRules.choose(candidates, name);
         }
         if (!name.isEmpty()) {
             return adoptNamedNode(name, candidates);
         }
         if (withData.size() > 1) {
-            return new AdoptionDecision(Optional.empty(), conflict(withData), true);
+            return new AdoptionDecision(Optional.empty(), describeConflict(withData), true);
         }
         return new AdoptionDecision(
-                withData.stream().map(each -> each.member().id()).findFirst(), "", false);
+                withData.stream().map(candidate -> candidate.member().id()).findFirst(), "", false);
     }
 
     private static AdoptionDecision adoptNamedNode(String name, List<Candidate> candidates) {
         List<Candidate> matches = candidates.stream()
-                .filter(entry -> entry.member().hasNameOrHost(name))
+                .filter(candidate -> candidate.member().hasNameOrHost(name))
                 .toList();
         if (matches.size() != 1) {
             return unresolved("ADOPT=" + name + " matches " + matches.size() + " nodes (expected: one of "
                     + String.join(
                             ", ",
                             candidates.stream()
-                                    .map(each -> each.member().name())
+                                    .map(candidate -> candidate.member().name())
                                     .toList()) + ", each with a unique NODE_NAME)");
         }
         if (!matches.get(0).holdsData()) {
@@ -167,21 +167,26 @@ record AdoptionDecision(Optional<NodeId> adopted, String problem, boolean confli
         return new AdoptionDecision(Optional.empty(), problem, false);
     }
 
-    private static String conflict(List<Candidate> withData) {
+    private static String describeConflict(List<Candidate> withData) {
         Map<String, EngineProbeResult> engines = new LinkedHashMap<>();
-        List<String> names = new ArrayList<>();
+        List<String> choices = new ArrayList<>();
         // On Flux, all nodes have the same name.
-        boolean unique =
-                withData.stream().map(entry -> entry.member().name()).distinct().count() == withData.size();
-        for (Candidate each : withData) {
-            String label = unique ? each.member().name() : each.member().host();
-            if (each.engine() != null) {
-                engines.put(label, each.engine());
+        boolean namesAreUnique = withData.stream()
+                        .map(candidate -> candidate.member().name())
+                        .distinct()
+                        .count()
+                == withData.size();
+        for (Candidate candidate : withData) {
+            String label = namesAreUnique
+                    ? candidate.member().name()
+                    : candidate.member().host();
+            if (candidate.engine() != null) {
+                engines.put(label, candidate.engine());
             }
-            names.add("ADOPT=" + label);
+            choices.add("ADOPT=" + label);
         }
         return withData.size() + " engines hold data: " + ContentComparison.describe(engines) + ". Set "
-                + String.join(" or ", names)
+                + String.join(" or ", choices)
                 + " on all nodes: the data on the other nodes is then DELETED and replaced by a copy."
                 + " Alternatively, empty all engines but one";
     }

@@ -98,14 +98,14 @@ public final class Bootstrap {
         String loggedReason = "";
         long loggedAtNanos = 0;
         while (true) {
-            BootstrapStatus step = poll();
-            if (step instanceof BootstrapStatus.Formed formed) {
+            BootstrapStatus status = poll();
+            if (status instanceof BootstrapStatus.Formed formed) {
                 return formed.membership();
             }
-            if (step instanceof BootstrapStatus.Refused refused) {
+            if (status instanceof BootstrapStatus.Refused refused) {
                 throw new BootstrapException(refused.reason());
             }
-            String reason = ((BootstrapStatus.Waiting) step).reason();
+            String reason = ((BootstrapStatus.Waiting) status).reason();
             waitListener.accept(reason);
             if (!reason.equals(loggedReason) || System.nanoTime() - loggedAtNanos > LOG_REPEAT_INTERVAL.toNanos()) {
                 log.info("{} is not in a cluster yet: {}", self.id(), reason);
@@ -119,7 +119,7 @@ public final class Bootstrap {
     /**
      * Handles a peer's proposal.
      *
-     * @return the plan that this node has accepted: {@code plan}, or an earlier one that still binds it
+     * @return the plan that this node has accepted: {@code plan}, or the one that it accepted earlier
      * @throws IllegalArgumentException if the plan does not include this node or contradicts its configuration
      */
     public Membership acceptPlan(Membership plan) {
@@ -155,7 +155,7 @@ public final class Bootstrap {
         return accepted.isPresent() ? complete(accepted.get(), peers) : proposeOrJoin(peers);
     }
 
-    /** Performs the next step for a node that has not accepted a plan. Proposes one if it is this node's turn. */
+    /** Performs the next step for a node that has not accepted a plan. The node with the lowest id proposes one. */
     private BootstrapStatus proposeOrJoin(Map<NodeId, PeerReport> peers) {
         List<PeerReport> existingMembers = new ArrayList<>();
         for (PeerReport peer : peers.values()) {
@@ -208,13 +208,13 @@ public final class Bootstrap {
             return new BootstrapStatus.Waiting(
                     "waiting for a node with an engine: " + describe(newNodes) + " are witnesses");
         }
-        AdoptionDecision choice = AdoptionDecision.of(
+        AdoptionDecision decision = AdoptionDecision.of(
                 candidate(), peers.values().stream().filter(Bootstrap::isVoter).toList());
-        if (choice.conflict()) {
+        if (decision.conflict()) {
             engine.startComparison();
         }
-        if (newNodes.size() == config.clusterSize() && !choice.problem().isEmpty()) {
-            return new BootstrapStatus.Waiting(choice.problem());
+        if (newNodes.size() == config.clusterSize() && !decision.problem().isEmpty()) {
+            return new BootstrapStatus.Waiting(decision.problem());
         }
         boolean hasLowestId = newNodes.stream().allMatch(member -> self.id().compareTo(member.id()) <= 0);
         if (newNodes.size() < config.clusterSize() || !hasLowestId) {
@@ -224,17 +224,17 @@ public final class Bootstrap {
                 newClusterId.get(),
                 config.clusterName(),
                 newNodes,
-                choice.adopted().orElse(null),
-                choice.replaces()));
+                decision.adopted().orElse(null),
+                decision.replaces()));
         log.info("{} proposes to form {}", self.id(), plan.describe());
-        if (!choice.replaces().isEmpty()) {
+        if (!decision.replaces().isEmpty()) {
             log.warn("the cluster forms again from its engines, because its Raft log is lost."
                     + " If the engines crashed too, the commits of their last second may be missing");
         }
         return complete(plan, peers);
     }
 
-    /** Rejoins the cluster after this node has lost its Raft log. Waits for as long as that cluster cannot admit it. */
+    /** Rejoins the cluster after this node has lost its Raft log. Keeps waiting until that cluster admits the node. */
     private BootstrapStatus rejoinAfterLogLoss(Membership cluster, Map<NodeId, PeerReport> peers) {
         List<Member> members = new ArrayList<>();
         for (PeerReport peer : peers.values()) {
@@ -371,9 +371,8 @@ public final class Bootstrap {
      * @param clusterName the name that keeps nodes of different clusters apart
      * @param clusterSize the number of new nodes that form the cluster, 1 to 9
      * @param pollInterval the interval between two polls of the peers
-     * @param adopt the name of the node whose database the cluster starts with; if empty, the only node that holds
-     *     data, if
-     *     any
+     * @param adopt the name of the node whose database the cluster starts with. If it is empty and exactly one node
+     *     holds data, that node is chosen.
      */
     public record BootstrapConfig(String clusterName, int clusterSize, Duration pollInterval, String adopt) {
         public BootstrapConfig {

@@ -86,14 +86,14 @@ final class ContentComparison {
             if (countDistinct(parts.values().stream().map(Part::definition)) > 1) {
                 differences.add(name + " is defined differently");
             }
-            boolean table = name.startsWith("table ");
-            if (table
+            boolean isTable = name.startsWith("table ");
+            if (isTable
                     && parts.values().stream().anyMatch(part -> part.checksum().isEmpty())) {
                 uncomparedTables.add(name);
             } else if (countDistinct(parts.values().stream().map(Part::rows)) > 1) {
                 differences.add("rows of " + name + ": "
                         + parts.entrySet().stream()
-                                .map(each -> each.getValue().rows() + " on " + each.getKey())
+                                .map(entry -> entry.getValue().rows() + " on " + entry.getKey())
                                 .collect(Collectors.joining(", ")));
             } else if (countDistinct(parts.values().stream().map(Part::checksum)) > 1) {
                 differences.add("rows of " + name + ": same count, different values");

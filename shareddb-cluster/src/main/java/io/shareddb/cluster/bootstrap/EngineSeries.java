@@ -15,8 +15,9 @@ public final class EngineSeries {
 
     /** Returns why the engines examined so far are incompatible, or empty if they are compatible. */
     static Optional<String> findIncompatibility(List<Candidate> candidates) {
-        List<EngineKind> kinds =
-                candidates.stream().flatMap(each -> each.kind().stream()).toList();
+        List<EngineKind> kinds = candidates.stream()
+                .flatMap(candidate -> candidate.kind().stream())
+                .toList();
         if (kinds.stream().allMatch(kind -> kind.isCompatibleWith(kinds.get(0)))) {
             return Optional.empty();
         }
@@ -24,8 +25,8 @@ public final class EngineSeries {
                 + String.join(
                         ", ",
                         candidates.stream()
-                                .flatMap(each -> each.kind().stream()
-                                        .map(kind -> each.member().name() + " has " + kind.describe()))
+                                .flatMap(candidate -> candidate.kind().stream()
+                                        .map(kind -> candidate.member().name() + " has " + kind.describe()))
                                 .toList())
                 + " (expected: one product and one series, such as "
                 + kinds.get(0).series() + ", on all nodes)");

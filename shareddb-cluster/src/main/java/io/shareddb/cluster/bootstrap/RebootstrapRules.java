@@ -12,9 +12,9 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The rules for operators that lost their data directories beside external engines. Stateless.
+ * The rules for nodes that lost their data directories while their external engines survived. Stateless.
  *
- * <p>Such an operator has a new node id, so it cannot vote twice. If its cluster is running, it joins in place of the
+ * <p>Such a node has a new node id, so it cannot vote twice. If its cluster is running, it joins in place of the
  * engine's previous owner. Otherwise the nodes form a new cluster from the most advanced engine. They do so without
  * {@code ADOPT} only if the engine of every voter is present, for two reasons:
  *
@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  *   <li>The old cluster cannot be running elsewhere. A leader records a voter on its own engine before it promotes that
  *       voter, so no voter can be missing from all lists.
  *   <li>No acknowledged commit is lost while the engines keep running, because a leader's engine commits before the
- * client learns of it. An engine that crashed can roll back its last commits.
+ *       client learns of it. An engine that crashed can roll back its last commits.
  * </ul>
  */
 final class RebootstrapRules {
@@ -42,34 +42,35 @@ final class RebootstrapRules {
     /** Chooses the engine from which the cluster forms again. At least one candidate must have a previous owner. */
     static AdoptionDecision choose(List<Candidate> candidates, String adopt) {
         List<Orphan> orphans = candidates.stream()
-                .flatMap(each -> each.previousOwner().map(previous -> new Orphan(each.member(), previous)).stream())
+                .flatMap(candidate ->
+                        candidate.previousOwner().map(previous -> new Orphan(candidate.member(), previous)).stream())
                 .toList();
-        Set<String> present =
-                orphans.stream().map(each -> each.previous().node()).collect(Collectors.toSet());
+        Set<String> presentOwners =
+                orphans.stream().map(orphan -> orphan.previous().node()).collect(Collectors.toSet());
         String engines = orphans.stream().map(Orphan::describe).collect(Collectors.joining(", "));
-        if (present.size() < orphans.size()) {
+        if (presentOwners.size() < orphans.size()) {
             return AdoptionDecision.unresolved("two nodes use the same engine, or copies of one engine: " + engines
                     + ". Check ENGINE_HOST and ENGINE_PORT on each node");
         }
-        for (Candidate each : candidates) {
-            if (each.previousOwner().isEmpty() && each.holdsData()) {
+        for (Candidate candidate : candidates) {
+            if (candidate.previousOwner().isEmpty() && candidate.holdsData()) {
                 return AdoptionDecision.unresolved(
-                        "the engine of " + each.member().describe() + " holds data that does not"
+                        "the engine of " + candidate.member().describe() + " holds data that does not"
                                 + " come from the cluster of " + engines + ". Check its ENGINE_HOST and ENGINE_PORT");
             }
         }
         List<String> clusters = orphans.stream()
-                .map(each -> each.previous().cluster())
+                .map(orphan -> orphan.previous().cluster())
                 .distinct()
                 .toList();
         List<Orphan> complete =
-                orphans.stream().filter(each -> each.previous().complete()).toList();
+                orphans.stream().filter(orphan -> orphan.previous().complete()).toList();
         Optional<Orphan> named = complete.stream()
-                .filter(each -> each.previous().node().equals(adopt))
+                .filter(orphan -> orphan.previous().node().equals(adopt))
                 .findFirst();
         Optional<Orphan> best = clusters.size() == 1 ? mostAdvanced(complete) : Optional.empty();
         Optional<String> uncertainty =
-                named.isPresent() ? Optional.empty() : findUncertainty(orphans, present, clusters);
+                named.isPresent() ? Optional.empty() : findUncertainty(orphans, presentOwners, clusters);
         Optional<Orphan> chosen = named.or(() -> best);
         if (chosen.isPresent() && uncertainty.isEmpty()) {
             return new AdoptionDecision(Optional.of(chosen.get().member().id()), "", false, clusters);
@@ -79,7 +80,7 @@ final class RebootstrapRules {
                     + ". Start the other nodes of the cluster, or restore a backup into a new cluster");
         }
         String choices = best.map(List::of).orElse(complete).stream()
-                .map(each -> "ADOPT=" + each.previous().node())
+                .map(orphan -> "ADOPT=" + orphan.previous().node())
                 .collect(Collectors.joining(" or "));
         return AdoptionDecision.unresolved("the cluster cannot form again automatically, because "
                 + uncertainty.orElse("no engine has all transactions of the other engines")
@@ -90,19 +91,20 @@ final class RebootstrapRules {
     }
 
     /**
-     * Returns the engine that has all transactions of the other engines, if any. On a tie, a killed leader wins,
-     * because MySQL does not report commits that still wait for an acknowledgement.
+     * Returns the engine that has all transactions of the other engines, if any. On a tie, the engine that is still
+     * writable (the former leader) wins, because MySQL does not report commits that still wait for an acknowledgement.
      */
     private static Optional<Orphan> mostAdvanced(List<Orphan> orphans) {
         return orphans.stream()
                 .filter(one -> orphans.stream().allMatch(other -> one.previous()
                         .progress()
                         .includes(other.previous().progress())))
-                .max(Comparator.comparing(each -> each.previous().writable()));
+                .max(Comparator.comparing(orphan -> orphan.previous().writable()));
     }
 
     /** Returns why the engines may not be the complete set of one cluster, or empty if they are. */
-    private static Optional<String> findUncertainty(List<Orphan> orphans, Set<String> present, List<String> clusters) {
+    private static Optional<String> findUncertainty(
+            List<Orphan> orphans, Set<String> presentOwners, List<String> clusters) {
         if (clusters.size() > 1) {
             return Optional.of("the engines come from different clusters");
         }
@@ -113,7 +115,7 @@ final class RebootstrapRules {
             }
             missing.addAll(orphan.previous().voters());
         }
-        missing.removeAll(present);
+        missing.removeAll(presentOwners);
         return missing.isEmpty()
                 ? Optional.empty()
                 : Optional.of("the engines of these voters are missing: " + String.join(", ", missing));

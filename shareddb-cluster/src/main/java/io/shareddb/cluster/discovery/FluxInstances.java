@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Polls the FluxOS API for the machines that run instances of an application. The API is polled every minute on a
+ * Polls the FluxOS API for the machines that run instances of an application. The API is polled on a
  * dedicated thread, and the last result is kept if a request fails. Thread-safe.
  *
  * <pre>
@@ -82,7 +82,7 @@ public final class FluxInstances implements AutoCloseable {
 
     private void poll() {
         try {
-            Set<InetAddress> found = read(fetch());
+            Set<InetAddress> found = parseAddresses(fetch());
             if (!found.equals(cachedAddresses)) {
                 log.info("{} lists {} instances: {}", location, found.size(), found);
             }
@@ -108,7 +108,7 @@ public final class FluxInstances implements AutoCloseable {
                 throw new IOException("status " + connection.getResponseCode() + " (expected: 200)");
             }
             try (InputStream body = connection.getInputStream()) {
-                return read(body, deadlineNanos);
+                return readBody(body, deadlineNanos);
             }
         } finally {
             connection.disconnect();
@@ -116,7 +116,7 @@ public final class FluxInstances implements AutoCloseable {
     }
 
     /** Reads the response body. The deadline enforces {@link #TIMEOUT} even if the body arrives in small chunks. */
-    private static byte[] read(InputStream body, long deadlineNanos) throws IOException {
+    private static byte[] readBody(InputStream body, long deadlineNanos) throws IOException {
         ByteArrayOutputStream response = new ByteArrayOutputStream();
         byte[] chunk = new byte[8192];
         for (int count = body.read(chunk); count >= 0; count = body.read(chunk)) {
@@ -130,7 +130,7 @@ public final class FluxInstances implements AutoCloseable {
     }
 
     /** Parses the addresses in a response. Ports are dropped, because they belong to the FluxOS node. */
-    static Set<InetAddress> read(byte[] response) throws IOException {
+    static Set<InetAddress> parseAddresses(byte[] response) throws IOException {
         JsonNode root;
         try {
             root = JSON.readTree(response);

@@ -42,12 +42,12 @@ public final class ClusterSecret {
     }
 
     /**
-     * Contains a version number that changes with the key derivation function or its cost. Nodes with different
-     * versions cannot authenticate each other.
+     * The start of the salt. Its version number changes with the key derivation function or its cost. Nodes with
+     * different versions cannot authenticate each other.
      */
     private static final String SALT_PREFIX = "shareddb cluster secret 2 ";
 
-    // These scrypt parameters use 16 MB, which fits in an operator's small heap, and five passes.
+    // With these parameters, scrypt needs 16 MB, which fits in an operator's small heap.
     private static final int COST = 1 << 14;
     private static final int BLOCK_SIZE = 8;
     private static final int PASSES = 5;

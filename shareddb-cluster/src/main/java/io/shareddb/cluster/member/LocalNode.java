@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A node that has a cluster id but no {@code cluster.json} has lost data. It refuses to start, and never starts as
  * an empty node.
  *
- * <p>A node with an unusable log rejoins under a new id ({@link #rotateId}), but only the same cluster. Until the
- * cluster admits it, the node is <em>rejoining</em>: it is not a member, but the plan that it accepted still binds it.
+ * <p>A node with an unusable log can rejoin its own cluster, and no other, under a new id ({@link #rotateId}). Until
+ * the cluster admits it, the node is <em>rejoining</em>: it is not a member, and it cannot accept another plan.
  */
 public final class LocalNode {
     private static final String NODE = "node";
@@ -170,7 +170,7 @@ public final class LocalNode {
     /**
      * Permanently accepts a bootstrap plan, unless this node has already accepted one.
      *
-     * @return the accepted plan: {@code plan}, or an earlier one that still binds this node
+     * @return the accepted plan: {@code plan}, or the one that this node accepted earlier
      */
     public synchronized Membership acceptPlan(Membership plan) {
         Membership accepted = membership;
@@ -297,10 +297,10 @@ public final class LocalNode {
      * was removed.
      */
     public static Optional<Membership> lastMembership(StateStore store) {
-        boolean removed = readNode(store)
+        boolean notMember = readNode(store)
                 .filter(node -> node.removed() == null && !node.rejoining())
                 .isEmpty();
-        return removed
+        return notMember
                 ? Optional.empty()
                 : readCluster(store).filter(ClusterDocument::formed).map(ClusterDocument::membership);
     }

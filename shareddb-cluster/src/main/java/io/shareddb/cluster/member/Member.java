@@ -36,9 +36,9 @@ public record Member(NodeId id, String name, String host, int mysqlPort, int api
         }
     }
 
-    /** Returns whether {@code label} is this node's name or its advertised host. */
-    public boolean hasNameOrHost(String label) {
-        return name.equals(label) || host.equals(label);
+    /** Returns whether {@code nameOrHost} is this node's name or its advertised host. */
+    public boolean hasNameOrHost(String nameOrHost) {
+        return name.equals(nameOrHost) || host.equals(nameOrHost);
     }
 
     /** Returns the address of this node's cluster API. */

@@ -66,7 +66,7 @@ public final class MembershipManager {
      *
      * @param size the number of voters to keep when unreachable voters are removed
      * @param replaceAfter how long a voter may be unreachable before it is removed, or empty to never remove it
-     * @param maxReplayBytes the most old log data, in bytes, to send to a node with an empty engine for replay. Beyond
+     * @param maxReplayBytes the maximum size of the log, in bytes, that a node with an empty engine replays. Beyond
      *     this limit a snapshot is cheaper, so the node's log starts at the current index and its engine is reseeded.
      */
     public record Settings(int size, Optional<Duration> replaceAfter, long maxReplayBytes) {}
@@ -173,9 +173,9 @@ public final class MembershipManager {
 
     private void checkEngine(@Nullable EngineProbeResult joining) {
         engine.get()
-                .flatMap(own -> Optional.ofNullable(joining)
+                .flatMap(localKind -> Optional.ofNullable(joining)
                         .map(EngineProbeResult::kind)
-                        .flatMap(kind -> EngineSeries.findIncompatibility(own, kind)))
+                        .flatMap(kind -> EngineSeries.findIncompatibility(localKind, kind)))
                 .ifPresent(problem -> {
                     throw new OperationException(problem);
                 });
@@ -188,13 +188,13 @@ public final class MembershipManager {
      */
     private CompletionStage<JoinResult> buildJoinResult(JoinRequest request) {
         List<Member> members = directory.members();
-        boolean complete =
+        boolean logStartsAtFirstEntry =
                 logState.get().filter(current -> current.firstIndex() <= 1).isPresent();
-        if (request.empty() && (!complete || closedSegmentBytes() > settings.maxReplayBytes())) {
+        if (request.empty() && (!logStartsAtFirstEntry || closedSegmentBytes() > settings.maxReplayBytes())) {
             return raftLog.currentSnapshot()
                     .thenApply(start -> new JoinResult(formation, members, JoinResult.Start.of(start)));
         }
-        return complete
+        return logStartsAtFirstEntry
                 ? CompletableFuture.completedFuture(new JoinResult(formation, members, null))
                 : raftLog.latestSnapshot()
                         .thenApply(start -> new JoinResult(
@@ -213,7 +213,7 @@ public final class MembershipManager {
                 .sum();
     }
 
-    /** Removes the member that lost its data directory: the previous owner of the engine, or of the address. */
+    /** Removes the member that lost its data directory: the previous owner of the joining node's engine or address. */
     private CompletionStage<Void> removePredecessor(Member joining, @Nullable EngineProbeResult found) {
         Members members = stateIfLeader()
                 .map(LogState::committedMembers)
@@ -338,10 +338,10 @@ public final class MembershipManager {
                 .map(peer -> peer.member().name())
                 .toList();
         int engines = remaining.size() + 1;
-        int complete = engines - outdated.size();
-        return hasUpToDateEngine && complete * 2 <= engines
-                ? Optional.of("without " + node + " only " + complete + " of " + engines + " engines "
-                        + (complete == 1 ? "is" : "are")
+        int upToDate = engines - outdated.size();
+        return hasUpToDateEngine && upToDate * 2 <= engines
+                ? Optional.of("without " + node + " only " + upToDate + " of " + engines + " engines "
+                        + (upToDate == 1 ? "is" : "are")
                         + " known to be up to date (expected: more than half; wait for "
                         + String.join(", ", outdated) + ", or use force)")
                 : Optional.empty();
@@ -432,7 +432,10 @@ public final class MembershipManager {
         Members members = current.committedMembers();
         for (PeerStatus peer : peers.get()) {
             NodeId id = peer.member().id();
-            if (members.contains(id) && !members.isVoter(id) && hasCaughtUp(peer, current) && promotable.test(id)) {
+            if (members.contains(id)
+                    && !members.isVoter(id)
+                    && isReadyForPromotion(peer, current)
+                    && promotable.test(id)) {
                 return new MemberChange(Kind.PROMOTE, id, members.index());
             }
             if (members.isVoter(id) && shouldEvict(peer, current)) {
@@ -446,7 +449,7 @@ public final class MembershipManager {
         return null;
     }
 
-    private static boolean hasCaughtUp(PeerStatus peer, LogState current) {
+    private static boolean isReadyForPromotion(PeerStatus peer, LogState current) {
         long match = current.matchIndex().getOrDefault(peer.member().id(), 0L);
         return peer.member().kind().votes()
                 && peer.reachable()

@@ -30,44 +30,44 @@ import org.junit.jupiter.api.Test;
 class BootstrapTest {
     @Test
     void newNodesFormOneCluster() {
-        SimulatedNodes nodes = new SimulatedNodes(3, 3);
-        nodes.nodes.forEach(Node::start);
-        nodes.pollAll(4);
-        Membership first = nodes.nodes.get(0).formed().orElseThrow();
+        SimulatedNodes cluster = new SimulatedNodes(3, 3);
+        cluster.nodes.forEach(Node::start);
+        cluster.pollAll(4);
+        Membership first = cluster.nodes.get(0).formed().orElseThrow();
         assertThat(first.members()).hasSize(3);
-        assertThat(nodes.nodes).allMatch(node -> node.formed().orElseThrow().equals(first));
+        assertThat(cluster.nodes).allMatch(node -> node.formed().orElseThrow().equals(first));
     }
 
     @Test
     void loneNodeFormsAClusterOfOne() {
-        SimulatedNodes nodes = new SimulatedNodes(1, 1);
-        nodes.nodes.forEach(Node::start);
-        nodes.pollAll(1);
-        assertThat(nodes.nodes.get(0).formed()).isPresent();
+        SimulatedNodes cluster = new SimulatedNodes(1, 1);
+        cluster.nodes.forEach(Node::start);
+        cluster.pollAll(1);
+        assertThat(cluster.nodes.get(0).formed()).isPresent();
     }
 
     @Test
     void waitsUntilAllNodesAreReachable() {
-        SimulatedNodes nodes = new SimulatedNodes(3, 3);
-        nodes.nodes.get(0).start();
-        nodes.nodes.get(1).start();
-        nodes.pollAll(3);
-        assertThat(nodes.nodes.get(0).formed()).isEmpty();
-        assertThat(nodes.nodes.get(0).reason()).contains("2 of 3 nodes reachable");
-        nodes.nodes.get(2).start();
-        nodes.pollAll(4);
-        assertThat(nodes.nodes).allMatch(node -> node.formed().isPresent());
+        SimulatedNodes cluster = new SimulatedNodes(3, 3);
+        cluster.nodes.get(0).start();
+        cluster.nodes.get(1).start();
+        cluster.pollAll(3);
+        assertThat(cluster.nodes.get(0).formed()).isEmpty();
+        assertThat(cluster.nodes.get(0).reason()).contains("2 of 3 nodes reachable");
+        cluster.nodes.get(2).start();
+        cluster.pollAll(4);
+        assertThat(cluster.nodes).allMatch(node -> node.formed().isPresent());
     }
 
     @Test
     void memberRestartsWithoutItsPeers() {
-        SimulatedNodes nodes = new SimulatedNodes(3, 3);
-        nodes.nodes.forEach(Node::start);
-        nodes.pollAll(4);
-        nodes.nodes.forEach(Node::crash);
-        nodes.nodes.get(1).start();
-        nodes.pollAll(1);
-        assertThat(nodes.nodes.get(1).formed()).isPresent();
+        SimulatedNodes cluster = new SimulatedNodes(3, 3);
+        cluster.nodes.forEach(Node::start);
+        cluster.pollAll(4);
+        cluster.nodes.forEach(Node::crash);
+        cluster.nodes.get(1).start();
+        cluster.pollAll(1);
+        assertThat(cluster.nodes.get(1).formed()).isPresent();
     }
 
     @Test
@@ -80,14 +80,14 @@ class BootstrapTest {
     /** Crashes nodes before and after disk writes, and restarts them in random order. */
     private static void runWithRandomCrashes(long seed) {
         Random random = new Random(seed);
-        SimulatedNodes nodes = new SimulatedNodes(3, 3);
+        SimulatedNodes cluster = new SimulatedNodes(3, 3);
         int[] crashes = {6};
-        for (Node node : nodes.nodes) {
+        for (Node node : cluster.nodes) {
             node.disk.beforeWrite = name -> maybeCrash(random, crashes);
             node.disk.afterWrite = name -> maybeCrash(random, crashes);
         }
         for (int round = 0; round < 200; round++) {
-            List<Node> order = new ArrayList<>(nodes.nodes);
+            List<Node> order = new ArrayList<>(cluster.nodes);
             Collections.shuffle(order, random);
             for (Node node : order) {
                 if (!node.isRunning() && random.nextInt(3) == 0) {
@@ -96,8 +96,8 @@ class BootstrapTest {
                 node.poll();
             }
         }
-        Membership first = nodes.nodes.get(0).formed().orElseThrow(() -> new AssertionError("seed " + seed));
-        assertThat(nodes.nodes)
+        Membership first = cluster.nodes.get(0).formed().orElseThrow(() -> new AssertionError("seed " + seed));
+        assertThat(cluster.nodes)
                 .as("seed %d", seed)
                 .allMatch(node -> node.formed().isPresent()
                         && node.formed().get().clusterId().equals(first.clusterId()));
@@ -112,50 +112,50 @@ class BootstrapTest {
     }
 
     private static SimulatedNodes formClusterOfThree() {
-        SimulatedNodes nodes = new SimulatedNodes(4, 3);
-        nodes.nodes.subList(0, 3).forEach(Node::start);
-        nodes.pollAll(4);
-        return nodes;
+        SimulatedNodes cluster = new SimulatedNodes(4, 3);
+        cluster.nodes.subList(0, 3).forEach(Node::start);
+        cluster.pollAll(4);
+        return cluster;
     }
 
     @Test
     void newNodeJoinsExistingCluster() {
-        SimulatedNodes nodes = formClusterOfThree();
-        Node lateNode = nodes.nodes.get(3);
-        nodes.admitsNodes = false;
+        SimulatedNodes cluster = formClusterOfThree();
+        Node lateNode = cluster.nodes.get(3);
+        cluster.admitsNodes = false;
         lateNode.start();
         lateNode.poll();
         assertThat(lateNode.reason()).contains("formed without this node", "there is no leader now");
-        nodes.admitsNodes = true;
+        cluster.admitsNodes = true;
         lateNode.poll();
-        assertThat(lateNode.formed()).isEqualTo(nodes.nodes.get(0).formed());
+        assertThat(lateNode.formed()).isEqualTo(cluster.nodes.get(0).formed());
         lateNode.crash();
         lateNode.start();
         assertThat(lateNode.formed())
                 .as("after a restart")
-                .isEqualTo(nodes.nodes.get(0).formed());
+                .isEqualTo(cluster.nodes.get(0).formed());
     }
 
     @Test
     void logOfJoiningNodeStartsAtClusterSnapshot() {
-        SimulatedNodes nodes = formClusterOfThree();
-        List<NodeId> ids = nodes.nodes.get(0).formed().orElseThrow().ids();
-        nodes.start = JoinResult.Start.of(
+        SimulatedNodes cluster = formClusterOfThree();
+        List<NodeId> ids = cluster.nodes.get(0).formed().orElseThrow().ids();
+        cluster.start = JoinResult.Start.of(
                 new LogStart(new Position(3, 40_000), Members.ofVoters(ids), ByteBuffer.wrap(new byte[] {1, 2, 3})));
-        Node lateNode = nodes.nodes.get(3);
+        Node lateNode = cluster.nodes.get(3);
         lateNode.start();
         lateNode.poll();
-        assertThat(nodes.logStartIndexes).containsExactly(40_000L);
+        assertThat(cluster.logStartIndexes).containsExactly(40_000L);
         assertThat(lateNode.formed()).isPresent();
-        LogStart read = nodes.start.toLogStart();
+        LogStart read = cluster.start.toLogStart();
         assertThat(read.payload().remaining()).isEqualTo(3);
         assertThat(read.members()).isEqualTo(Members.ofVoters(ids));
     }
 
     @Test
     void nodeWhoseEngineHoldsDataDoesNotJoin() {
-        SimulatedNodes nodes = formClusterOfThree();
-        Node lateNode = nodes.nodes.get(3);
+        SimulatedNodes cluster = formClusterOfThree();
+        Node lateNode = cluster.nodes.get(3);
         lateNode.content = Optional.empty();
         lateNode.start();
         lateNode.poll();
@@ -164,14 +164,14 @@ class BootstrapTest {
         lateNode.poll();
         assertThat(lateNode.lastStatus.orElseThrow()).isInstanceOf(BootstrapStatus.Refused.class);
         assertThat(lateNode.reason()).contains("holds data that would be lost");
-        assertThat(nodes.joined).isEmpty();
+        assertThat(cluster.joined).isEmpty();
     }
 
     @Test
     void nodeThatCrashesWhileJoiningRetriesWithSameId() {
         for (int write = 0; write < 6; write++) {
-            SimulatedNodes nodes = formClusterOfThree();
-            Node lateNode = nodes.nodes.get(3);
+            SimulatedNodes cluster = formClusterOfThree();
+            Node lateNode = cluster.nodes.get(3);
             int[] remaining = {write};
             lateNode.disk.beforeWrite = name -> {
                 if (remaining[0]-- == 0) {
@@ -185,71 +185,71 @@ class BootstrapTest {
             }
             assertThat(lateNode.formed())
                     .as("crash at write %s", write)
-                    .isEqualTo(nodes.nodes.get(0).formed());
-            assertThat(nodes.joined).hasSize(1);
+                    .isEqualTo(cluster.nodes.get(0).formed());
+            assertThat(cluster.joined).hasSize(1);
         }
     }
 
     @Test
-    void replicaFormsNoClusterAndJoinsOne() {
-        SimulatedNodes nodes = new SimulatedNodes(4, 3);
-        nodes.nodes.get(0).kind = NodeKind.REPLICA;
-        nodes.nodes.subList(0, 3).forEach(Node::start);
-        nodes.pollAll(3);
-        assertThat(nodes.nodes.get(0).reason()).contains("a replica cannot form one");
-        assertThat(nodes.nodes.get(1).formed()).isEmpty();
-        nodes.nodes.get(3).start();
-        nodes.pollAll(5);
-        assertThat(nodes.nodes).allMatch(node -> node.formed().isPresent());
-        assertThat(nodes.nodes.get(1).formed().orElseThrow().members()).hasSize(3);
+    void replicaCannotFormAClusterButCanJoinOne() {
+        SimulatedNodes cluster = new SimulatedNodes(4, 3);
+        cluster.nodes.get(0).kind = NodeKind.REPLICA;
+        cluster.nodes.subList(0, 3).forEach(Node::start);
+        cluster.pollAll(3);
+        assertThat(cluster.nodes.get(0).reason()).contains("a replica cannot form one");
+        assertThat(cluster.nodes.get(1).formed()).isEmpty();
+        cluster.nodes.get(3).start();
+        cluster.pollAll(5);
+        assertThat(cluster.nodes).allMatch(node -> node.formed().isPresent());
+        assertThat(cluster.nodes.get(1).formed().orElseThrow().members()).hasSize(3);
     }
 
     @Test
     void moreNewNodesThanClusterSizeFormNoCluster() {
-        SimulatedNodes nodes = new SimulatedNodes(4, 3);
-        nodes.nodes.forEach(Node::start);
-        nodes.pollAll(4);
-        assertThat(nodes.nodes).allMatch(node -> node.formed().isEmpty());
-        assertThat(nodes.nodes.get(0).reason())
+        SimulatedNodes cluster = new SimulatedNodes(4, 3);
+        cluster.nodes.forEach(Node::start);
+        cluster.pollAll(4);
+        assertThat(cluster.nodes).allMatch(node -> node.formed().isEmpty());
+        assertThat(cluster.nodes.get(0).reason())
                 .contains("more new nodes than CLUSTER_SIZE=3")
                 .contains("node4");
     }
 
     @Test
     void nodesWithAnotherClusterNameAreIgnored() {
-        SimulatedNodes nodes = new SimulatedNodes(3, 3);
-        nodes.nodes.get(2).clusterName = "office";
-        nodes.nodes.forEach(Node::start);
-        nodes.pollAll(3);
-        assertThat(nodes.nodes).allMatch(node -> node.formed().isEmpty());
-        assertThat(nodes.nodes.get(0).reason()).contains("belongs to the cluster 'office'");
+        SimulatedNodes cluster = new SimulatedNodes(3, 3);
+        cluster.nodes.get(2).clusterName = "office";
+        cluster.nodes.forEach(Node::start);
+        cluster.pollAll(3);
+        assertThat(cluster.nodes).allMatch(node -> node.formed().isEmpty());
+        assertThat(cluster.nodes.get(0).reason()).contains("belongs to the cluster 'office'");
     }
 
     @Test
     void nodesWithAnotherSecretAreIgnored() {
-        SimulatedNodes nodes = new SimulatedNodes(3, 3);
-        nodes.nodes.get(2).secret = "other";
-        nodes.nodes.forEach(Node::start);
-        nodes.pollAll(3);
-        assertThat(nodes.nodes).allMatch(node -> node.formed().isEmpty());
-        assertThat(nodes.nodes.get(0).reason()).contains("CLUSTER_SECRET");
+        SimulatedNodes cluster = new SimulatedNodes(3, 3);
+        cluster.nodes.get(2).secret = "other";
+        cluster.nodes.forEach(Node::start);
+        cluster.pollAll(3);
+        assertThat(cluster.nodes).allMatch(node -> node.formed().isEmpty());
+        assertThat(cluster.nodes.get(0).reason()).contains("CLUSTER_SECRET");
     }
 
     @Test
     void clusterSizeMismatchIsReported() {
-        SimulatedNodes nodes = new SimulatedNodes(3, 3);
-        nodes.nodes.get(2).clusterSize = 2;
-        nodes.nodes.forEach(Node::start);
-        nodes.nodes.get(0).poll();
-        assertThat(nodes.nodes.get(0).reason()).contains("CLUSTER_SIZE=2");
+        SimulatedNodes cluster = new SimulatedNodes(3, 3);
+        cluster.nodes.get(2).clusterSize = 2;
+        cluster.nodes.forEach(Node::start);
+        cluster.nodes.get(0).poll();
+        assertThat(cluster.nodes.get(0).reason()).contains("CLUSTER_SIZE=2");
     }
 
     @Test
     void memberThatLostItsClusterFileDoesNotStartAsAnEmptyNode() {
-        SimulatedNodes nodes = new SimulatedNodes(1, 1);
-        nodes.nodes.forEach(Node::start);
-        nodes.pollAll(1);
-        Node node = nodes.nodes.get(0);
+        SimulatedNodes cluster = new SimulatedNodes(1, 1);
+        cluster.nodes.forEach(Node::start);
+        cluster.pollAll(1);
+        Node node = cluster.nodes.get(0);
         node.disk.delete("cluster");
         assertThatThrownBy(() -> LocalNode.open(node.disk, "node1"))
                 .isInstanceOf(StateException.class)
@@ -258,10 +258,10 @@ class BootstrapTest {
 
     @Test
     void memberThatLostItsIdDoesNotStart() {
-        SimulatedNodes nodes = new SimulatedNodes(1, 1);
-        nodes.nodes.forEach(Node::start);
-        nodes.pollAll(1);
-        Node node = nodes.nodes.get(0);
+        SimulatedNodes cluster = new SimulatedNodes(1, 1);
+        cluster.nodes.forEach(Node::start);
+        cluster.pollAll(1);
+        Node node = cluster.nodes.get(0);
         node.disk.delete("node");
         assertThatThrownBy(() -> LocalNode.open(node.disk, "node1"))
                 .isInstanceOf(StateException.class)
@@ -271,10 +271,10 @@ class BootstrapTest {
     @Test
     void nodeThatDiscardedItsLogRejoinsUnderNewId() {
         for (int write = 0; write < 3; write++) {
-            SimulatedNodes nodes = new SimulatedNodes(3, 3);
-            nodes.nodes.forEach(Node::start);
-            nodes.pollAll(4);
-            Node node = nodes.nodes.get(2);
+            SimulatedNodes cluster = new SimulatedNodes(3, 3);
+            cluster.nodes.forEach(Node::start);
+            cluster.pollAll(4);
+            Node node = cluster.nodes.get(2);
             NodeId former = discardLogAndId(node);
             node.start();
             assertThat(node.localNode().isRejoining()).isTrue();
@@ -291,8 +291,8 @@ class BootstrapTest {
                 node.poll();
             }
             NodeId newId = node.localNode().id();
-            assertThat(nodes.joined).as("crash at write %s", write).containsExactly(newId);
-            assertThat(node.formed()).isEqualTo(nodes.nodes.get(0).formed());
+            assertThat(cluster.joined).as("crash at write %s", write).containsExactly(newId);
+            assertThat(node.formed()).isEqualTo(cluster.nodes.get(0).formed());
             node.crash();
             node.start();
             assertThat(node.localNode().id()).isEqualTo(newId).isNotEqualTo(former);
@@ -316,21 +316,21 @@ class BootstrapTest {
 
     @Test
     void nodesThatAllDiscardedTheirLogsFormNoNewCluster() {
-        SimulatedNodes nodes = new SimulatedNodes(4, 3);
-        List<Node> three = nodes.nodes.subList(0, 3);
-        three.forEach(Node::start);
-        nodes.pollAll(4);
-        three.forEach(BootstrapTest::discardLogAndId);
-        nodes.nodes.forEach(Node::start);
-        nodes.pollAll(5);
-        assertThat(nodes.nodes).allMatch(node -> node.formed().isEmpty());
-        assertThat(three.get(0).reason()).contains("a member of shop, to rejoin as a new node", "no log");
+        SimulatedNodes cluster = new SimulatedNodes(4, 3);
+        List<Node> formerMembers = cluster.nodes.subList(0, 3);
+        formerMembers.forEach(Node::start);
+        cluster.pollAll(4);
+        formerMembers.forEach(BootstrapTest::discardLogAndId);
+        cluster.nodes.forEach(Node::start);
+        cluster.pollAll(5);
+        assertThat(cluster.nodes).allMatch(node -> node.formed().isEmpty());
+        assertThat(formerMembers.get(0).reason()).contains("a member of shop, to rejoin as a new node", "no log");
     }
 
     @Test
     void nodeAcceptsOnlyOnePlan() {
-        SimulatedNodes nodes = new SimulatedNodes(1, 1);
-        Node node = nodes.nodes.get(0);
+        SimulatedNodes cluster = new SimulatedNodes(1, 1);
+        Node node = cluster.nodes.get(0);
         node.start();
         Membership first = new Membership("one", "shop", List.of(node.member()));
         Membership second = new Membership("two", "shop", List.of(node.member()));
@@ -341,11 +341,11 @@ class BootstrapTest {
 
     @Test
     void onlyEngineWithDataIsAdopted() {
-        SimulatedNodes nodes = new SimulatedNodes(3, 3);
-        nodes.nodes.get(1).content = Optional.of(content("shop", 120));
-        nodes.nodes.forEach(Node::start);
-        nodes.pollAll(4);
-        assertThat(nodes.nodes).allMatch(node -> nodes.nodes
+        SimulatedNodes cluster = new SimulatedNodes(3, 3);
+        cluster.nodes.get(1).content = Optional.of(content("shop", 120));
+        cluster.nodes.forEach(Node::start);
+        cluster.pollAll(4);
+        assertThat(cluster.nodes).allMatch(node -> cluster.nodes
                 .get(1)
                 .member()
                 .id()
@@ -354,36 +354,36 @@ class BootstrapTest {
 
     @Test
     void singleNodeWaitsUntilItsEngineIsExamined() {
-        SimulatedNodes nodes = new SimulatedNodes(1, 1);
-        nodes.nodes.get(0).content = Optional.empty();
-        nodes.nodes.forEach(Node::start);
-        nodes.pollAll(1);
-        assertThat(nodes.nodes.get(0).reason()).contains("the engine has not been examined yet on node1");
-        nodes.nodes.get(0).content = Optional.of(EngineContent.EMPTY);
-        nodes.pollAll(1);
-        assertThat(nodes.nodes.get(0).formed()).isPresent();
+        SimulatedNodes cluster = new SimulatedNodes(1, 1);
+        cluster.nodes.get(0).content = Optional.empty();
+        cluster.nodes.forEach(Node::start);
+        cluster.pollAll(1);
+        assertThat(cluster.nodes.get(0).reason()).contains("the engine has not been examined yet on node1");
+        cluster.nodes.get(0).content = Optional.of(EngineContent.EMPTY);
+        cluster.pollAll(1);
+        assertThat(cluster.nodes.get(0).formed()).isPresent();
     }
 
     @Test
     void noClusterFormsUntilEveryEngineIsExamined() {
-        SimulatedNodes nodes = new SimulatedNodes(3, 3);
-        nodes.nodes.get(2).content = Optional.empty();
-        nodes.nodes.forEach(Node::start);
-        nodes.pollAll(4);
-        assertThat(nodes.nodes).allMatch(node -> node.formed().isEmpty());
-        assertThat(nodes.nodes.get(0).reason()).contains("the engine has not been examined yet on node3");
-        nodes.nodes.get(2).content = Optional.of(EngineContent.EMPTY);
-        nodes.pollAll(4);
-        assertThat(nodes.nodes).allMatch(node -> node.formed().isPresent());
+        SimulatedNodes cluster = new SimulatedNodes(3, 3);
+        cluster.nodes.get(2).content = Optional.empty();
+        cluster.nodes.forEach(Node::start);
+        cluster.pollAll(4);
+        assertThat(cluster.nodes).allMatch(node -> node.formed().isEmpty());
+        assertThat(cluster.nodes.get(0).reason()).contains("the engine has not been examined yet on node3");
+        cluster.nodes.get(2).content = Optional.of(EngineContent.EMPTY);
+        cluster.pollAll(4);
+        assertThat(cluster.nodes).allMatch(node -> node.formed().isPresent());
     }
 
     @Test
     void twoEnginesWithDataBlockBootstrapAndAreCompared() {
-        SimulatedNodes nodes = nodesWithConflictingData();
-        nodes.nodes.forEach(Node::start);
-        nodes.pollAll(4);
-        assertThat(nodes.nodes).allMatch(node -> node.formed().isEmpty());
-        assertThat(nodes.nodes)
+        SimulatedNodes cluster = nodesWithConflictingData();
+        cluster.nodes.forEach(Node::start);
+        cluster.pollAll(4);
+        assertThat(cluster.nodes).allMatch(node -> node.formed().isEmpty());
+        assertThat(cluster.nodes)
                 .allMatch(node -> node.reason()
                                 .contains("node1 (shop: 1 table, about 120 rows) and node3 (office: 0 tables,"
                                         + " about 0 rows, shop: 1 table, about 80 rows). The engines differ:"
@@ -398,11 +398,11 @@ class BootstrapTest {
 
     @Test
     void identicalDatabasesStillRequireAdoptSetting() {
-        SimulatedNodes nodes = nodesWithConflictingData();
-        nodes.nodes.get(2).digest = nodes.nodes.get(0).digest;
-        nodes.nodes.forEach(Node::start);
-        nodes.pollAll(4);
-        assertThat(nodes.nodes)
+        SimulatedNodes cluster = nodesWithConflictingData();
+        cluster.nodes.get(2).digest = cluster.nodes.get(0).digest;
+        cluster.nodes.forEach(Node::start);
+        cluster.pollAll(4);
+        assertThat(cluster.nodes)
                 .allMatch(node -> node.formed().isEmpty()
                         && node.reason().contains("No difference was found")
                         && node.reason().contains("Set ADOPT=node1 or ADOPT=node3"));
@@ -410,41 +410,41 @@ class BootstrapTest {
 
     @Test
     void comparisonProgressIsReported() {
-        SimulatedNodes nodes = nodesWithConflictingData();
-        nodes.nodes.get(2).digest = new ContentDigest(Map.of(), 12, 40, false);
-        nodes.nodes.forEach(Node::start);
-        nodes.pollAll(4);
-        assertThat(nodes.nodes).allMatch(node -> node.reason()
+        SimulatedNodes cluster = nodesWithConflictingData();
+        cluster.nodes.get(2).digest = new ContentDigest(Map.of(), 12, 40, false);
+        cluster.nodes.forEach(Node::start);
+        cluster.pollAll(4);
+        assertThat(cluster.nodes).allMatch(node -> node.reason()
                 .contains("The engines are being compared: node3 has read 12 of 40 tables"));
     }
 
     @Test
     void incompatibleEnginesFormNoCluster() {
-        SimulatedNodes nodes = new SimulatedNodes(3, 3);
-        nodes.nodes.get(1).engineKind = EngineKind.of("MySQL", "9.7.4");
-        nodes.nodes.forEach(Node::start);
-        nodes.pollAll(4);
-        assertThat(nodes.nodes)
+        SimulatedNodes cluster = new SimulatedNodes(3, 3);
+        cluster.nodes.get(1).engineKind = EngineKind.of("MySQL", "9.7.4");
+        cluster.nodes.forEach(Node::start);
+        cluster.pollAll(4);
+        assertThat(cluster.nodes)
                 .allMatch(node -> node.formed().isEmpty()
                         && node.reason()
                                 .contains("the engines are incompatible: node1 has MariaDB 11.4.5, node2 has MySQL"
                                         + " 9.7.4, node3 has MariaDB 11.4.5"));
-        nodes.nodes.get(1).engineKind = EngineKind.of("MariaDB", "10.11.14-MariaDB-log");
-        nodes.pollAll(4);
-        assertThat(nodes.nodes).allMatch(node -> node.formed().isEmpty());
-        nodes.nodes.get(1).engineKind = EngineKind.of("MariaDB", "11.4.9-MariaDB");
-        nodes.pollAll(4);
-        assertThat(nodes.nodes).as("a different patch version").allMatch(node -> node.formed()
+        cluster.nodes.get(1).engineKind = EngineKind.of("MariaDB", "10.11.14-MariaDB-log");
+        cluster.pollAll(4);
+        assertThat(cluster.nodes).allMatch(node -> node.formed().isEmpty());
+        cluster.nodes.get(1).engineKind = EngineKind.of("MariaDB", "11.4.9-MariaDB");
+        cluster.pollAll(4);
+        assertThat(cluster.nodes).as("a different patch version").allMatch(node -> node.formed()
                 .isPresent());
     }
 
     @Test
     void namedDatabaseIsAdopted() {
-        SimulatedNodes nodes = nodesWithConflictingData();
-        nodes.nodes.forEach(node -> node.adopt = "node3");
-        nodes.nodes.forEach(Node::start);
-        nodes.pollAll(4);
-        assertThat(nodes.nodes).allMatch(node -> nodes.nodes
+        SimulatedNodes cluster = nodesWithConflictingData();
+        cluster.nodes.forEach(node -> node.adopt = "node3");
+        cluster.nodes.forEach(Node::start);
+        cluster.pollAll(4);
+        assertThat(cluster.nodes).allMatch(node -> cluster.nodes
                 .get(2)
                 .member()
                 .id()
@@ -453,28 +453,28 @@ class BootstrapTest {
 
     @Test
     void adoptSettingMustMatchOnAllNodes() {
-        SimulatedNodes nodes = nodesWithConflictingData();
-        nodes.nodes.get(0).adopt = "node3";
-        nodes.nodes.forEach(Node::start);
-        nodes.pollAll(4);
-        assertThat(nodes.nodes).allMatch(node -> node.formed().isEmpty());
-        assertThat(nodes.nodes.get(0).reason()).contains("ADOPT is not the same on all nodes");
+        SimulatedNodes cluster = nodesWithConflictingData();
+        cluster.nodes.get(0).adopt = "node3";
+        cluster.nodes.forEach(Node::start);
+        cluster.pollAll(4);
+        assertThat(cluster.nodes).allMatch(node -> node.formed().isEmpty());
+        assertThat(cluster.nodes.get(0).reason()).contains("ADOPT is not the same on all nodes");
     }
 
     @Test
     void adoptingNodeWithoutDataIsRefused() {
-        SimulatedNodes nodes = nodesWithConflictingData();
-        nodes.nodes.forEach(node -> node.adopt = "node2");
-        nodes.nodes.forEach(Node::start);
-        nodes.pollAll(4);
-        assertThat(nodes.nodes).allMatch(node -> node.formed().isEmpty());
-        assertThat(nodes.nodes.get(0).reason()).contains("ADOPT=node2, but the engine of that node holds no data");
+        SimulatedNodes cluster = nodesWithConflictingData();
+        cluster.nodes.forEach(node -> node.adopt = "node2");
+        cluster.nodes.forEach(Node::start);
+        cluster.pollAll(4);
+        assertThat(cluster.nodes).allMatch(node -> node.formed().isEmpty());
+        assertThat(cluster.nodes.get(0).reason()).contains("ADOPT=node2, but the engine of that node holds no data");
     }
 
     @Test
     void dataWrittenAfterPlanningIsNotDiscarded() {
-        SimulatedNodes nodes = new SimulatedNodes(1, 1);
-        Node node = nodes.nodes.get(0);
+        SimulatedNodes cluster = new SimulatedNodes(1, 1);
+        Node node = cluster.nodes.get(0);
         node.content = Optional.of(content("shop", 1));
         node.start();
         Bootstrap bootstrap = Objects.requireNonNull(node.bootstrap);
@@ -484,13 +484,13 @@ class BootstrapTest {
     }
 
     private static SimulatedNodes nodesWithConflictingData() {
-        SimulatedNodes nodes = new SimulatedNodes(3, 3);
-        nodes.nodes.get(0).content = Optional.of(content("shop", 120));
-        nodes.nodes.get(2).content = Optional.of(new EngineContent(List.of(
+        SimulatedNodes cluster = new SimulatedNodes(3, 3);
+        cluster.nodes.get(0).content = Optional.of(content("shop", 120));
+        cluster.nodes.get(2).content = Optional.of(new EngineContent(List.of(
                 new EngineContent.Database("office", List.of(), 0, 2),
                 new EngineContent.Database("shop", List.of(new EngineContent.Table("goods", 80)), 0, 0))));
         ContentDigest.Part defined = ContentDigest.Part.ofDefinition("d");
-        nodes.nodes.get(0).digest = new ContentDigest(
+        cluster.nodes.get(0).digest = new ContentDigest(
                 Map.of(
                         "database shop",
                         defined,
@@ -507,7 +507,7 @@ class BootstrapTest {
                 5,
                 5,
                 true);
-        nodes.nodes.get(2).digest = new ContentDigest(
+        cluster.nodes.get(2).digest = new ContentDigest(
                 Map.of(
                         "database office", defined,
                         "procedure office.open", defined,
@@ -520,7 +520,7 @@ class BootstrapTest {
                 5,
                 5,
                 true);
-        return nodes;
+        return cluster;
     }
 
     private static EngineContent content(String database, long rows) {

@@ -21,10 +21,10 @@ class RebootstrapRulesTest {
 
     @Test
     void mostAdvancedEngineIsAdoptedWhenAllVotersArePresent() {
-        AdoptionDecision choice = choose("", engine("old1", 5, 0), engine("old2", 5, 2), engine("old3", 5, 1));
+        AdoptionDecision decision = choose("", engine("old1", 5, 0), engine("old2", 5, 2), engine("old3", 5, 1));
 
-        assertThat(choice.adopted()).contains(member(2).id());
-        assertThat(choice.replaces()).containsExactly("old");
+        assertThat(decision.adopted()).contains(member(2).id());
+        assertThat(decision.replaces()).containsExactly("old");
     }
 
     @Test
@@ -36,10 +36,10 @@ class RebootstrapRulesTest {
 
     @Test
     void singleNodeOfLargerClusterRequiresAdoptSetting() {
-        AdoptionDecision choice = choose("", engine("old1", 5, 0));
+        AdoptionDecision decision = choose("", engine("old1", 5, 0));
 
-        assertThat(choice.adopted()).isEmpty();
-        assertThat(choice.problem()).contains("voters are missing: old2, old3", "PEERS", "ADOPT=old1");
+        assertThat(decision.adopted()).isEmpty();
+        assertThat(decision.problem()).contains("voters are missing: old2, old3", "PEERS", "ADOPT=old1");
         assertThat(choose("old1", engine("old1", 5, 0)).adopted())
                 .contains(member(1).id());
     }
@@ -95,7 +95,7 @@ class RebootstrapRulesTest {
     }
 
     @Test
-    void nodeRejoinsItsOwnClusterAndARecoveredOneOnlyWithConsent() {
+    void nodeRejoinsItsOwnClusterButNeedsAdoptToJoinARecoveredOne() {
         PreviousOwner previous = new PreviousOwner("old", "old1", VOTERS, progress(5, 0), true, false);
         Membership ownCluster = new Membership("old", "shop", List.of(member(2)));
         Membership foreign = new Membership("other", "shop", List.of(member(2)));

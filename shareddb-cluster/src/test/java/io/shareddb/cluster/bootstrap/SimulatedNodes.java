@@ -150,9 +150,9 @@ final class SimulatedNodes {
 
         String reason() {
             return lastStatus
-                    .map(step -> step instanceof BootstrapStatus.Waiting waiting
+                    .map(status -> status instanceof BootstrapStatus.Waiting waiting
                             ? waiting.reason()
-                            : step instanceof BootstrapStatus.Refused refused ? refused.reason() : "formed")
+                            : status instanceof BootstrapStatus.Refused refused ? refused.reason() : "formed")
                     .orElse("");
         }
     }

@@ -30,11 +30,11 @@ class FluxInstancesTest {
 
     @Test
     void addressesAreReadWithAndWithoutPort() throws IOException {
-        assertThat(FluxInstances.read(RESPONSE.getBytes(StandardCharsets.UTF_8)))
+        assertThat(FluxInstances.parseAddresses(RESPONSE.getBytes(StandardCharsets.UTF_8)))
                 .containsExactlyInAnyOrder(
                         inet("203.0.113.7"), inet("203.0.113.8"), inet("2001:db8::7"), inet("2001:db8::8"));
         for (String bad : new String[] {"", "{", "[]", "{\"status\":\"error\",\"data\":{\"message\":\"no\"}}"}) {
-            assertThatThrownBy(() -> FluxInstances.read(bad.getBytes(StandardCharsets.UTF_8)))
+            assertThatThrownBy(() -> FluxInstances.parseAddresses(bad.getBytes(StandardCharsets.UTF_8)))
                     .isInstanceOf(IOException.class);
         }
     }

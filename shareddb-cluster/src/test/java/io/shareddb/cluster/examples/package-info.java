@@ -1,4 +1,4 @@
-/** The examples in the README. They are compiled, and run as far as they need no engine. */
+/** The examples in the README. All of them are compiled, and those that need no engine are also run. */
 @NullMarked
 package io.shareddb.cluster.examples;
 

@@ -68,7 +68,7 @@ public final class AeadCipher {
                 .findFirst();
     }
 
-    /** Returns whether {@code message} was encrypted with the first key, which remains available the longest. */
+    /** Returns whether {@code message} was encrypted with the first key, and so needs no re-encryption. */
     public boolean usesCurrentKey(byte[] message, String associatedData) {
         return decrypt(keys.get(0), message, associatedData).isPresent();
     }

@@ -148,7 +148,7 @@ public final class ApiTokens {
     }
 
     /**
-     * Returns the token with the given id.
+     * Returns the metadata of the token with the given id.
      *
      * @throws ProblemException with status 404 if the token does not exist
      */

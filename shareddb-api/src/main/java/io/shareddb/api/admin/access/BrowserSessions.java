@@ -86,7 +86,9 @@ public final class BrowserSessions {
         logouts.add(session.id(), session.expiresMillis(), clock.millis());
     }
 
-    /** Returns whether {@code session} was revoked. Queries the database at first, and then every ten seconds. */
+    /**
+     * Returns whether {@code session} was revoked. Reloads the logouts on the first call and then every ten seconds.
+     */
     private boolean isRevoked(BrowserSession session) {
         long now = System.nanoTime();
         long last = refreshedNanos.get();

@@ -15,8 +15,8 @@ import java.util.Optional;
  */
 public final class LocalClient {
     /**
-     * A node closes the connection on a larger unauthenticated upload, so a small probe request locates the token file
-     * first.
+     * The largest body that is sent before the token is known. A node closes the connection on a larger unauthenticated
+     * upload, so such an upload is preceded by a probe request that locates the token file.
      */
     private static final int MAX_RETRYABLE_BODY_BYTES = 4096;
 

@@ -15,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A token that proves that a client on a node's machine can read the node's directory, which grants all permissions.
+ * A token that grants all permissions to a client on a node's machine that can read the node's directory.
  * The token is random, changes at each start, and is stored in a file that only the node's user can read. Immutable and
  * thread-safe.
  *

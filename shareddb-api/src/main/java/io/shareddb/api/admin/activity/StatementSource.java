@@ -37,9 +37,9 @@ public interface StatementSource {
     /**
      * The totals of all executions of one statement digest on one node.
      *
-     * @param text the digest
+     * @param text the statement with question marks in place of its values
      * @param leader the number of executions that ran on the leader
-     * @param latencies the latency distribution, in order
+     * @param latencies the latency distribution, fastest first
      * @param trend the execution time in seconds for each twelfth of the requested time range
      */
     record DigestTotals(

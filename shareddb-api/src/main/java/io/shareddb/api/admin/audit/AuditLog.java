@@ -17,7 +17,7 @@ import java.util.Optional;
 
 /**
  * The audit log, stored in the database. A user with write access to the database could forge a new chain, so the last
- * hash is also stored encrypted with a key that only nodes have. Thread-safe; methods block.
+ * hash is also stored as a <em>seal</em>: encrypted with a key that only nodes have. Thread-safe; methods block.
  */
 public final class AuditLog {
     private static final String ASSOCIATED_DATA = "audit head";
@@ -61,19 +61,22 @@ public final class AuditLog {
     /**
      * Creates the head record of the chain.
      *
-     * @param genuine false if the previous head was not written by a node; the new head then gets no seal, because a
+     * @param previousSealValid false if the previous head was not written by a node; the new head then gets no seal,
+     *     because a
      *     seal would vouch for a forged chain
      */
-    private Head newHead(long number, String hash, boolean genuine) {
+    private Head newHead(long number, String hash, boolean previousSealValid) {
         return new Head(
-                number, hash, genuine ? cipher.encrypt(sealedText(number, hash), ASSOCIATED_DATA) : new byte[0]);
+                number,
+                hash,
+                previousSealValid ? cipher.encrypt(sealedText(number, hash), ASSOCIATED_DATA) : new byte[0]);
     }
 
     private static byte[] sealedText(long number, String hash) {
         return (number + " " + hash).getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Re-encrypts the last hash if the cluster secret has changed. The leader calls this method periodically. */
+    /** Renews the seal if the cluster secret has changed. The leader calls this method periodically. */
     public void reencryptHead() {
         Head head = records.head();
         if (head.number() > 0 && !cipher.usesCurrentKey(head.seal(), ASSOCIATED_DATA) && hasValidSeal(head)) {

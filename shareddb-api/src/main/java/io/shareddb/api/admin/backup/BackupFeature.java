@@ -79,7 +79,7 @@ public final class BackupFeature implements AutoCloseable {
         return host.settings().schedule();
     }
 
-    /** Fails with status 501 if the engine's family has no restores. */
+    /** Fails with status 501 if the engine family does not support restores. */
     public void requireRestoreSupport() {
         var unused = host.restoreEngine();
     }

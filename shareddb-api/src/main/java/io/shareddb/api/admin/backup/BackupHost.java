@@ -46,7 +46,7 @@ public interface BackupHost {
 
     RestoreEngine restoreEngine();
 
-    /** Returns a server program of the same series as the node's engine. */
+    /** Returns the server program that runs scratch engines. Its version series matches the node's engine. */
     BackupEngine.ScratchProgram scratchProgram();
 
     /** Returns whether this node is the leader and accepts writes. */
@@ -58,7 +58,7 @@ public interface BackupHost {
     /** Stops and deletes the scratch engines that a killed process has left. */
     void deleteScratchLeftovers() throws IOException, InterruptedException;
 
-    /** Returns the source of sessions for API queries on a server outside the cluster. */
+    /** Returns connections for API queries to a server outside the cluster, such as a scratch engine. */
     SqlConnections connectionsTo(InetSocketAddress server);
 
     /**

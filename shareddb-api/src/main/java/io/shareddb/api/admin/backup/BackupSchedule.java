@@ -33,8 +33,8 @@ public record BackupSchedule(List<LocalTime> times, boolean verify, int keep, Du
     }
 
     /**
-     * Returns the scheduled backups that exceed a retention limit. The newest good backup is always kept, and failed
-     * backups do not count toward the limits.
+     * Returns the scheduled backups that exceed a retention limit. The newest usable backup is always kept. A backup
+     * that failed verification does not count toward the limits, and expires once a newer usable backup exists.
      *
      * @param scheduled the scheduled backups, newest first
      */

@@ -75,7 +75,10 @@ final class BackupScheduler {
         deleteExpired(schedule, scheduled, now);
     }
 
-    /** Deletes expired backups. A backup that has not reached the bucket never displaces one that has. */
+    /**
+     * Deletes expired backups. The limits for backups in the bucket ignore backups that were not uploaded, so failed
+     * uploads cannot empty the bucket.
+     */
     private static void deleteExpired(BackupSchedule schedule, List<StoredBackup> scheduled, Instant now)
             throws IOException {
         Predicate<StoredBackup> inBucket = item -> item.stores().stream().anyMatch(S3Store.class::isInstance);

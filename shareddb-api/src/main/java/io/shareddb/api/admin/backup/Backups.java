@@ -63,7 +63,7 @@ public final class Backups {
         this.instances = instances;
     }
 
-    /** Fails with a {@link ProblemException} if the engine's family has no backups. */
+    /** Fails with a {@link ProblemException} if the engine family does not support backups. */
     public void requireSupport() {
         var unused = host.backupEngine();
     }
@@ -117,14 +117,14 @@ public final class Backups {
     /**
      * Stores an uploaded file unchanged, except that it is encrypted if a key is configured.
      *
-     * @param database the database for content that names none; empty for the cluster's initial database
+     * @param database the default database for a dump that selects none; empty for the cluster's initial database
      */
     public StoredBackup receive(BackupRequest request, String database, InputStream body, BackupJob job)
             throws IOException {
         try (PendingFile file = new PendingFile(request);
                 BufferedInputStream in = new BufferedInputStream(body)) {
-            String layer = BackupCodec.detectSuffix(in);
-            boolean encrypt = !layer.equals(BackupCodec.ENCRYPTED_SUFFIX);
+            String formatSuffix = BackupCodec.detectSuffix(in);
+            boolean encrypt = !formatSuffix.equals(BackupCodec.ENCRYPTED_SUFFIX);
             OutputStream out = file.begin(false, encrypt);
             byte[] chunk = in.readNBytes(COPY_BUFFER_BYTES);
             if (chunk.length == 0) {
@@ -135,7 +135,7 @@ public final class Backups {
                 out.write(chunk);
             }
             return storedLocally(file.finish(
-                    layer + (encrypt ? host.settings().codec().suffix() : ""),
+                    formatSuffix + (encrypt ? host.settings().codec().suffix() : ""),
                     null,
                     null,
                     database.isEmpty() ? host.defaultDatabase() : database,

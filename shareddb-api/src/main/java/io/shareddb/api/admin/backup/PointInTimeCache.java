@@ -13,8 +13,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the most recent read-only instance running for a while, so that the next query or the restore after a preview
- * can reuse it. Thread-safe.
+ * Keeps the most recent read-only instance running for a while, so that the next query, or the restore that follows a
+ * preview, can reuse it. Thread-safe.
  */
 final class PointInTimeCache {
     private static final long IDLE_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(10);

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * A past state of the data, and the means to reconstruct it.
  *
  * @param base the backup to load first; empty if the transaction history starts from an empty database
- * @param replay the transactions to apply after the backup; if both are empty, the state can be reached only by undoing
- *     later transactions
+ * @param replay the transactions to apply after the backup. If {@code base} and {@code replay} are both empty, the
+ *     state can be reached only by undoing later transactions.
  * @param seq the sequence number of the state; empty for an uploaded dump or a backup of another cluster
  */
 public record RestorePoint(Optional<StoredBackup> base, Optional<HistoryRange> replay, OptionalLong seq, Instant time) {

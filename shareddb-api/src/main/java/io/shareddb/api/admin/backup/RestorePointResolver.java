@@ -180,8 +180,8 @@ public final class RestorePointResolver {
     }
 
     /**
-     * Returns whether the transaction history continues without a gap from {@code position}. A follower must pass the
-     * same test before it receives transactions.
+     * Returns whether the transaction history continues without a gap from {@code position}. The same check is applied
+     * to a follower's position before the follower receives transactions.
      */
     private boolean historyContinuesFrom(String position, long seq) throws InterruptedException {
         LogArchive history = host.archive();

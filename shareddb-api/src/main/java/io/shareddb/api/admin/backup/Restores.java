@@ -97,7 +97,7 @@ public final class Restores {
             Optional<RestoreResult> rolledBack =
                     tryRollback(point, selection, job, plan -> plan.apply(job::beginUncancellable));
             if (rolledBack.isPresent()) {
-                return report(point, rolledBack.get(), requestedBy);
+                return recordCompletion(point, rolledBack.get(), requestedBy);
             }
             recover(); // The attempted rollback may have made changes that must be undone.
             RestoreResult result;
@@ -105,7 +105,7 @@ public final class Restores {
                 RestoreEngine.Plan plan = planRestore(point, source, selection, job);
                 result = plan.apply(job::beginUncancellable);
             }
-            return report(point, result, requestedBy);
+            return recordCompletion(point, result, requestedBy);
         } finally {
             restoreLock.unlock();
             cache.evictIdle(0);
@@ -130,7 +130,7 @@ public final class Restores {
     }
 
     /** Records a completed restore as a cluster event, and returns its summary. */
-    private RestoreResponse report(RestorePoint point, RestoreResult result, String requestedBy) {
+    private RestoreResponse recordCompletion(RestorePoint point, RestoreResult result, String requestedBy) {
         monitor.recordEvent(
                 "restore",
                 "warn",
@@ -197,11 +197,11 @@ public final class Restores {
     }
 
     private PreviewResponse savePreview(
-            RestorePoint point, RestorePreview changes, Preview.Builder notes, long startNanos)
+            RestorePoint point, RestorePreview changes, Preview.Builder initialChecks, long startNanos)
             throws InterruptedException {
         double seconds = (System.nanoTime() - startNanos) / 1e9
                 + changes.tables().stream().mapToLong(TableChange::rows).sum() / ROWS_PER_SECOND;
-        Preview checks = checks(changes, notes);
+        Preview checks = completeChecks(changes, initialChecks);
         Long laterTransactions = point.seq().isPresent()
                 ? Long.valueOf(host.archive().committed().seq() - point.seq().getAsLong())
                 : null;
@@ -226,7 +226,7 @@ public final class Restores {
         return previews.stream().filter(preview -> preview.id().equals(id)).findFirst();
     }
 
-    private Preview checks(RestorePreview changes, Preview.Builder checks) throws InterruptedException {
+    private Preview completeChecks(RestorePreview changes, Preview.Builder checks) throws InterruptedException {
         changes.obstacles().forEach(checks::error);
         if (Math.max(changes.tables().size(), changes.definitions().size()) > MAX_LISTED) {
             checks.warn(changes.tables().size() + " tables and "

@@ -81,7 +81,10 @@ public final class CheckParticipant implements AutoCloseable {
         return step == null ? Optional.empty() : Optional.of(current.submit(call.number(), step));
     }
 
-    /** Keeps the current session from blocking clients or a new leader. Call this method several times per second. */
+    /**
+     * Closes the current session if it is no longer valid, and otherwise lets it yield to the statements that it
+     * blocks. Call this method several times per second.
+     */
     void poll() {
         closeIfInvalid();
         Optional.ofNullable(session).ifPresent(CheckSession::yieldToWaiters);

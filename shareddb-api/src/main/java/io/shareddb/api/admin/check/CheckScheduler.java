@@ -72,8 +72,8 @@ public final class CheckScheduler implements AutoCloseable {
     }
 
     /**
-     * Runs the check of recent DDL if it is due. A repair needs a node on which all objects are correct, so it starts a
-     * full check, which alone can find such a node.
+     * Runs the check of recent DDL if it is due, and starts a full check to repair any differences. A repair needs a
+     * node on which all objects are correct, and only a full check can find such a node.
      */
     private void checkDdl(DdlCheck ddlCheck) {
         CheckSchedule currentSchedule = schedule.get();

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** One node's part in one round of a self-check. The steps run on a dedicated worker thread. Thread-safe. */
+/** The state of one node during one round of a self-check. The steps run on a dedicated worker thread. Thread-safe. */
 final class CheckSession implements AutoCloseable {
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(60);
     private static final int POLL_MILLIS = 200;
@@ -107,8 +107,8 @@ final class CheckSession implements AutoCloseable {
     }
 
     /**
-     * Reseeds this node from one of {@code donors}. The call outlasts the session, because the donor restriction must
-     * hold even if the coordinator fails.
+     * Reseeds this node from one of {@code donors}. The call continues even if the session is closed, because the donor
+     * restriction must hold even if the coordinator fails.
      */
     void reseed(Set<String> donors) throws InterruptedException, ExecutionException, TimeoutException {
         engine.restrictDonors().accept(donors);

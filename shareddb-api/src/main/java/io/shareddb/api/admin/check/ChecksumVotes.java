@@ -49,15 +49,16 @@ record ChecksumVotes(Map<String, Fingerprint> votes) {
     }
 
     /**
-     * Returns whether the parts that a consistent read does not cover are unchanged on every node since an earlier
-     * round.
+     * Returns whether this round confirms the difference found in an earlier one. A consistent read does not protect
+     * definitions or non-transactional rows, so these must be unchanged on every node.
      */
     boolean confirms(ChecksumVotes earlier) {
-        Function<Fingerprint, Object> uncovered = vote -> vote.transactional() ? vote.definition() : vote;
+        Function<Fingerprint, Object> unprotectedPart = vote -> vote.transactional() ? vote.definition() : vote;
         return error().isEmpty()
                 && votes.entrySet().stream().allMatch(vote -> {
                     Fingerprint before = earlier.votes.get(vote.getKey());
-                    return before != null && uncovered.apply(before).equals(uncovered.apply(vote.getValue()));
+                    return before != null
+                            && unprotectedPart.apply(before).equals(unprotectedPart.apply(vote.getValue()));
                 });
     }
 

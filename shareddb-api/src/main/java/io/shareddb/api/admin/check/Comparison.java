@@ -131,13 +131,13 @@ final class Comparison {
     }
 
     private String summary() {
-        String gaps = skipped.isEmpty() ? "" : " Not compared: " + formatCount(skipped.size(), "item") + ".";
+        String skippedNote = skipped.isEmpty() ? "" : " Not compared: " + formatCount(skipped.size(), "item") + ".";
         if (differences.isEmpty()) {
             return "No difference at transaction " + scanSeq + ": " + formatCount(nodes.size(), "node") + ", "
-                    + formatCount(tables, "table") + ", " + formatCount(rows, "row") + "." + gaps;
+                    + formatCount(tables, "table") + ", " + formatCount(rows, "row") + "." + skippedNote;
         }
         return "Differences in " + formatCount(differences.size(), "object") + " on "
-                + divergentNodes().stream().map(NodeView::id).collect(Collectors.joining(", ")) + "." + gaps;
+                + divergentNodes().stream().map(NodeView::id).collect(Collectors.joining(", ")) + "." + skippedNote;
     }
 
     private static String formatCount(long number, String noun) {
@@ -252,7 +252,7 @@ final class Comparison {
 
     /**
      * Collects each node's fingerprints of {@code objects}. Definitions are ignored if the engines belong to different
-     * series, because those format equal definitions differently.
+     * series, because each series formats the same definition differently.
      */
     private Map<DatabaseObject, ChecksumVotes> collectVotes(CheckCoordinator coordinator, List<DatabaseObject> objects)
             throws NodeException, InterruptedException {

@@ -41,8 +41,8 @@ final class RowSearch {
         Buckets buckets = Buckets.ALL;
         Map<String, Map<Long, Checksum>> checksums = Map.of();
         boolean more = false;
-        for (long rows = tableRows; buckets.bits() < Long.SIZE; rows = rowsIn(buckets, checksums.values())) {
-            int bits = rows <= MAX_LISTED_KEYS ? Long.SIZE : buckets.bits() + BITS_PER_PASS;
+        for (long rowCount = tableRows; buckets.bits() < Long.SIZE; rowCount = rowsIn(buckets, checksums.values())) {
+            int bits = rowCount <= MAX_LISTED_KEYS ? Long.SIZE : buckets.bits() + BITS_PER_PASS;
             checksums = coordinator.runOnAll(new Step.Checksums(table, buckets, bits), new TypeReference<>() {});
             List<Long> differing = differingKeys(checksums.values());
             more |= differing.size() > MAX_ROWS;
@@ -58,8 +58,8 @@ final class RowSearch {
         return new Result(rows, more);
     }
 
-    private static long rowsIn(Buckets buckets, Collection<Map<Long, Checksum>> nodes) {
-        return nodes.stream()
+    private static long rowsIn(Buckets buckets, Collection<Map<Long, Checksum>> nodeChecksums) {
+        return nodeChecksums.stream()
                 .mapToLong(checksums -> buckets.prefixes().stream()
                         .mapToLong(prefix ->
                                 checksums.getOrDefault(prefix, Checksum.EMPTY).rows())

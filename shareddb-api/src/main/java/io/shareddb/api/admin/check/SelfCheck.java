@@ -118,13 +118,13 @@ public final class SelfCheck {
             throw new ProblemException(Problem.conflict("A self-check is already running."));
         }
         try {
-            Optional<PendingDdlChecks.Batch> covered = pendingDdlChecks().flatMap(PendingDdlChecks::nextBatch);
+            Optional<PendingDdlChecks.Batch> pendingDdl = pendingDdlChecks().flatMap(PendingDdlChecks::nextBatch);
             Comparison comparison =
                     new Comparison(monitor.view(), CheckScope.EVERYTHING, this::newCoordinator, progress);
             CheckReport report = comparison.run(clock);
             publish(TITLE, report);
-            if (covered.isPresent() && report.skipped().isEmpty()) {
-                markChecked(covered.get().seq());
+            if (pendingDdl.isPresent() && report.skipped().isEmpty()) {
+                markChecked(pendingDdl.get().seq());
             }
             if (repair && !report.differences().isEmpty()) {
                 report = repair(comparison, report, progress);
@@ -215,8 +215,8 @@ public final class SelfCheck {
     }
 
     /**
-     * Waits until the named nodes are serving or the timeout expires, because the status of other nodes arrives with a
-     * delay.
+     * Waits until the named nodes are serving or the timeout expires, and returns the latest view. The wait is needed
+     * because the status of other nodes arrives with a delay.
      */
     private ClusterView awaitHealthy(List<String> names) throws InterruptedException {
         long startNanos = System.nanoTime();

@@ -32,7 +32,7 @@ sealed interface Step {
     /** Runs this step on the node's worker thread. The result is sent to the coordinator as JSON. */
     Object run(CheckSession session) throws Exception;
 
-    /** Connects to the engine and returns its series. */
+    /** Connects to the engine and returns its version series. */
     record Connect() implements Step {
         @Override
         public Object run(CheckSession session) throws IOException {
@@ -40,7 +40,7 @@ sealed interface Step {
         }
     }
 
-    /** Pauses replication, and returns a sequence number that the engine has not passed. */
+    /** Pauses replication, and returns an upper bound for the engine's sequence number. */
     record Hold() implements Step {
         @Override
         public Object run(CheckSession session) {

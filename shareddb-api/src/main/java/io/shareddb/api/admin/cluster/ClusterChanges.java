@@ -48,7 +48,7 @@ public final class ClusterChanges {
      * Transfers the leadership, and waits until the new leader accepts writes.
      *
      * @param target the new leader; null to choose the most up-to-date node
-     * @param force whether to abort the work of clients that never pause
+     * @param force whether to abort the transactions that do not finish in time
      */
     public Map<String, String> switchover(@Nullable NodeView target, boolean force, Progress progress)
             throws Exception {
@@ -100,7 +100,7 @@ public final class ClusterChanges {
                         + " s"));
     }
 
-    /** Drains {@code node}, and waits until it has given up any leadership and no longer seeks it. */
+    /** Drains {@code node}, and waits until it has handed over any leadership and reports that it is drained. */
     public Map<String, String> drain(NodeView node, Progress progress) throws Exception {
         progress.cancellable(false);
         progress.phase("Switching over to another node");
@@ -134,6 +134,7 @@ public final class ClusterChanges {
 
     /**
      * Reseeds this node from another node's snapshot, and waits until it is serving again.
+     *
      * @param node this node
      * @throws ProblemException if the node fails or stops before it is serving again
      */

@@ -154,8 +154,8 @@ public final class ClusterMonitor implements AutoCloseable {
             localStats = stats;
             requestReports();
             peers.keySet().retainAll(nodes.peerIds());
-            ClusterView now = view();
-            rates = computeRates(now, stats);
+            ClusterView cluster = view();
+            rates = computeRates(cluster, stats);
             history.add(clock.instant().getEpochSecond(), rates);
             Map<NodeId, LeadershipNote> notes = new HashMap<>();
             peers.forEach((node, peer) -> {
@@ -164,9 +164,9 @@ public final class ClusterMonitor implements AutoCloseable {
                     notes.put(node, note);
                 }
             });
-            detector.detect(now, leadership.lastChange(), notes, operations(), NodeNames.of(state));
+            detector.detect(cluster, leadership.lastChange(), notes, operations(), NodeNames.of(state));
             if (!subscribers.isEmpty()) {
-                publish(statusMessage(now));
+                publish(statusMessage(cluster));
             }
         } catch (RuntimeException e) {
             if (!executor.isShutdown()) { // A poll can fail during shutdown.
@@ -210,17 +210,17 @@ public final class ClusterMonitor implements AutoCloseable {
         return difference;
     }
 
-    private Map<String, Double> computeRates(ClusterView now, NodeStatistics stats) {
+    private Map<String, Double> computeRates(ClusterView cluster, NodeStatistics stats) {
         Map<String, Double> all = new LinkedHashMap<>();
-        long seq = Long.parseLong(now.committedSeq());
+        long seq = Long.parseLong(cluster.committedSeq());
         all.put("writes", previousSeq < 0 ? 0.0 : Double.valueOf(Math.max(0, seq - previousSeq) / pollIntervalSeconds));
-        previousSeq = now.findNode(now.answeredBy())
+        previousSeq = cluster.findNode(cluster.answeredBy())
                         .filter(node -> node.hasState(NodeState.STARTING))
                         .isPresent()
                 ? -1
                 : seq; // A starting node catches up on old commits, which are not new writes.
         double reads = 0;
-        for (NodeView node : now.nodes()) {
+        for (NodeView node : cluster.nodes()) {
             reads += node.readsPerSecond() == null ? 0 : node.readsPerSecond();
             if (node.lagTransactions() != null && node.reachable()) {
                 all.put(node.id(), Double.valueOf(node.lagTransactions()));
@@ -250,14 +250,14 @@ public final class ClusterMonitor implements AutoCloseable {
             return; // The previous request is still pending.
         }
         ReceivedReport before = peers.get(node);
-        Caller cluster = new Caller("cluster", Scope.READ, "", null);
+        Caller caller = new Caller("cluster", Scope.READ, "", null);
         long startNanos = System.nanoTime();
         nodes.send(
                         node,
                         ForwardedRequest.get(
                                 "/v1/nodes/" + node + "/report",
                                 before == null ? Map.of() : Map.of("after", before.lastEventId()),
-                                cluster))
+                                caller))
                 .whenComplete((response, failure) -> {
                     pendingPolls.remove(node);
                     if (response != null && response.status() == 200) {
@@ -399,7 +399,7 @@ public final class ClusterMonitor implements AutoCloseable {
      * @param lastEventId the events after this one are replayed first; null for no replay
      */
     public void subscribe(@Nullable String lastEventId, Consumer<StreamMessage> subscriber) {
-        // Registering inside the replay ensures that no event is published between the two.
+        // Registering inside the replay ensures that no event is published between the replay and the subscription.
         events.read(lastEventId == null ? "" : lastEventId, missed -> {
             subscriber.accept(statusMessage(view()));
             subscribers.addIfAbsent(subscriber);
@@ -433,8 +433,8 @@ public final class ClusterMonitor implements AutoCloseable {
         return clock;
     }
 
-    private StreamMessage statusMessage(ClusterView now) {
-        return StreamMessage.of("status", new Status(clock.instant().toString(), now, rates), null, true);
+    private StreamMessage statusMessage(ClusterView cluster) {
+        return StreamMessage.of("status", new Status(clock.instant().toString(), cluster, rates), null, true);
     }
 
     @Override

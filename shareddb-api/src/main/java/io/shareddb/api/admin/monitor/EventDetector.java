@@ -78,36 +78,37 @@ final class EventDetector {
     }
 
     /**
-     * Compares {@code now} with the previous view and records the resulting events.
+     * Compares {@code cluster} with the previous view and records the resulting events.
      *
      * @param change the last leader change that this node saw
      * @param notes the peers' notes on leader changes, by node
      * @param operations the operations of all nodes
      */
     void detect(
-            ClusterView now,
+            ClusterView cluster,
             Optional<LeadershipWatch.Change> change,
             Map<NodeId, LeadershipNote> notes,
             List<Operation> operations,
             NodeNames names) {
-        NodeView localNode = now.findNode(now.answeredBy()).orElseThrow();
+        NodeView localNode = cluster.findNode(cluster.answeredBy()).orElseThrow();
         if (!started && localNode.serves()) {
             started = true;
-            recordNodeEvent("info", localNode.id(), "started with version " + now.version(), "");
+            recordNodeEvent("info", localNode.id(), "started with version " + cluster.version(), "");
         }
         detectStateChange(localNode);
         detectDiskChange(localNode);
         if (localNode.leads()) {
-            change.ifPresent(lastChange -> detectLeaderChange(localNode, lastChange, now, notes, operations, names));
-            detectPeerChanges(now);
+            change.ifPresent(
+                    lastChange -> detectLeaderChange(localNode, lastChange, cluster, notes, operations, names));
+            detectPeerChanges(cluster);
         } else {
             members = null;
         }
     }
 
-    /** Records an event whose text is the node's name followed by {@code predicate}. */
-    private void recordNodeEvent(String level, String node, String predicate, String detail) {
-        recordEvent("node", level, node, node + " " + predicate, detail);
+    /** Records an event whose text is the node's name followed by {@code text}. */
+    private void recordNodeEvent(String level, String node, String text, String detail) {
+        recordEvent("node", level, node, node + " " + text, detail);
     }
 
     private void detectStateChange(NodeView node) {
@@ -159,14 +160,14 @@ final class EventDetector {
     }
 
     private void detectDiskChange(NodeView localNode) {
-        NodeView.Disk now = localNode.disk();
-        String level = now == null ? null : now.level();
-        if (now == null || level == null || level.equals(diskLevel)) {
+        NodeView.Disk disk = localNode.disk();
+        String level = disk == null ? null : disk.level();
+        if (disk == null || level == null || level.equals(diskLevel)) {
             return;
         }
         String before = diskLevel;
         diskLevel = level;
-        String free = now.freeBytes() / 1_000_000 + " MB are free.";
+        String free = disk.freeBytes() / 1_000_000 + " MB are free.";
         String node = localNode.id();
         String subject = "The disk of " + node;
         switch (DiskLevel.valueOf(level)) {
@@ -185,7 +186,7 @@ final class EventDetector {
     private void detectLeaderChange(
             NodeView localNode,
             LeadershipWatch.Change change,
-            ClusterView now,
+            ClusterView cluster,
             Map<NodeId, LeadershipNote> notes,
             List<Operation> operations,
             NodeNames names) {
@@ -196,7 +197,7 @@ final class EventDetector {
         }
         boolean noteMissing = false;
         List<Vote> votes = new ArrayList<>();
-        for (NodeView node : now.nodes()) {
+        for (NodeView node : cluster.nodes()) {
             LeadershipNote note = node.id().equals(localNode.id())
                     ? change.note()
                     : Optional.ofNullable(notes.get(new NodeId(node.memberId())))
@@ -227,7 +228,7 @@ final class EventDetector {
                 .findFirst();
         String problem = former == null || !change.formerState().isEmpty()
                 ? change.formerState()
-                : now.findNode(former)
+                : cluster.findNode(former)
                         .map(node -> describeProblem(node, change.observedAt()))
                         .orElse("is no longer a member");
         String cause;
@@ -283,12 +284,12 @@ final class EventDetector {
         return former.serves() || former.reason().isEmpty() ? "" : "reports: " + former.reason();
     }
 
-    private void detectPeerChanges(ClusterView now) {
+    private void detectPeerChanges(ClusterView cluster) {
         if (members == null) {
             unreachableNodes = nodesReportedUnreachable();
         }
         Set<String> currentMembers = new HashSet<>();
-        for (NodeView node : now.nodes()) {
+        for (NodeView node : cluster.nodes()) {
             currentMembers.add(node.id());
             boolean unreachable = !node.reachable();
             if (unreachable && node.ageSeconds() > GRACE_PERIOD.toSeconds() && unreachableNodes.add(node.id())) {

@@ -46,8 +46,8 @@ public final class MetricsHistory {
     }
 
     /**
-     * Returns the time of the oldest data point at the resolution for a range of {@code seconds}, in seconds since the
-     * Unix epoch. Returns {@link Long#MAX_VALUE} if there is no data point.
+     * Returns the time of the oldest data point, in seconds since the Unix epoch. Only the resolution that serves a
+     * range of {@code seconds} is considered. Returns {@link Long#MAX_VALUE} if there is no data point.
      */
     public synchronized long oldestSecond(long seconds) {
         Map<Long, Map<String, Double>> points = tier(seconds).points();

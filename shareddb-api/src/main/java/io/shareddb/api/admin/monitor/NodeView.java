@@ -93,7 +93,7 @@ public record NodeView(
             long totalBytes,
             long logBytes,
             @Nullable Long dataBytes) {
-        private static @Nullable Disk of(@Nullable DiskStatus disk, @Nullable NodeStatistics figures) {
+        private static @Nullable Disk of(@Nullable DiskStatus disk, @Nullable NodeStatistics stats) {
             return disk == null
                     ? null
                     : new Disk(
@@ -101,7 +101,7 @@ public record NodeView(
                             disk.freeBytes(),
                             disk.totalBytes(),
                             disk.logBytes(),
-                            figures == null || figures.dataBytes() == 0 ? null : Long.valueOf(figures.dataBytes()));
+                            stats == null || stats.dataBytes() == 0 ? null : Long.valueOf(stats.dataBytes()));
         }
     }
 
@@ -143,8 +143,8 @@ public record NodeView(
 
     /** Builds node views from the cluster-wide data that they share. */
     record Context(NodeNames names, Optional<Members> members, long committedSeq) {
-        NodeView localView(Member member, NodeStatus status, @Nullable NodeStatistics figures) {
-            return reachableView(member, status, 0, new ReportedStats(figures, 0.0));
+        NodeView localView(Member member, NodeStatus status, @Nullable NodeStatistics stats) {
+            return reachableView(member, status, 0, new ReportedStats(stats, 0.0));
         }
 
         NodeView peerView(PeerStatus peer, ReportedStats reported) {
@@ -177,7 +177,7 @@ public record NodeView(
                 double ageSeconds,
                 ReportedStats reported) {
             String host = member.host().indexOf(':') >= 0 ? "[" + member.host() + "]" : member.host();
-            NodeStatistics figures = reported.figures();
+            NodeStatistics stats = reported.figures();
             String seq = status == null ? null : String.valueOf(status.committedSeq());
             return new NodeView(
                     names.of(member),
@@ -199,14 +199,14 @@ public record NodeView(
                     status == null ? null : Double.valueOf(status.lagSeconds()),
                     status == null ? null : Long.valueOf(status.operatorPid()),
                     status == null ? null : status.engine(),
-                    status == null ? null : Disk.of(status.disk(), figures),
+                    status == null ? null : Disk.of(status.disk(), stats),
                     status == null ? null : status.copyPercent(),
                     ageSeconds,
-                    figures == null ? null : Integer.valueOf(figures.clients()),
-                    figures == null ? null : Double.valueOf(figures.readsPerSecond()),
+                    stats == null ? null : Integer.valueOf(stats.clients()),
+                    stats == null ? null : Double.valueOf(stats.readsPerSecond()),
                     reported.roundTripMillis(),
-                    figures == null ? null : figures.startedAt(),
-                    figures == null ? null : figures.version());
+                    stats == null ? null : stats.startedAt(),
+                    stats == null ? null : stats.version());
         }
     }
 

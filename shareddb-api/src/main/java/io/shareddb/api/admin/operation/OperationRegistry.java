@@ -291,8 +291,8 @@ public final class OperationRegistry implements AutoCloseable {
         }
 
         /**
-         * Cancels the task. The interrupt is sent under the lock, so a task that has disabled cancellation is either
-         * already interrupted or never will be.
+         * Cancels the task. The interrupt is sent under the lock, so no interrupt can arrive after the task has
+         * disabled cancellation.
          */
         void cancel() {
             Future<?> taskFuture;

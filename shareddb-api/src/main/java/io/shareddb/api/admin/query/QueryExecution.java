@@ -42,16 +42,17 @@ public final class QueryExecution {
      * @throws SQLException if the database returns an error
      */
     public PendingResult execute() throws SQLException {
-        // One extra row reveals truncation. A second one reveals that the statement has its own LIMIT.
+        // The first extra row shows that the result is truncated. If a second one arrives, the statement may have its
+        // own LIMIT that overrides this one, so it is cancelled.
         long maxRows = request.options().write() || request.limit() == 0 ? 0 : request.limit() + 2L;
         dialect.prepareSession(session.connection(), maxRows);
         PreparedStatement statement =
                 session.connection().prepareStatement(request.statement().sql(), Statement.RETURN_GENERATED_KEYS);
         request.statement().bind(statement);
-        boolean rows = execute(statement);
+        boolean hasResultSet = execute(statement);
         return writer -> {
             try (statement) {
-                if (rows) {
+                if (hasResultSet) {
                     writeRows(statement, writer);
                 } else {
                     writer.begin(List.of());

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class RowEditor {
     private static final String FOR_UPDATE = " FOR UPDATE";
 
-    /** No request can contain a value of this length, so a prefix of this length is enough to detect a difference. */
+    /** Exceeds every value that a request can contain, so comparing a prefix of this length detects any difference. */
     private static final int MAX_COMPARED_LENGTH = 1 << 20;
 
     private final SqlSession session;

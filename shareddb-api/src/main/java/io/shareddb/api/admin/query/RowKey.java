@@ -23,14 +23,14 @@ import java.util.stream.Collectors;
  * @param values the values as text, with binary values in Base64
  */
 public record RowKey(List<Field> columns, List<String> values) {
-    /** The characters that several byte sequences can map to. In {@code sjis}, the backslash is one of them. */
+    /** Matches the characters that can have several encodings. In {@code sjis}, this includes the backslash. */
     private static final Pattern AMBIGUOUS = Pattern.compile("[?\\\\~\\P{ASCII}]");
 
     private static final int MAX_DIGITS = 400;
-    private static final String MINUTES = ":[0-5]\\d(:[0-5]\\d(\\.\\d{1,6})?)?";
+    private static final String MINUTES_AND_SECONDS = ":[0-5]\\d(:[0-5]\\d(\\.\\d{1,6})?)?";
     private static final Pattern DATE =
-            Pattern.compile("\\d{4}-(0\\d|1[0-2])-([0-2]\\d|3[01])([ T]([01]\\d|2[0-3])" + MINUTES + ")?");
-    private static final Pattern TIME = Pattern.compile("-?\\d{1,3}" + MINUTES);
+            Pattern.compile("\\d{4}-(0\\d|1[0-2])-([0-2]\\d|3[01])([ T]([01]\\d|2[0-3])" + MINUTES_AND_SECONDS + ")?");
+    private static final Pattern TIME = Pattern.compile("-?\\d{1,3}" + MINUTES_AND_SECONDS);
 
     /**
      * Parses a key from a URL, in which the values are encoded individually and separated by commas.
@@ -62,21 +62,21 @@ public record RowKey(List<Field> columns, List<String> values) {
     /** Rejects a key whose text also represents a row with different bytes, because it could address the wrong row. */
     void requireExact(Connection connection, TableStructure table) throws SQLException {
         List<String> conditions = new ArrayList<>();
-        List<String> exact = new ArrayList<>();
+        List<String> roundTripConditions = new ArrayList<>();
         for (int i = 0; i < columns.size(); i++) {
             Field column = columns.get(i);
             if (column.sql().mayLoseCharacters()
                     && AMBIGUOUS.matcher(values.get(i)).find()) {
                 conditions.add(column.sql().exactText() + " = ?");
-                exact.add(column.sql().roundTripCondition());
+                roundTripConditions.add(column.sql().roundTripCondition());
             } else {
                 conditions.add(column.sql().displayedValue() + " = ?");
             }
         }
-        if (exact.isEmpty()) {
+        if (roundTripConditions.isEmpty()) {
             return;
         }
-        conditions.add("NOT (" + String.join(" AND ", exact) + ")");
+        conditions.add("NOT (" + String.join(" AND ", roundTripConditions) + ")");
         try (PreparedStatement statement = connection.prepareStatement(
                 "SELECT 1 FROM " + table.sqlName() + " WHERE " + String.join(" AND ", conditions) + " LIMIT 1")) {
             bind(statement, 1);

@@ -96,7 +96,7 @@ public record RowOrder(TableStructure table, List<Field> columns, boolean descen
         int extraIndex = table.columns().size();
         for (Field column : columns) {
             if (column.sql().mayLoseCharacters() && row.get(extraIndex++) == null) {
-                return Optional.empty(); // The text would denote a different position.
+                return Optional.empty(); // The value does not survive conversion to Unicode.
             }
             byte[] value =
                     row.get(isTimestamp(column) ? extraIndex++ : table.columns().indexOf(column));
@@ -130,7 +130,7 @@ public record RowOrder(TableStructure table, List<Field> columns, boolean descen
     }
 
     /**
-     * Returns the condition that selects the rows after the cursor {@code cursor}.
+     * Returns the condition that selects the rows after {@code cursor}.
      *
      * @throws ProblemException if the cursor is not valid for this sort order
      */

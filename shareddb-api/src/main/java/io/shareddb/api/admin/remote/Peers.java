@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Concurrent requests to other nodes. The factory methods send them without blocking, so the caller can compute its own
- * part before it waits. Responses are listed in the order of the nodes. Thread-safe.
+ * Concurrent requests to other nodes. The factory methods send them without blocking, so the caller can do its local
+ * work before it waits. Responses are listed in the order of the nodes. Thread-safe.
  *
  * <pre>{@code
  * Peers peers = Peers.broadcast(nodes, node -> ForwardedRequest.get(path, query, caller)).within(timeout);

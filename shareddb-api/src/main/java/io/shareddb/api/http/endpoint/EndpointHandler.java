@@ -355,8 +355,8 @@ public final class EndpointHandler implements HttpHandler {
     }
 
     /**
-     * Observes each request from an admitted caller, and each request with invalid credentials. Thread-safe; may block
-     * briefly.
+     * Observes each request that passes authentication, and each request with invalid credentials. Thread-safe; may
+     * block briefly.
      */
     @FunctionalInterface
     public interface RequestListener {

@@ -180,7 +180,7 @@ public record Request(
 
     /**
      * Returns a hash of the parameters and the body, which distinguishes requests that use the same idempotency key.
-     * The body is included only if it was set by {@link #withBody}, even if it has already been read.
+     * The body is included only if it was set by {@link #withBody}. Reading the body does not change the hash.
      */
     public String fingerprint() {
         byte[] content = body instanceof BufferedBody buffered ? buffered.content() : new byte[0];

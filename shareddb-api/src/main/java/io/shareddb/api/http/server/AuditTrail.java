@@ -155,8 +155,8 @@ public final class AuditTrail implements RequestListener {
     }
 
     /**
-     * Returns the reason to record. For invalid input and database errors this is only the code, because their details
-     * quote values.
+     * Returns the reason to record. For invalid input and database errors, only the problem code is recorded, because
+     * the details may quote user data.
      */
     private static String reason(Problem problem) {
         return problem.status() == 400 || problem.code().startsWith("ERROR ")

@@ -126,15 +126,15 @@ public final class ManagementServer implements AutoCloseable {
         if (access.openMetrics()) {
             publicPaths.add("/metrics");
         }
-        HttpHandler checked = new SourceCheck(
+        HttpHandler sourceCheck = new SourceCheck(
                 endpoints,
                 publicPaths,
                 access.allowedRemoteClients(),
                 access.tls().isPresent(),
                 crossSite);
         this.server = access.tls()
-                .map(tls -> HttpServer.start(bind, tls, checked))
-                .orElseGet(() -> HttpServer.start(bind, checked));
+                .map(tls -> HttpServer.start(bind, tls, sourceCheck))
+                .orElseGet(() -> HttpServer.start(bind, sourceCheck));
     }
 
     private static Endpoint withGuards(Endpoint endpoint, ObjectNode openApi, ManagementAccess access) {

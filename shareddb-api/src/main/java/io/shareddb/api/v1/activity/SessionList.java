@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 record SessionList(List<SessionView> items, int total, List<String> missing) {
 
     /**
-     * Merges the sessions of all nodes. A statement that a client sent to a follower may be blocked in the leader's
-     * engine by a statement that arrived through another follower.
+     * Merges the sessions of all nodes. A session that a follower holds on the leader is folded into the client session
+     * that it serves, and so is every reference to it as a blocker.
      */
     static SessionList merge(List<NodeSession> all, List<String> missing) {
         Map<String, SessionView> peerSessions = new HashMap<>();

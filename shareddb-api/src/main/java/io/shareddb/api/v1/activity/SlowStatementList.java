@@ -22,8 +22,8 @@ record SlowStatementList(List<SlowStatementView> items, List<String> missing) {
     private static final long MAX_CLOCK_SKEW_MILLIS = 5_000;
 
     /**
-     * Merges the reports of all nodes and keeps the slowest statements. For a forwarded statement, only the leader that
-     * executed it may know why it was slow.
+     * Merges the reports of all nodes and keeps the slowest statements. For a forwarded statement, the reason for the
+     * delay may be known only to the leader that executed it.
      */
     static SlowStatementList merge(List<NodeSlowStatement> all, List<String> missing) {
         Map<String, List<NodeSlowStatement>> peerReports = new HashMap<>();

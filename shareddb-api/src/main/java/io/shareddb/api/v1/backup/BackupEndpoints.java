@@ -81,22 +81,26 @@ public final class BackupEndpoints implements EndpointGroup {
     public List<Endpoint> endpoints() {
         PeerBackupHandlers peer = new PeerBackupHandlers(catalog.directory());
         return List.of(
-                Endpoint.get(BACKUPS_PATH, Scope.READ, dispatch(peer::list, this::list)),
+                Endpoint.get(BACKUPS_PATH, Scope.READ, localOrCluster(peer::list, this::list)),
                 Endpoint.post(BACKUPS_PATH, Scope.OPERATE, this::create),
                 Endpoint.of("PUT", BACKUPS_PATH + "/schedule", Scope.ADMIN, this::updateSchedule)
                         .routedTo(Routing.LEADER),
                 Endpoint.post(BACKUPS_PATH + "/upload", Scope.ADMIN, (Endpoint.UploadHandler) this::upload),
-                Endpoint.get(BACKUP_PATH, Scope.ADMIN, translateStoreErrors(dispatch(peer::manifest, this::manifest))),
-                Endpoint.delete(BACKUP_PATH, Scope.ADMIN, translateStoreErrors(dispatch(peer::delete, this::delete))),
                 Endpoint.get(
-                        BACKUP_PATH + "/file", Scope.ADMIN, translateStoreErrors(dispatch(peer::read, this::download))),
+                        BACKUP_PATH, Scope.ADMIN, translateStoreErrors(localOrCluster(peer::manifest, this::manifest))),
+                Endpoint.delete(
+                        BACKUP_PATH, Scope.ADMIN, translateStoreErrors(localOrCluster(peer::delete, this::delete))),
+                Endpoint.get(
+                        BACKUP_PATH + "/file",
+                        Scope.ADMIN,
+                        translateStoreErrors(localOrCluster(peer::read, this::download))),
                 Endpoint.post(BACKUP_PATH + "/verify", Scope.OPERATE, this::verify));
     }
 
     /**
      * Returns a handler that passes requests for this node's directory to {@code local}, and others to {@code cluster}.
      */
-    private static Endpoint.Handler dispatch(Endpoint.Handler local, Endpoint.Handler cluster) {
+    private static Endpoint.Handler localOrCluster(Endpoint.Handler local, Endpoint.Handler cluster) {
         return request -> (request.flag(ForwardedRequest.LOCAL_ONLY) ? local : cluster).handle(request);
     }
 
@@ -185,10 +189,10 @@ public final class BackupEndpoints implements EndpointGroup {
                 .run(Optional.empty(), job -> feature.backups().receive(backupRequest, database, request.body(), job));
         try {
             Request canonical = request.withBody(Json.toBytes(received.backup().bytes()));
-            Optional<Response> repeated = operations.findRetried(canonical, "upload", null);
-            if (repeated.isPresent()) {
+            Optional<Response> retried = operations.findRetried(canonical, "upload", null);
+            if (retried.isPresent()) {
                 received.delete();
-                return repeated.get();
+                return retried.get();
             }
             return operations.start(
                     canonical,
@@ -198,7 +202,7 @@ public final class BackupEndpoints implements EndpointGroup {
                     feature.jobs()
                             .task(job -> feature.backups().accept(received, job).view()));
         } catch (ProblemException e) {
-            received.delete(); // No operation would verify the file, and retention would never delete it.
+            received.delete(); // Otherwise the file would stay forever without being verified.
             throw e;
         }
     }

@@ -66,15 +66,15 @@ public record RestoreEndpoints(BackupFeature feature, OperationEndpoints operati
         return restore(request, point, request.json().path("only"));
     }
 
-    private Response restore(Request request, RestorePoint point, JsonNode names) throws InterruptedException {
+    private Response restore(Request request, RestorePoint point, JsonNode onlyField) throws InterruptedException {
 
-        List<String> only = names.valueStream().map(JsonNode::asText).toList();
+        List<String> selection = onlyField.valueStream().map(JsonNode::asText).toList();
 
         if (request.dryRun()) {
-            return preview(request, point, only);
+            return preview(request, point, selection);
         }
         String user = request.caller().name();
-        Task task = feature.jobs().task(job -> feature.restores().restore(point, only, user, job));
+        Task task = feature.jobs().task(job -> feature.restores().restore(point, selection, user, job));
         return operations.startOnce(request, "restore", "Restore " + point.label(), task);
     }
 
@@ -82,7 +82,7 @@ public record RestoreEndpoints(BackupFeature feature, OperationEndpoints operati
      * Runs a preview as an operation. Returns the preview if it finishes in time, and otherwise the running operation.
      * The operation's result omits row values, because every caller can read operations.
      */
-    private Response preview(Request request, RestorePoint point, List<String> only) throws InterruptedException {
+    private Response preview(Request request, RestorePoint point, List<String> selection) throws InterruptedException {
         CompletableFuture<Response> response = new CompletableFuture<>();
         Request withoutIdempotencyKey =
                 new Request(request.caller(), Map.of(), Map.of(), InputStream.nullInputStream());
@@ -91,7 +91,7 @@ public record RestoreEndpoints(BackupFeature feature, OperationEndpoints operati
                     try {
                         Restores.PreviewResponse preview = feature.jobs()
                                 .run(Optional.of(progress), job -> feature.restores()
-                                        .preview(point, only, job));
+                                        .preview(point, selection, job));
                         response.complete(Response.json(preview));
                         return preview.withoutExamples();
                     } catch (RuntimeException | InterruptedException e) {

@@ -150,9 +150,9 @@ public final class ClusterEndpoints implements EndpointGroup {
     private Response remove(Request request) {
         // An earlier attempt of this request may have removed the node.
         if (monitor.findNode(request.path("node")).isEmpty() && !request.dryRun()) {
-            Optional<Response> repeated = operations.findRetried(request, "remove", request.path("node"));
-            if (repeated.isPresent()) {
-                return repeated.get();
+            Optional<Response> retried = operations.findRetried(request, "remove", request.path("node"));
+            if (retried.isPresent()) {
+                return retried.get();
             }
         }
         NodeView node = node(request);

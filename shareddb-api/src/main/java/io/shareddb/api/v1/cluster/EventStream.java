@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Streams cluster events to clients as server-sent events. Thread-safe and non-blocking, with no thread per client.
  *
- * <p>A slow client skips state messages, because each one is superseded by the next. A client is disconnected if too
+ * <p>A slow client skips status messages, because each one is superseded by the next. A client is disconnected if too
  * many of its messages are pending or if it stops reading for too long. It can then reconnect with the id of the last
  * event it received.
  */

@@ -216,9 +216,8 @@ public final class DataEndpoints implements EndpointGroup {
 
     private Response query(Request request) throws IOException {
         checkTokenAccess(request, false, "a statement");
-        String accepted =
-                // Media types listed after JSON are ignored, because the first one wins.
-                request.accept().toLowerCase(Locale.ROOT).replaceFirst("application/json.*", "");
+        // Media types listed after JSON are ignored, because the first one wins.
+        String accepted = request.accept().toLowerCase(Locale.ROOT).replaceFirst("application/json.*", "");
         if (accepted.contains("application/x-ndjson")) {
             return stream(request, "application/x-ndjson", out -> new JsonResultWriter(out, true, Long.MAX_VALUE));
         }

@@ -253,7 +253,7 @@ public final class HistoryEndpoints implements EndpointGroup {
     }
 
     private Response undo(Request request) throws InterruptedException {
-        Undo available = undo.orElseThrow(() -> new ProblemException(Problem.notSupported("undo")));
+        Undo supportedUndo = undo.orElseThrow(() -> new ProblemException(Problem.notSupported("undo")));
         TransactionRecord transaction = find(history(), parseSeq(request.path("seq")));
         String requested = request.json().path("onConflict").asText("refuse");
         OnConflict onConflict = OnConflict.of(requested)
@@ -261,7 +261,7 @@ public final class HistoryEndpoints implements EndpointGroup {
                         Problem.badRequest("onConflict: " + requested + " (expected: refuse, keep or overwrite)")));
         try (SqlSession catalog = connections.open(Caller.CLUSTER, UNDO_OPTIONS);
                 SqlSession session = connections.openForReplay(request.caller(), UNDO_OPTIONS)) {
-            return Response.json(available.run(new Undo.Request(
+            return Response.json(supportedUndo.run(new Undo.Request(
                     transaction,
                     history().formatOf(transaction),
                     onConflict,

@@ -92,8 +92,8 @@ public final class LoginEndpoints implements EndpointGroup {
     }
 
     /**
-     * Returns whether the client uses HTTPS, directly or through a proxy that terminates TLS. A forged header only
-     * restricts the sender's own cookie.
+     * Returns whether the client uses HTTPS, directly or through a proxy that terminates TLS. Forging the proxy's
+     * header is harmless, because it only marks the sender's own cookie as secure.
      */
     private static boolean isHttps(HttpServerExchange exchange) {
         return exchange.isSecure()

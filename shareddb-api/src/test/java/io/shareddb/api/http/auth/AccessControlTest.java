@@ -160,8 +160,8 @@ class AccessControlTest {
     }
 
     private void recordRequest(
-            Caller caller, String client, Endpoint endpoint, String request, byte[] body, @Nullable Problem refusal) {
-        recordedRequests.add(caller.name() + " " + request + " " + (refusal == null ? "done" : refusal.code()));
+            Caller caller, String client, Endpoint endpoint, String request, byte[] body, @Nullable Problem problem) {
+        recordedRequests.add(caller.name() + " " + request + " " + (problem == null ? "done" : problem.code()));
     }
 
     private Scope checkLogin(Caller.Login login, InetAddress client) {

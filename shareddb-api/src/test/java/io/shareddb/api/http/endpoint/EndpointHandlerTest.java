@@ -47,7 +47,7 @@ class EndpointHandlerTest {
                 List.of(count),
                 exchange -> new Caller("", Scope.NONE, "127.0.0.1", null),
                 new SingleNode(),
-                (caller, client, endpoint, request, body, refusal) -> {},
+                (caller, client, endpoint, request, body, problem) -> {},
                 exchange -> exchange.setStatusCode(404),
                 bodyTimeout);
         server = HttpServer.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), handler);
@@ -163,7 +163,7 @@ class EndpointHandlerTest {
 
         @Override
         public CompletionStage<ForwardedResponse> send(NodeId node, ForwardedRequest request) {
-            return CompletableFuture.failedFuture(new IllegalStateException("alone"));
+            return CompletableFuture.failedFuture(new IllegalStateException("there is no other node"));
         }
     }
 }

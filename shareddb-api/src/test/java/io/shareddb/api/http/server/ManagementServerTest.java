@@ -84,13 +84,13 @@ class ManagementServerTest {
             null);
     private ManagementServer server;
     private ClusterEndpointsFixture cluster;
-    private URLClassLoader pages;
+    private URLClassLoader uiClassLoader;
 
     @BeforeEach
     void start() throws Exception {
         Path folder = Files.createDirectories(classes.resolve("META-INF/resources/shareddb-ui"));
         Files.writeString(folder.resolve("index.html"), "<title>Shared DB</title>");
-        pages = new URLClassLoader(new URL[] {classes.toUri().toURL()}, null);
+        uiClassLoader = new URLClassLoader(new URL[] {classes.toUri().toURL()}, null);
         Histogram histogram = new Histogram(3);
         histogram.recordValue(100);
         histogram.recordValue(300);
@@ -101,7 +101,7 @@ class ManagementServerTest {
                 new Service(),
                 () -> Map.of("quorum", histogram),
                 () -> "shareddb_epoch 3\n",
-                pages,
+                uiClassLoader,
                 new SingleNodeRequests(A),
                 cluster.groups());
     }
@@ -110,11 +110,11 @@ class ManagementServerTest {
     void stop() throws Exception {
         server.close();
         cluster.close();
-        pages.close();
+        uiClassLoader.close();
     }
 
     @Test
-    void featuresThatTheEngineLacksAnswerNotSupported(@TempDir Path directory) throws Exception {
+    void unsupportedFeaturesReturn501(@TempDir Path directory) throws Exception {
         NodeRequests nodes = new SingleNodeRequests(A);
         Map<String, String> bodies = Map.of(
                 "/v1/backups", "{\"node\": \"node1\"}",
@@ -128,7 +128,7 @@ class ManagementServerTest {
                     new Service(),
                     Map::of,
                     () -> "",
-                    pages,
+                    uiClassLoader,
                     nodes,
                     features.groups());
             JsonNode paths = OpenApiDocument.of(features.groups()).path("paths");
@@ -332,7 +332,7 @@ class ManagementServerTest {
                 new Service(),
                 () -> Map.of(),
                 () -> "",
-                pages,
+                uiClassLoader,
                 new SingleNodeRequests(A),
                 cluster.groups())) {
             String base = "http://" + externalAddress.orElseThrow().getHostAddress() + ":"

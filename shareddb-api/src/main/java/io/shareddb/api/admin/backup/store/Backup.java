@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * The manifest of a backup or of an uploaded dump.
  *
  * @param at the time of the backed-up state or of the upload, in ISO 8601 format and UTC
- * @param seq the last transaction in the backup; null for an uploaded dump, like {@code source}
+ * @param seq the last transaction in the backup; null for an uploaded dump
+ * @param source the cluster and the engine that were backed up; null for an uploaded dump
  * @param database the default database for statements before the first {@code USE}; may be empty
  * @param sha256 the file's hash, in hexadecimal
  * @param node the node that wrote the backup

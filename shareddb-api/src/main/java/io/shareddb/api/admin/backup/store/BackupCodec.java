@@ -117,10 +117,10 @@ public final class BackupCodec {
 
     /**
      * Returns a stream of the dump in {@code file}. Corruption may be detected only at the end of the stream, so
-     * callers must not trust the data before they reach it.
+     * callers must not trust the data until they have read all of it.
      *
-     * @throws DumpException if the file is corrupt, also from later reads; a wrong key causes a plain
-     *     {@link IOException}, because the file is not at fault
+     * @throws DumpException if the file is corrupt. Reads from the stream can throw it too. A wrong key causes a plain
+     *     {@link IOException}, because the file is not at fault.
      */
     public InputStream decode(InputStream file) throws IOException {
         try {

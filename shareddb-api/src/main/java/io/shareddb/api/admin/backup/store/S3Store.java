@@ -27,7 +27,7 @@ public final class S3Store implements BackupStore {
     private static final int MIN_PART_BYTES = 5 << 20;
     private static final int MAX_PARTS = 10_000;
 
-    /** An upload holds two copies of a part in memory. */
+    /** Limits an upload, which holds two copies of a part in memory, to a quarter of the heap. */
     private static final long MAX_PART_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
     private final Bucket bucket;
@@ -75,12 +75,12 @@ public final class S3Store implements BackupStore {
             throw new IOException(
                     "uploading a file of this size to S3 requires a heap of " + ((partBytes * 8) >> 20) + " MB");
         }
-        String upload = call(() -> object(backup.file())
+        String uploadId = call(() -> object(backup.file())
                 .query("uploads")
                 .method(HttpMethod.POST)
                 .responseAsXml()
                 .content("UploadId"));
-        Supplier<Request> request = () -> object(backup.file()).query("uploadId", upload);
+        Supplier<Request> request = () -> object(backup.file()).query("uploadId", uploadId);
         try (InputStream in = Files.newInputStream(file)) {
             StringBuilder parts = new StringBuilder("<CompleteMultipartUpload>");
             for (long offset = 0; offset < backup.bytes(); offset += partBytes) {

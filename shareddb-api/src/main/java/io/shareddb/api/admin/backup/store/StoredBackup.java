@@ -51,20 +51,20 @@ public record StoredBackup(Backup backup, List<BackupStore> stores) {
     public InputStream open(long from, long to, LongConsumer progress) {
         return new BulkInputStream() {
             private ByteBuffer chunk = ByteBuffer.allocate(0);
-            private long at = from;
+            private long position = from;
 
             @Override
             protected int readBulk(byte[] buffer, int offset, int length) throws IOException {
-                if (at >= to) {
+                if (position >= to) {
                     return -1;
                 }
                 if (!chunk.hasRemaining()) {
-                    chunk = tryEachStore(store -> readChunk(store, at));
-                    progress.accept(at);
+                    chunk = tryEachStore(store -> readChunk(store, position));
+                    progress.accept(position);
                 }
-                int bytesRead = (int) Math.min(to - at, Math.min(length, chunk.remaining()));
+                int bytesRead = (int) Math.min(to - position, Math.min(length, chunk.remaining()));
                 chunk.get(buffer, offset, bytesRead);
-                at += bytesRead;
+                position += bytesRead;
                 return bytesRead;
             }
         };

@@ -10,7 +10,7 @@ class BackupTest {
     private static final String ID = "b-20261201-100000-00ff";
 
     @Test
-    void fileMayHaveTheFormatOfAnyFamily() {
+    void fileSuffixOfAnyEngineFamilyIsAccepted() {
         for (String suffix : List.of(".sql", ".sql.gz.gpg", ".tar.gz", ".archive.gpg")) {
             assertThat(withFile(ID + suffix).file()).endsWith(suffix);
         }
