@@ -78,7 +78,7 @@ final class InitialData implements AutoCloseable {
         }
         member.role().addListener(view -> {
             if (view.writable()
-                    && member.beganEmpty()
+                    && member.startedEmpty()
                     && member.archive().committed().seq() == 0
                     && state.compareAndSet(State.WAITING, State.RUNNING)) {
                 executor.execute(this::load);
@@ -94,7 +94,7 @@ final class InitialData implements AutoCloseable {
         boolean serving = status.state() == NodeState.FOLLOWING || status.state() == NodeState.LEADING;
         if (state.get() == State.WAITING
                 && serving
-                && (status.appliedSeq() > 0 || !member.beganEmpty())
+                && (status.appliedSeq() > 0 || !member.startedEmpty())
                 && (scripts.isEmpty() || !hasMarker())) {
             state.compareAndSet(State.WAITING, State.DONE);
         }

@@ -13,8 +13,8 @@ import java.sql.SQLException;
 
 /**
  * The management API's client of the node's own proxy. Privileges, routing, consistency and statement rules apply to it
- * as they do to any client, and it needs no engine on this node. Each instance has its own limit on sessions. A
- * protocol without SQL keeps the default methods, which fail with status 501. Thread-safe.
+ * as they do to any client, and it needs no engine on this node. Each instance has its own session limit. An
+ * implementation for a protocol without SQL keeps the default methods, which fail with status 501. Thread-safe.
  */
 public interface AdminClient extends SqlConnections, AutoCloseable {
     /** Provides the names of this node and the leader. Thread-safe and non-blocking. */
@@ -42,7 +42,9 @@ public interface AdminClient extends SqlConnections, AutoCloseable {
         throw new ProblemException(Problem.notSupported("SQL"));
     }
 
-    /** Opens a session on another server on this machine. Such a server cannot report the origin of its results. */
+    /**
+     * Opens a session on another server on this machine. {@link SqlSession#origin} is not supported in such a session.
+     */
     default SqlSession open(InetSocketAddress server, Caller caller, Options options) throws SQLException {
         throw new ProblemException(Problem.notSupported("SQL"));
     }

@@ -15,8 +15,9 @@ public interface CommitGate {
     CompletionStage<Boolean> whenCommitted(TransactionId gtid);
 
     /**
-     * Returns the epoch that has decided the pending transactions of older epochs. If {@link #isCommitted} returns
-     * false after this call for a transaction of an older epoch, that transaction will never be in the history.
+     * Returns the latest epoch for which the outcome of all transactions from older epochs is final. If {@link
+     * #isCommitted} returns false after this call for a transaction of an older epoch, that transaction will never be
+     * in the history.
      */
     long decidingEpoch();
 }

@@ -18,7 +18,8 @@ public interface CommittedHistory {
     EnginePosition position();
 
     /**
-     * Returns the last transaction that this node's engine is known to have applied. The engine may already be further.
+     * Returns the last transaction that this node's engine is known to have applied. The engine may already be further
+     * ahead.
      */
     long appliedSeq();
 

@@ -7,7 +7,7 @@ import java.util.TreeSet;
 
 /** Assigns each member of a cluster a small number that becomes part of its session ids. Stateless. */
 public final class NodeNumber {
-    /** The width of a node number. */
+    /** The width of a node number in bits. */
     public static final int BITS = 8;
 
     private static final int COUNT = 1 << BITS;
@@ -32,6 +32,6 @@ public final class NodeNumber {
             }
             taken.set(number);
         }
-        throw new IllegalStateException("own id is among the members");
+        throw new IllegalStateException("node " + nodeId + " is missing from the sorted members");
     }
 }

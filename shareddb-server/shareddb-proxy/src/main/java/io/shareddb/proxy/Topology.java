@@ -57,7 +57,7 @@ public interface Topology {
     }
 
     /**
-     * Replicates the global variables that a client has set on this node's engine, which is the leader's.
+     * Replicates the global variables that a client has set on this node's engine. Leader only.
      *
      * @return a stage that completes when a quorum has stored the variables
      */
@@ -75,8 +75,8 @@ public interface Topology {
     }
 
     /**
-     * Returns how long no leader has been known, if that is long enough to reject reads that do not accept stale data;
-     * otherwise empty.
+     * Returns how long this node has been without a leader, if it must now reject reads that do not accept stale data.
+     * Returns empty while it may serve all reads.
      */
     Optional<Duration> readRefusalDuration();
 

@@ -31,7 +31,7 @@ public enum Depth {
      * Returns the number of rounds for a test that does more only under {@code -Psoak}. See {@link #rounds(String, int,
      * int, int)}.
      */
-    public static int rounds(String property, int usual, int whenSoak) {
-        return rounds(property, usual, usual, whenSoak);
+    public static int rounds(String property, int defaultRounds, int whenSoak) {
+        return rounds(property, defaultRounds, defaultRounds, whenSoak);
     }
 }

@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Fails a test during which a node logs an error or a stack trace that no {@link ExpectedLog} permits. The check reads
- * the log of this JVM, to which a test cluster copies such entries from nodes in other processes. It is active where
- * {@code shareddb.test.checkLogs} is set, because unit tests provoke errors as a matter of course.
+ * the log of this JVM, to which a test cluster copies such entries from nodes in other processes. The check is active
+ * only if {@code shareddb.test.checkLogs} is set, because unit tests routinely provoke errors.
  */
 public final class LogCheck implements BeforeAllCallback, AfterEachCallback, AfterAllCallback {
     static final String ENABLED = "shareddb.test.checkLogs";

@@ -2,7 +2,7 @@ package io.shareddb.testing;
 
 import java.security.SecureRandom;
 
-/** Chooses the seed of a random test. Every tier but {@code -Psoak} is repeatable. Thread-safe. */
+/** Chooses the seed of a random test. The seed is fixed in every tier except {@code -Psoak}. Thread-safe. */
 public final class Seed {
     private static final String PROPERTY = "shareddb.test.seed";
 

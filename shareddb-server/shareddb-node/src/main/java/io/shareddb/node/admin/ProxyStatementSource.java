@@ -94,7 +94,7 @@ public record ProxyStatementSource(String node, StatementStatistics statistics, 
 
     private NodeSlowStatement toView(SlowStatement slow) {
         SlowReason reason = SlowReason.of(slow);
-        double millis = slow.execution().micros() / 1_000.0;
+        double millis = slow.sample().micros() / 1_000.0;
         SlowStatementView view = new SlowStatementView(
                 Instant.ofEpochMilli(slow.atMillis()).toString(),
                 millis,
@@ -103,9 +103,9 @@ public record ProxyStatementSource(String node, StatementStatistics statistics, 
                 slow.database(),
                 rights.sessions().redact(slow.text()),
                 slow.waits().rowsRead(),
-                slow.execution().rowsSent(),
-                slow.execution().rowsChanged(),
-                slow.execution().failed(),
+                slow.sample().rowsSent(),
+                slow.sample().rowsChanged(),
+                slow.sample().failed(),
                 reason.text());
         return new NodeSlowStatement(
                 view,
@@ -128,7 +128,7 @@ public record ProxyStatementSource(String node, StatementStatistics statistics, 
 
         static SlowReason of(SlowStatement slow) {
             Waits waits = slow.waits();
-            double thresholdMicros = slow.execution().micros() * SIGNIFICANT_FRACTION;
+            double thresholdMicros = slow.sample().micros() * SIGNIFICANT_FRACTION;
             if (waits.lock() > thresholdMicros && waits.lock() >= waits.majority()) {
                 String holder = waits.blocker() == null ? "" : " held by " + waits.blocker();
                 return of("Waited %s for a lock" + holder.replace("%", "%%"), waits.lock());
@@ -137,12 +137,12 @@ public record ProxyStatementSource(String node, StatementStatistics statistics, 
                 return of("Waited %s for a quorum to store the commit", waits.majority());
             }
             if (waits.node() > thresholdMicros) {
-                String format = slow.execution().leader()
+                String format = slow.sample().leader()
                         ? "Waited %s for a connection to the leader"
                         : "Waited %s for this node to catch up";
                 return of(format, waits.node());
             }
-            if (slow.execution().fullScan() && (waits.rowsRead() == null || waits.rowsRead() >= MANY_ROWS)) {
+            if (slow.sample().fullScan() && (waits.rowsRead() == null || waits.rowsRead() >= MANY_ROWS)) {
                 return new SlowReason(
                         "No suitable index: the engine scanned whole tables"
                                 + (waits.rowsRead() == null
@@ -150,18 +150,16 @@ public record ProxyStatementSource(String node, StatementStatistics statistics, 
                                         : String.format(Locale.ROOT, ", %,d rows", waits.rowsRead())),
                         0);
             }
-            if (slow.execution().rowsChanged() >= MANY_ROWS) {
+            if (slow.sample().rowsChanged() >= MANY_ROWS) {
                 return new SlowReason(
                         String.format(
-                                Locale.ROOT,
-                                "Changed %,d rows",
-                                slow.execution().rowsChanged()),
+                                Locale.ROOT, "Changed %,d rows", slow.sample().rowsChanged()),
                         0);
             }
-            if (slow.execution().rowsSent() >= MANY_ROWS) {
+            if (slow.sample().rowsSent() >= MANY_ROWS) {
                 return new SlowReason(
                         String.format(
-                                Locale.ROOT, "Sent %,d rows", slow.execution().rowsSent()),
+                                Locale.ROOT, "Sent %,d rows", slow.sample().rowsSent()),
                         0);
             }
             return new SlowReason(null, 0);

@@ -49,7 +49,7 @@ record NodeBackups(ManagementApi.Node node, AdminClient connections) implements 
 
     @Override
     public boolean startedEmpty() {
-        return node.member().get().filter(ClusterMember::beganEmpty).isPresent();
+        return node.member().get().filter(ClusterMember::startedEmpty).isPresent();
     }
 
     @Override

@@ -24,8 +24,8 @@ final class SecretRotation implements AutoCloseable {
     private static final int POLL_SECONDS = 5;
 
     /**
-     * The number of polls after which a follower assumes that a leader has published the event, so that it does not
-     * publish it again.
+     * The number of polls after which a follower assumes that a leader has published the event, so that the follower
+     * does not repeat the event if it becomes the leader.
      */
     private static final int FOLLOWER_POLLS = 12;
 
@@ -59,7 +59,10 @@ final class SecretRotation implements AutoCloseable {
         this.cluster = cluster;
     }
 
-    /** Polls in the background if the node has two secrets. A node's only or first secret is the one in effect. */
+    /**
+     * Polls in the background if the node has two secrets. The current secret is recorded as being in effect if it is
+     * the only secret, or if no fingerprint is stored yet.
+     */
     void start(boolean hasTwoSecrets) {
         if (hasTwoSecrets ? store.read(DOCUMENT_NAME).isEmpty() : !isInEffect()) {
             store.write(DOCUMENT_NAME, document);

@@ -98,10 +98,10 @@ public final class ClusterMember implements AutoCloseable {
 
     private static final int HEARTBEATS_PER_TIMEOUT = 5;
 
-    /** The log deletes whole segments, so the retention size must hold several. */
+    /** The log deletes only whole segments, so the retention size must hold at least this many. */
     private static final int MIN_SEGMENTS = 8;
 
-    /** The retention size in bytes below which segments are smaller and markers more frequent. */
+    /** Below this retention size, the log uses smaller segments and takes snapshots more often. */
     private static final long SMALL_RETENTION_BYTES = 1_000_000_000;
 
     private static final Duration STEP_DOWN_INTERVAL = Duration.ofSeconds(10);
@@ -126,7 +126,7 @@ public final class ClusterMember implements AutoCloseable {
     private final LogReplacement replacement;
     private long lastStepDownNanos = System.nanoTime() - STEP_DOWN_INTERVAL.toNanos(); // Confined to the poll thread.
     private final NodeId localId;
-    private final boolean beganEmpty;
+    private final boolean startedEmpty;
     private final RetiredLog retiredLog;
     private final Consumer<Throwable> onFailure;
     private final StaleReadPolicy staleReadPolicy;
@@ -143,8 +143,8 @@ public final class ClusterMember implements AutoCloseable {
      * Assembles the components. Nothing runs until {@link #start} is called.
      *
      * @param engine the engine, which is closed with this member; empty for a witness
-     * @param opened receives each component that holds resources; the caller closes it if this constructor fails, and
-     *     discards it otherwise
+     * @param opened receives each component that holds resources; the caller closes {@code opened} if this constructor
+     *     fails, and discards it otherwise
      * @param clients the client sessions that use this engine
      * @param onFailure receives the cause if the log fails permanently; called on any thread, and must not block
      */
@@ -167,7 +167,7 @@ public final class ClusterMember implements AutoCloseable {
         NodeId id = self.id();
         this.localId = id;
         this.engine = engine;
-        this.beganEmpty = membership.adopted() == null;
+        this.startedEmpty = membership.adopted() == null;
         this.onFailure = onFailure;
         NodeLayout layout = new NodeLayout(config.dataDirectory());
         logLock = new FileIdentity(layout.log().resolve("lock"));
@@ -310,8 +310,8 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     /**
-     * Starts the log. A corrupt log is replaced, because lost or damaged data does not recover. Any other failure leads
-     * to a restart, because the disk may recover.
+     * Starts the log. A corrupt log is replaced, because a restart cannot repair it. Any other failure restarts the
+     * node, because the disk error may be transient.
      */
     private void startLog(RaftReplicatedLog opened, LocalNode local) {
         try {
@@ -463,8 +463,9 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     /**
-     * Stores the current and future voters on an external engine. Operators that lose their data directories rely on
-     * this list to rule out a cluster that runs elsewhere, so a leader promotes only the nodes that its engine lists.
+     * Stores the current and future voters on an external engine. An operator that has lost its data directory uses
+     * this list to check that the cluster is not still running elsewhere. A leader therefore promotes only the nodes
+     * that its engine lists.
      *
      * @return a predicate for the nodes that this node may promote
      */
@@ -500,13 +501,13 @@ public final class ClusterMember implements AutoCloseable {
 
     /**
      * Transfers the leadership, so that the cluster can continue without this node, for example when its disk is nearly
-     * full. Attempts are rate-limited, because there may be no eligible successor. Running client work is aborted,
-     * because it may include commits for which the engine is waiting for disk space.
+     * full. Attempts are rate-limited, because there may be no eligible successor. Running statements are aborted,
+     * because their commits may be blocked by the full disk.
      */
     private void stepDown() {
-        long current = System.nanoTime();
-        if (role.view().writable() && current - lastStepDownNanos > STEP_DOWN_INTERVAL.toNanos()) {
-            lastStepDownNanos = current;
+        long now = System.nanoTime();
+        if (role.view().writable() && now - lastStepDownNanos > STEP_DOWN_INTERVAL.toNanos()) {
+            lastStepDownNanos = now;
             role.transferLeadership(Optional.empty(), true)
                     .whenComplete(
                             (leader, failure) -> logger.debug("{} tried to step down: failure={}", localId, failure));
@@ -529,7 +530,7 @@ public final class ClusterMember implements AutoCloseable {
                 .toList();
     }
 
-    /** Returns the engine as the self-check uses it, or empty on a witness or if the family has no self-check. */
+    /** Returns the self-check's view of the engine, or empty on a witness or if the family has no self-check. */
     public Optional<CheckedEngine> checkedEngine() {
         return capabilities()
                 .checksummer()
@@ -611,8 +612,9 @@ public final class ClusterMember implements AutoCloseable {
         return poller.statuses();
     }
 
-    public boolean beganEmpty() {
-        return beganEmpty;
+    /** Returns whether the cluster was formed without adopting the data of an existing engine. */
+    public boolean startedEmpty() {
+        return startedEmpty;
     }
 
     public NodeId localId() {

@@ -21,8 +21,8 @@ public record RetiredLog(NodeLayout layout) {
     /**
      * Moves the log and indexes aside so that the node can rejoin under a new id.
      *
-     * <p>The call can be repeated. Any files in the original location then belong to an unfinished attempt to rejoin,
-     * and are deleted.
+     * <p>This method is safe to retry. On a retry, any files in the original location belong to an unfinished attempt
+     * to rejoin, and are deleted.
      */
     public void moveAside(LocalNode.FormerIdentity former) throws IOException {
         Path retiredDirectory = layout.retiredLog().resolve(former.id().value());

@@ -22,7 +22,7 @@ final class CurrentKeyManager extends X509ExtendedKeyManager {
     /**
      * Creates a key manager with an initial certificate.
      *
-     * @param peers provides the certificate for other nodes; if {@code null}, they get the same one as clients
+     * @param peers provides the certificate for other nodes; if {@code null}, they get the client-facing certificate
      */
     CurrentKeyManager(CertificateFiles.Content initial, @Nullable PeerTls peers) {
         this.peers = peers;

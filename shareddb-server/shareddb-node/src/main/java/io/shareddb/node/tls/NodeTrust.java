@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The credentials with which nodes authenticate each other.
  *
- * @param tls the TLS setup between operators; if empty, every connection to the cluster's ports is trusted as a node
+ * @param tls the TLS setup for connections between nodes; if empty, every connection to the cluster's ports is trusted
+ *     as a node
  * @param secrets the current cluster secret, followed by the previous one during a rotation
  */
 public record NodeTrust(Optional<NodeTls> tls, List<ClusterSecret> secrets) {

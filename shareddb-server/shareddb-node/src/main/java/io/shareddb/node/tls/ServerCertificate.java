@@ -53,7 +53,7 @@ public final class ServerCertificate implements AutoCloseable {
     /**
      * Loads a supplied certificate.
      *
-     * @param peers provides the certificate for other nodes; if empty, they get the same one as clients
+     * @param peers provides the certificate for other nodes; if empty, they get the client-facing certificate
      * @throws IOException if the files are missing or invalid; the message names the file
      */
     public static ServerCertificate fromFiles(CertificateFiles files, Optional<PeerTls> peers) throws IOException {
@@ -66,7 +66,7 @@ public final class ServerCertificate implements AutoCloseable {
      *
      * @param name the node's name
      * @param hosts the host names and addresses at which clients reach the node
-     * @param peers provides the certificate for other nodes; if empty, they get the same one as clients
+     * @param peers provides the certificate for other nodes; if empty, they get the client-facing certificate
      */
     public static ServerCertificate selfSigned(
             CertificateFiles files, String name, List<String> hosts, Optional<PeerTls> peers) throws IOException {

@@ -9,9 +9,9 @@ import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.proxy.mysql.sql.SessionPin;
 import io.shareddb.proxy.mysql.sql.StatementDigest;
-import io.shareddb.proxy.stats.Execution;
 import io.shareddb.proxy.stats.ProxyCounter;
 import io.shareddb.proxy.stats.ProxyMetrics;
+import io.shareddb.proxy.stats.StatementSample;
 import io.shareddb.proxy.stats.StatementStatistics;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,7 +83,9 @@ class NodeMetricsTest {
         proxy.increment(ProxyCounter.CONNECTIONS);
         logSyncTimings.recordValue(100);
         statements.record(
-                statements.counter("SELECT 1", "SELECT 1", true), "", new Execution(300, true, true, false, 1, 0));
+                statements.counter("SELECT 1", "SELECT 1", true),
+                "",
+                new StatementSample(300, true, true, false, 1, 0));
 
         assertThat(metrics.scrape())
                 .contains("shareddb_proxy_connections_total 1.0\n")

@@ -96,7 +96,7 @@ public final class AddressAllowList implements ClientAddresses {
             }
             return new IpSubnetFilterRule(network, bits, IpFilterRuleType.ACCEPT);
         } catch (UnknownHostException e) {
-            throw new IllegalStateException("address of " + bytes.length + " bytes", e);
+            throw new IllegalStateException("invalid IP address length: " + bytes.length + " bytes", e);
         }
     }
 

@@ -44,7 +44,7 @@ public record ClientTls(
 
     public ClientTls {
         if (required && context == null) {
-            throw new IllegalArgumentException("required: true (expected: false without a context)");
+            throw new IllegalArgumentException("TLS cannot be required without a TLS context");
         }
     }
 

@@ -41,7 +41,7 @@ public record ProxyConfig(
      *
      * @param handshake the maximum time from connecting to the end of the login
      * @param idle the time without a statement after which a client is disconnected
-     * @param interactiveIdle the idle timeout for clients with {@code INTERACTIVE}
+     * @param interactiveIdle the idle timeout for clients that set the {@code INTERACTIVE} capability
      * @param slowReader the time after which a client that reads none of its pending output is disconnected
      * @param engineIdle the time without a statement after which a session releases its backend connections
      * @param leaderWait how long a statement waits for a leader before it fails

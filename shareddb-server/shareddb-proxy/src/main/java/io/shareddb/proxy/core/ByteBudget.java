@@ -20,7 +20,7 @@ public final class ByteBudget {
     /**
      * Requests a reservation. The caller must release the result, whether or not it was granted.
      *
-     * @param urgent whether the session may hold locks for which holders of other reservations wait. An urgent request
+     * @param urgent whether the session may hold locks that block other sessions with a reservation. An urgent request
      *     bypasses the queue and may use up to twice the budget
      * @param onGranted runs on any thread if the reservation is granted later; must not block
      */

@@ -46,7 +46,8 @@ public final class CommitPolicy {
     }
 
     /**
-     * Returns the step that follows an attempt to store global variables. A node that still leads retries by itself.
+     * Returns the step that follows an attempt to store global variables. After a failure, a node that is still the
+     * leader retries in the background.
      */
     public static Step onVariablesStored(boolean stored, boolean stillLeader) {
         return stored || stillLeader ? Step.RELEASE : Step.REPORT_UNKNOWN;

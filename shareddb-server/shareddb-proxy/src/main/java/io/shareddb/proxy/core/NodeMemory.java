@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * The memory budgets that all sessions of a proxy share. Thread-safe.
  *
- * <p>Commands wait for their budget. A client gets an error at the limit of retained state, such as prepared
- * statements, because waiting would not free anything. {@code docs/reference/limits.md} lists the budgets.
+ * <p>A command waits until its budget has room. In contrast, exceeding the limit on retained state, such as prepared
+ * statements, is an error, because waiting would not free anything. {@code docs/reference/limits.md} lists the budgets.
  */
 public final class NodeMemory {
 
@@ -42,7 +42,10 @@ public final class NodeMemory {
         return commands;
     }
 
-    /** Returns the budget of long statements. No holder waits for a lock in the engine. */
+    /**
+     * Returns the budget of long statements. A statement releases its reservation once it is sent, so it never holds
+     * one while it waits for a lock in the engine.
+     */
     public ByteBudget longStatements() {
         return longStatements;
     }
@@ -65,7 +68,7 @@ public final class NodeMemory {
         return retainedBytes.get() + bytes <= maxRetainedBytes;
     }
 
-    /** Counts retained state; {@code bytes} is negative for state that was freed. */
+    /** Adds {@code bytes} to the total of retained state; {@code bytes} is negative for state that was freed. */
     public void retain(long bytes) {
         retainedBytes.addAndGet(bytes);
     }

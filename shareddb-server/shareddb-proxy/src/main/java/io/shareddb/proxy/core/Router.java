@@ -30,7 +30,7 @@ public final class Router {
         WAIT
     }
 
-    /** The facts about a session and its connections. The router reads only those that it needs. */
+    /** The state of a session and its connections. The router queries it lazily. */
     public interface RoutingContext {
         /** Returns whether the client is another node's proxy. */
         boolean isPeer();

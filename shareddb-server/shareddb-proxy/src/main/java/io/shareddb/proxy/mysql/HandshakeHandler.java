@@ -80,7 +80,7 @@ final class HandshakeHandler implements Authenticator {
         ProxyConfig.Limits limits = node.config().limits();
         Optional<InetAddress> unknownAddress = Optional.of(((InetSocketAddress) channel.remoteAddress()).getAddress())
                 .filter(this::isUnknownAddress);
-        // Peers do not count toward maxConnections, and they cannot be told from clients before the login.
+        // Peers do not count toward maxConnections, but look like clients until they log in, so allow twice as many.
         if (sessions.all().size() >= 2L * limits.maxConnections()
                 || sessions.unauthenticatedCount() >= limits.maxUnauthenticated()
                 || (unknownAddress.isPresent()

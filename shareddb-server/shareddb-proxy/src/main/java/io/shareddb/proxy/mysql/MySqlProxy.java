@@ -273,10 +273,10 @@ public final class MySqlProxy implements ClientEndpoint {
             @Override
             public CompletionStage<Activity> activity() {
                 // Each session answers on its event loop, so any command that starts later sees the current role.
-                return sessions.collect(session -> Optional.of(session.load()))
-                        .thenApply(loads -> new Activity(
-                                Collections.frequency(loads, SessionHandle.Load.EXECUTING),
-                                Collections.frequency(loads, SessionHandle.Load.IN_TRANSACTION)));
+                return sessions.collect(session -> Optional.of(session.workState()))
+                        .thenApply(states -> new Activity(
+                                Collections.frequency(states, SessionHandle.WorkState.EXECUTING),
+                                Collections.frequency(states, SessionHandle.WorkState.IN_TRANSACTION)));
             }
         };
     }
@@ -325,11 +325,11 @@ public final class MySqlProxy implements ClientEndpoint {
     }
 
     private void awaitSessions() {
-        CountDownLatch never = new CountDownLatch(1);
+        CountDownLatch sleepLatch = new CountDownLatch(1);
         long deadlineNanos = System.nanoTime() + SHUTDOWN_GRACE.toNanos();
         try {
             while (!sessions.all().isEmpty() && System.nanoTime() - deadlineNanos < 0) {
-                boolean unused = never.await(10, TimeUnit.MILLISECONDS);
+                boolean unused = sleepLatch.await(10, TimeUnit.MILLISECONDS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -51,16 +51,16 @@ final class MySqlSessionMonitor implements SessionMonitor {
 
     @Override
     public CompletionStage<Boolean> maySeeAll(String user, InetAddress address) {
-        return check(user, address, accounts::maySeeAllSessions);
+        return checkPermission(user, address, accounts::maySeeAllSessions);
     }
 
-    /** Applies {@code right} to the account of {@code user}. An account that cannot be found has no rights. */
-    private CompletionStage<Boolean> check(
-            String user, InetAddress address, Function<Accounts.Account, CompletionStage<Boolean>> right) {
+    /** Applies {@code permission} to the account of {@code user}. An account that cannot be found has no rights. */
+    private CompletionStage<Boolean> checkPermission(
+            String user, InetAddress address, Function<Accounts.Account, CompletionStage<Boolean>> permission) {
         return accounts.find(user, address)
                 .exceptionally(unreachable -> Optional.empty())
                 .thenCompose(entry -> entry.map(Accounts.Entry::account)
-                        .map(right)
+                        .map(permission)
                         .orElseGet(() -> CompletableFuture.completedFuture(false)));
     }
 
@@ -82,7 +82,7 @@ final class MySqlSessionMonitor implements SessionMonitor {
 
             @Override
             public CompletionStage<Boolean> mayBeKilledBy(String killer, InetAddress address) {
-                return check(killer, address, found -> accounts.mayKill(found, account));
+                return checkPermission(killer, address, found -> accounts.mayKill(found, account));
             }
         };
     }

@@ -19,7 +19,7 @@ public final class ProxyMetrics {
             Stream.generate(LongAdder::new).limit(ProxyCounter.values().length).toArray(LongAdder[]::new);
     private final Map<String, LongAdder> pinCounts = new LinkedHashMap<>(); // The keys never change.
 
-    public final LongAdder waitingForLeader = new LongAdder(); // A gauge of the current number.
+    public final LongAdder waitingForLeader = new LongAdder(); // A gauge of the waiting statements.
     public final LongAdder engineConnectionLosses = new LongAdder(); // Reset whenever the node's role reads it.
 
     /**

@@ -6,12 +6,14 @@ import org.jspecify.annotations.Nullable;
  * One slow execution of a statement.
  *
  * @param atMillis the completion time, in milliseconds since 1970
- * @param session the id of the session that sent it
- * @param peer whether the session belongs to another node, which knows more about the client and less about the engine
- * @param connection the id of the remote session or connection that executed it; 0 for none
+ * @param session the id of the session that sent the statement
+ * @param peer whether another node forwarded the statement. That node has the details of the client, and this node has
+ *     those of the engine.
+ * @param connection the id of the remote session or connection that executed the statement; 0 for none
  * @param user the account
  * @param text the beginning of the statement
- * @param waits the time that it spent waiting
+ * @param sample the duration, outcome and row counts
+ * @param waits the time that the statement spent waiting
  */
 public record SlowStatement(
         long atMillis,
@@ -21,7 +23,7 @@ public record SlowStatement(
         String user,
         @Nullable String database,
         String text,
-        Execution execution,
+        StatementSample sample,
         Waits waits) {
     /**
      * The wait times of a statement, in microseconds. The engine's activity is sampled once per second.

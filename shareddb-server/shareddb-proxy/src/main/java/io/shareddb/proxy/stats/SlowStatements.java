@@ -19,7 +19,7 @@ public final class SlowStatements {
     private static final int MAX_PER_OLD_HOUR = 20;
 
     private static final Comparator<SlowStatement> BY_DURATION =
-            Comparator.comparingLong(statement -> statement.execution().micros());
+            Comparator.comparingLong(statement -> statement.sample().micros());
 
     private final LongSupplier clock;
     private final Deque<Hour> hours = new ArrayDeque<>(); // Guarded by this. The newest hour is first.

@@ -20,7 +20,7 @@ public final class StatementCounter {
     private volatile @Nullable String database;
     private volatile boolean retired;
 
-    private final long[] baselineLatencies = new long[Latencies.BUCKETS]; // Guarded by the caller of take().
+    private final long[] baselineLatencies = new long[Latencies.BUCKETS]; // Guarded by the caller of delta().
     private final long[] baselineSums = new long[6];
 
     StatementCounter(String text) {
@@ -33,8 +33,8 @@ public final class StatementCounter {
     }
 
     /**
-     * Returns whether this counter was evicted in favor of more frequent digests. Further executions count as other
-     * statements.
+     * Returns whether this counter was evicted in favor of more frequent digests. Further executions are counted under
+     * {@link StatementStatistics#OTHERS}.
      */
     public boolean isRetired() {
         return retired;
@@ -44,23 +44,23 @@ public final class StatementCounter {
         retired = true;
     }
 
-    void add(String usedDatabase, Execution execution) {
-        latencies.incrementAndGet(Latencies.bucket(execution.micros()));
-        micros.add(execution.micros());
-        if (execution.leader()) {
+    void add(String usedDatabase, StatementSample sample) {
+        latencies.incrementAndGet(Latencies.bucket(sample.micros()));
+        micros.add(sample.micros());
+        if (sample.leader()) {
             leaderExecutions.increment();
         }
-        if (execution.failed()) {
+        if (sample.failed()) {
             errors.increment();
         }
-        if (execution.fullScan()) {
+        if (sample.fullScan()) {
             fullScans.increment();
         }
-        if (execution.rowsSent() != 0) {
-            rowsSent.add(execution.rowsSent());
+        if (sample.rowsSent() != 0) {
+            rowsSent.add(sample.rowsSent());
         }
-        if (execution.rowsChanged() != 0) {
-            rowsChanged.add(execution.rowsChanged());
+        if (sample.rowsChanged() != 0) {
+            rowsChanged.add(sample.rowsChanged());
         }
         String currentDatabase = database;
         if (!usedDatabase.equals(currentDatabase) && !MULTIPLE_DATABASES.equals(currentDatabase)) {

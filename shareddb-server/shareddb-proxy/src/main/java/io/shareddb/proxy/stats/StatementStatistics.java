@@ -72,7 +72,7 @@ public final class StatementStatistics {
     /** Reduces a statement to its digest, which is its text without the literals. Thread-safe. */
     @FunctionalInterface
     public interface Digester {
-        /** Returns the digest of {@code sql}, in whose strings a backslash escapes if {@code backslashEscapes}. */
+        /** Returns the digest of {@code sql}. {@code backslashEscapes} is false under {@code NO_BACKSLASH_ESCAPES}. */
         String digest(String sql, boolean backslashEscapes);
     }
 
@@ -142,9 +142,9 @@ public final class StatementStatistics {
     }
 
     /** Records a completed statement. */
-    public void record(StatementCounter counter, String database, Execution execution) {
-        (counter.isRetired() ? others : counter).add(database, execution);
-        (execution.leader() ? leaderCounter : followerCounter).add("", execution);
+    public void record(StatementCounter counter, String database, StatementSample sample) {
+        (counter.isRetired() ? others : counter).add(database, sample);
+        (sample.leader() ? leaderCounter : followerCounter).add("", sample);
     }
 
     /**
@@ -177,11 +177,11 @@ public final class StatementStatistics {
                     .filter(interval -> interval.endMillis() > from)
                     .forEach(intervals::add);
         }
-        intervals.add(new Interval(intervalStartMillis, now, current(false)));
+        intervals.add(new Interval(intervalStartMillis, now, currentTotals(false)));
         return intervals;
     }
 
-    private Map<String, Totals> current(boolean reset) {
+    private Map<String, Totals> currentTotals(boolean reset) {
         Map<String, Totals> totals = new HashMap<>(retired);
         counters.values().forEach(counter -> put(totals, counter, reset));
         put(totals, others, reset);
@@ -204,7 +204,7 @@ public final class StatementStatistics {
         if (now / SHORT_INTERVAL_MILLIS == intervalStartMillis / SHORT_INTERVAL_MILLIS) {
             return;
         }
-        Map<String, Totals> ended = current(true);
+        Map<String, Totals> ended = currentTotals(true);
         retired = new HashMap<>();
         add(
                 shortIntervals,
@@ -223,21 +223,21 @@ public final class StatementStatistics {
         intervalStartMillis = now;
     }
 
-    private static void add(Deque<Interval> intervals, Interval ended, int most) {
+    private static void add(Deque<Interval> intervals, Interval ended, int maxIntervals) {
         intervals.addLast(ended);
-        if (intervals.size() > most) {
+        if (intervals.size() > maxIntervals) {
             intervals.removeFirst();
         }
     }
 
     /** Returns the {@code limit} digests with the highest total time, and merges the rest into {@link #OTHERS}. */
     public static Map<String, Totals> topByTime(Map<String, Totals> totals, int limit) {
-        Map<String, Totals> most = new HashMap<>();
+        Map<String, Totals> top = new HashMap<>();
         totals.entrySet().stream()
                 .sorted(Comparator.comparingLong(
                         (Map.Entry<String, Totals> entry) -> -entry.getValue().micros()))
                 .forEach(entry ->
-                        most.merge(most.size() < limit ? entry.getKey() : OTHERS, entry.getValue(), Totals::plus));
-        return most;
+                        top.merge(top.size() < limit ? entry.getKey() : OTHERS, entry.getValue(), Totals::plus));
+        return top;
     }
 }

@@ -18,11 +18,11 @@ class FailurePolicyTest {
     })
     void outcomeOfLostConnectionDependsOnSessionState(
             boolean killed,
-            boolean atLeader,
+            boolean onLeaderConnection,
             boolean inTransaction,
             boolean mayCommit,
             FailurePolicy.Outcome expected) {
-        assertThat(FailurePolicy.onConnectionLost(killed, atLeader, inTransaction, mayCommit))
+        assertThat(FailurePolicy.onConnectionLost(killed, onLeaderConnection, inTransaction, mayCommit))
                 .isEqualTo(expected);
     }
 

@@ -28,11 +28,11 @@ class RouterTest {
     })
     void routeDependsOnRoleAndSessionState(
             Router.Role role, Router.EngineRequirement requirement, String facts, Router.Route expected) {
-        assertThat(Router.route(role, requirement, new FakeFacts(List.of(facts.split(" ")))))
+        assertThat(Router.route(role, requirement, new FakeRoutingContext(List.of(facts.split(" ")))))
                 .isEqualTo(expected);
     }
 
-    private record FakeFacts(List<String> facts) implements Router.RoutingContext {
+    private record FakeRoutingContext(List<String> facts) implements Router.RoutingContext {
         @Override
         public boolean isPeer() {
             return facts.contains("peer");

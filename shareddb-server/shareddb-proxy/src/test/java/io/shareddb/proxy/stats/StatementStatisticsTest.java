@@ -12,13 +12,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class StatementStatisticsTest {
-    private static final Execution FAST = new Execution(100, true, false, false, 1, 0);
+    private static final StatementSample FAST = new StatementSample(100, true, false, false, 1, 0);
 
     private final AtomicLong clock = new AtomicLong(Duration.ofDays(20_000).toMillis());
     private final StatementStatistics statistics = new StatementStatistics(10, StatementDigest::of, clock::get);
 
-    private void run(String sql, Execution execution) {
-        statistics.record(statistics.counter(sql, sql, true), "shop", execution);
+    private void run(String sql, StatementSample sample) {
+        statistics.record(statistics.counter(sql, sql, true), "shop", sample);
     }
 
     private Map<String, Totals> since(Duration range) {
@@ -39,7 +39,7 @@ class StatementStatisticsTest {
     @Test
     void statementsThatDifferInTheirValuesAreCountedTogether() {
         run("SELECT a FROM t WHERE id = 1", FAST);
-        run("SELECT a FROM t WHERE id = 22", new Execution(300, false, true, true, 0, 2));
+        run("SELECT a FROM t WHERE id = 22", new StatementSample(300, false, true, true, 0, 2));
 
         Totals totals = Objects.requireNonNull(since(Duration.ofHours(1)).get("SELECT a FROM t WHERE id = ?"));
 
@@ -97,7 +97,7 @@ class StatementStatisticsTest {
     }
 
     @Test
-    void bucketsAreSmallEnough() {
+    void bucketMidpointIsCloseToTheRecordedDuration() {
         for (long micros = 1; micros < Duration.ofMinutes(70).toMillis() * 1_000; micros += 1 + micros / 50) {
             double middle = Latencies.midpointMicros(Latencies.bucket(micros));
             assertThat(middle).isBetween(micros * 0.85, micros * 1.15 + 1);
@@ -110,12 +110,12 @@ class StatementStatisticsTest {
     void slowestStatementsOfAnHourAreKept() {
         SlowStatements slow = statistics.slow();
         for (int i = 1; i <= 1_000; i++) {
-            Execution execution = new Execution(i * 1_000L, true, false, false, 0, 0);
+            StatementSample sample = new StatementSample(i * 1_000L, true, false, false, 0, 0);
             slow.add(new SlowStatement(
-                    clock.get(), 1, false, 0, "app", "shop", "SELECT " + i, execution, SlowStatement.Waits.NONE));
+                    clock.get(), 1, false, 0, "app", "shop", "SELECT " + i, sample, SlowStatement.Waits.NONE));
         }
         assertThat(slow.since(Duration.ofHours(1)))
                 .hasSize(100)
-                .allMatch(statement -> statement.execution().micros() > 900_000);
+                .allMatch(statement -> statement.sample().micros() > 900_000);
     }
 }

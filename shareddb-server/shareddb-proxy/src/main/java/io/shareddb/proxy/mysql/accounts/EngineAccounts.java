@@ -68,7 +68,7 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
             "cannot check the login: neither this node's engine nor another node is available;"
                     + " try again, or use another node");
 
-    /** The privileges that allow killing other accounts' sessions: MariaDB's, MySQL's, and the legacy one of both. */
+    /** The privileges that allow killing other accounts' sessions, as MariaDB and MySQL spell them. */
     private static final Set<String> KILL_PRIVILEGES = Set.of("CONNECTION ADMIN", "CONNECTION_ADMIN", "SUPER");
 
     /** In MySQL, only an account with this privilege may kill the sessions of an account that has it. */
@@ -159,11 +159,13 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
                         }
                     }
                 } catch (SQLException | IOException | RuntimeException e) {
-                    log.debug("engine cannot be told to believe addresses now: {}", e.toString());
+                    log.debug("cannot configure the engine to trust forwarded client addresses: {}", e.toString());
                 }
             });
         } catch (RejectedExecutionException e) {
-            log.debug("{} logins wait already, each of which does it", MAX_QUEUED_LOOKUPS);
+            log.debug(
+                    "skipped configuring the engine, because each of the {} queued logins configures it",
+                    MAX_QUEUED_LOOKUPS);
         }
     }
 
@@ -191,14 +193,14 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
         CompletableFuture<List<AccountReader.Account>> result = new CompletableFuture<>();
         CompletableFuture<List<AccountReader.Account>> localResult = new CompletableFuture<>();
         CompletableFuture<List<AccountReader.Account>> remoteResult = new CompletableFuture<>();
-        AtomicBoolean attempted = new AtomicBoolean();
+        AtomicBoolean remoteLookupStarted = new AtomicBoolean();
         Runnable startRemoteLookup = () -> {
-            if (!result.isDone() && attempted.compareAndSet(false, true)) {
+            if (!result.isDone() && remoteLookupStarted.compareAndSet(false, true)) {
                 submitLookup(remoteResult, result, remoteExecutor, () -> remoteLookup.find(user));
             }
         };
-        localResult.whenComplete((found, failure) -> settle(result, found, failure, remoteResult));
-        remoteResult.whenComplete((found, failure) -> settle(result, found, failure, localResult));
+        localResult.whenComplete((found, failure) -> completeFromLookup(result, found, failure, remoteResult));
+        remoteResult.whenComplete((found, failure) -> completeFromLookup(result, found, failure, localResult));
         submitLookup(localResult, result, executor, () -> readLocally(user));
         localResult.exceptionally(failure -> {
             startRemoteLookup.run();
@@ -212,7 +214,7 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
     /**
      * Completes {@code result} with the outcome of one lookup. A failure counts only if {@code other} has failed too.
      */
-    private static <T> void settle(
+    private static <T> void completeFromLookup(
             CompletableFuture<T> result, T found, @Nullable Throwable failure, CompletableFuture<T> other) {
         if (failure == null) {
             result.complete(found);
@@ -222,27 +224,24 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
     }
 
     /**
-     * Runs {@code lookup} on {@code threads} and completes {@code attempted}. Skips it if {@code result} is already
-     * done.
+     * Runs {@code lookup} on {@code threads} and completes {@code outcome}. Skips the lookup if {@code result} is
+     * already done.
      */
     private static <T> void submitLookup(
-            CompletableFuture<T> attempted,
-            CompletableFuture<T> result,
-            ThreadPoolExecutor threads,
-            Callable<T> lookup) {
+            CompletableFuture<T> outcome, CompletableFuture<T> result, ThreadPoolExecutor threads, Callable<T> lookup) {
         try {
             threads.execute(() -> {
                 if (result.isDone()) {
                     return;
                 }
                 try {
-                    attempted.complete(lookup.call());
+                    outcome.complete(lookup.call());
                 } catch (Exception e) {
-                    attempted.completeExceptionally(e);
+                    outcome.completeExceptionally(e);
                 }
             });
         } catch (RejectedExecutionException e) {
-            attempted.completeExceptionally(e);
+            outcome.completeExceptionally(e);
         }
     }
 

@@ -73,7 +73,7 @@ public final class LoginCheck implements AutoCloseable {
                 checkedSeq = seq;
             }
         } catch (SQLException | RuntimeException e) { // The engine is shutting down.
-            log.debug("accounts cannot be looked at now: {}", e.toString());
+            log.debug("cannot check the accounts: {}", e.toString());
         }
     }
 

@@ -16,7 +16,8 @@ public final class PasswordReset {
     /** See {@link io.shareddb.proxy.NodeProxy#resetPassword}. */
     public static boolean apply(MySqlProcess engine, String user, String host, String password) {
         if (user.equalsIgnoreCase(EngineAccess.OPERATOR)) {
-            throw new EngineException("the cluster administers its engines with " + EngineAccess.OPERATOR);
+            throw new EngineException("cannot reset the password of " + EngineAccess.OPERATOR
+                    + ": the cluster administers its engines with this account");
         }
         EngineAccess access = engine.access();
         // Open a new connection, because only new connections write with the server ID of the current epoch.

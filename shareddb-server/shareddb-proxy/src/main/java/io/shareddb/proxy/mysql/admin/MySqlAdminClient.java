@@ -69,7 +69,7 @@ public final class MySqlAdminClient implements AdminClient {
         try {
             driver = new Driver();
         } catch (SQLException e) {
-            throw new IllegalStateException("the driver cannot be used: " + e.getMessage(), e);
+            throw new IllegalStateException("cannot load the JDBC driver: " + e.getMessage(), e);
         }
     }
 

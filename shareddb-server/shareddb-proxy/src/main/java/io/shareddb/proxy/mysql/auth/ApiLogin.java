@@ -25,7 +25,7 @@ public record ApiLogin(String key) {
     /** The connection attribute that requests permission to send {@code BINLOG} statements. */
     public static final String REPLAY_ATTRIBUTE = "shareddb_api_replay";
 
-    // Proxies drop attributes with these names when a client sends them.
+    // A proxy does not forward a client's attributes with these names.
     private static final String KEY_ATTRIBUTE = "shareddb_api_key";
     private static final String CLIENT_ATTRIBUTE = "shareddb_api_client";
     private static final String READ_ONLY_ATTRIBUTE = "shareddb_api_read_only";

@@ -4,7 +4,7 @@ import io.shareddb.protocol.auth.AuthWorker;
 import java.security.SecureRandom;
 
 /**
- * The means by which one proxy authenticates clients, other nodes and its node's management API. Thread-safe.
+ * The components with which one proxy authenticates clients, other nodes and its node's management API. Thread-safe.
  *
  * @param authWorker computes slow password hashes outside the event loops
  * @param random the source of nonces

@@ -10,7 +10,8 @@ import java.util.concurrent.Semaphore;
  *
  * @param memory the budget of all connections, with one permit per KB
  * @param stateKilobytes the memory for the algorithm's state and one decompressed chunk, regardless of the packet
- * @param hasWindow whether the sender chooses the size of the algorithm's window, which can then hold all output
+ * @param hasWindow whether the sender chooses the algorithm's window size, so that the window may grow as large as the
+ *     decompressed packet
  */
 record BudgetedCompression(Compression algorithm, Semaphore memory, int stateKilobytes, boolean hasWindow)
         implements Compression {

@@ -29,7 +29,7 @@ public final class FailedLogins {
 
     private final LongSupplier nanoClock;
 
-    // A strict LRU order: a cache that admits keys by frequency could be made to drop a new failure early.
+    // Strict LRU order. With a frequency-based cache, an attacker could get a new failure evicted early.
     private final Map<Key, Failures> failures = new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1L;
 

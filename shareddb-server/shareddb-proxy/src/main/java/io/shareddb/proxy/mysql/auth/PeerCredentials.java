@@ -129,14 +129,14 @@ public record PeerCredentials(String key, List<String> accepted) {
         return keyOf(user, attributes)
                 .flatMap(peerKey -> decryptSecret(attributes, peerKey))
                 .map(secret -> new SessionLogin.Principal(
-                        account, secret, inet(address), attributes.containsKey(TLS_ATTRIBUTE)));
+                        account, secret, toInetAddress(address), attributes.containsKey(TLS_ATTRIBUTE)));
     }
 
-    private static InetAddress inet(byte[] address) {
+    private static InetAddress toInetAddress(byte[] address) {
         try {
             return InetAddress.getByAddress(address);
         } catch (UnknownHostException e) {
-            throw new IllegalStateException("an address of " + address.length + " bytes", e);
+            throw new IllegalStateException("invalid IP address length: " + address.length + " bytes", e);
         }
     }
 

@@ -42,7 +42,7 @@ final class SealedSecret {
                     .withoutPadding()
                     .encodeToString(Bytes.of(nonce).concat(Bytes.of(encrypted)).toByteArray());
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("Java platform without " + TRANSFORMATION, e);
+            throw new IllegalStateException("this JVM does not support " + TRANSFORMATION, e);
         }
     }
 

@@ -76,7 +76,7 @@ public final class Backend extends ChannelInboundHandlerAdapter {
      */
     public record ServerStatement(long id, long typesVersion) {}
 
-    private final Map<Long, ServerStatement> serverStatement = new HashMap<>(0);
+    private final Map<Long, ServerStatement> serverStatements = new HashMap<>(0);
     private final Route route;
     private final Channel channel;
     private final ClientSession handshake;
@@ -87,7 +87,7 @@ public final class Backend extends ChannelInboundHandlerAdapter {
     private long variablesVersion;
     private String database = "";
     private Charset charset = StandardCharsets.UTF_8;
-    private boolean restoresSettings;
+    private boolean settingsRestorePending;
     private boolean preparedSinceLastOk;
     private boolean closed;
     private boolean lost;
@@ -147,10 +147,10 @@ public final class Backend extends ChannelInboundHandlerAdapter {
     public void transferTo(Owner newOwner) {
         owner = newOwner;
         channel.config().setAutoRead(true);
-        serverStatement.clear();
+        serverStatements.clear();
         variablesVersion = 0;
         preparedSinceLastOk = false;
-        restoresSettings = false;
+        settingsRestorePending = false;
     }
 
     /** Returns whether the backend is open and writable and has no command in progress. */
@@ -212,19 +212,21 @@ public final class Backend extends ChannelInboundHandlerAdapter {
      * state change in the response to a later command.
      */
     public void expectSettingsRestore() {
-        restoresSettings = true;
+        settingsRestorePending = true;
     }
 
-    /** Returns whether the next reported state change may only be the restore after {@code SET STATEMENT}. */
+    /**
+     * Returns whether the next reported state change may be caused by restoring variables after {@code SET STATEMENT}.
+     */
     public boolean mayRestoreSettings() {
-        return restoresSettings;
+        return settingsRestorePending;
     }
 
     /** Applies the session changes that the server reported for a command. */
     public void applySessionChanges(List<SessionChange> changes) {
         preparedSinceLastOk = false;
         for (SessionChange change : changes) {
-            restoresSettings &= !(change instanceof SessionChange.StateChange);
+            settingsRestorePending &= !(change instanceof SessionChange.StateChange);
             if (change instanceof SessionChange.Schema schema) {
                 database = schema.name();
             } else if (change instanceof SessionChange.SystemVariable variable
@@ -258,25 +260,25 @@ public final class Backend extends ChannelInboundHandlerAdapter {
      * parameter types for it yet.
      */
     public void addStatement(long clientId, long id) {
-        serverStatement.put(clientId, new ServerStatement(id, 0));
+        serverStatements.put(clientId, new ServerStatement(id, 0));
         preparedSinceLastOk = true;
     }
 
     /** Records that the server has received this version of the statement's parameter types. */
     public void recordTypesSent(long clientId, long typesVersion) {
-        serverStatement.computeIfPresent(
+        serverStatements.computeIfPresent(
                 clientId, (key, statement) -> new ServerStatement(statement.id(), typesVersion));
     }
 
     /** Returns the server's counterpart of a client's statement, or null if it is not prepared on this backend. */
     @Nullable
     public ServerStatement serverStatement(long clientId) {
-        return serverStatement.get(clientId);
+        return serverStatements.get(clientId);
     }
 
     /** Closes the client's statement on this backend, if it is prepared. */
     public void closeStatement(long clientId) {
-        ServerStatement statement = serverStatement.remove(clientId);
+        ServerStatement statement = serverStatements.remove(clientId);
         if (statement != null) {
             preparedSinceLastOk = true;
             write(channel.alloc()
@@ -289,8 +291,8 @@ public final class Backend extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Closes the connection without cancelling the response that was already received. {@link Owner#lost} is not
-     * called.
+     * Closes the connection without cancelling the pending response, so that a held OK can still be delivered. {@link
+     * Owner#lost} is not called.
      */
     public void detach() {
         closed = true;
@@ -335,7 +337,7 @@ public final class Backend extends ChannelInboundHandlerAdapter {
         pending.feed(chunk);
     }
 
-    /** Returns whether {@code packet} is an error packet with number 1927. */
+    /** Returns whether {@code packet} is error 1927, which reports a killed connection. */
     private static boolean isKilled(ByteBuf packet) {
         int offset = packet.readerIndex() + Packets.HEADER_BYTES;
         return packet.writerIndex() >= offset + 3

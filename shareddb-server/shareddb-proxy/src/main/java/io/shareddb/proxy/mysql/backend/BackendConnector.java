@@ -91,7 +91,7 @@ public final class BackendConnector {
         long missing = login.capabilities().bits() & ~handshake.capabilities().bits();
         if (missing != 0) {
             result.completeExceptionally(
-                    new IOException("it lacks the capabilities " + new Capabilities(missing).flags()
+                    new IOException("the server lacks the capabilities " + new Capabilities(missing).flags()
                             + ", which the client was offered; do all nodes run the same version of the engine?"));
             channel.close();
             return;

@@ -183,13 +183,14 @@ public final class BackendPool implements Backend.Owner {
     /**
      * Resets an acquired backend to the state that it would have right after {@code login}.
      *
-     * @param forgetsCharset whether a reset selects the engine's default character set instead of the login's
+     * @param resetRestoresDefaultCharset whether a reset selects the engine's default character set instead of the
+     *     login's
      * @return whether the backend is usable; if not, it has been closed
      */
-    public CompletionStage<Boolean> reset(Backend backend, SessionLogin login, boolean forgetsCharset) {
+    public CompletionStage<Boolean> reset(Backend backend, SessionLogin login, boolean resetRestoresDefaultCharset) {
         String database = backend.database();
         return closeOnError(backend, InternalQuery.reset(backend))
-                .thenCompose(succeeded -> !succeeded || !forgetsCharset || login.collation() == 0
+                .thenCompose(succeeded -> !succeeded || !resetRestoresDefaultCharset || login.collation() == 0
                         ? CompletableFuture.completedFuture(succeeded)
                         : setCharset(backend, login.collation()))
                 .thenCompose(succeeded -> !succeeded || database.isEmpty()

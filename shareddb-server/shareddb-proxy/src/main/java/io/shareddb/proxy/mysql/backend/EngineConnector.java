@@ -70,7 +70,7 @@ public final class EngineConnector {
 
     /**
      * Retries with TLS, because the account may have {@code REQUIRE SSL}. Only clients that use TLS themselves get this
-     * retry, so the engine decides as if they were connected directly.
+     * retry, so the result is the same as for a direct connection.
      *
      * @param denial the error for the client if the engine does not offer TLS
      */

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 record EngineRoute(SocketAddress address, Bytes header, String expectedIdentity) {
     /**
      * Returns at least one route to {@code engine} for {@code principal}, in order of preference. The Unix socket comes
-     * first, because TCP costs both sides 50% more for a short statement.
+     * first, because a short statement is 50% more expensive over TCP, for both the proxy and the engine.
      *
      * <p>An engine that trusts the PROXY protocol header selects the account by the address in it. Other engines use
      * the node's address, or {@code localhost} for a connection on the Unix socket. MariaDB uses {@code localhost} on
@@ -96,7 +96,9 @@ record EngineRoute(SocketAddress address, Bytes header, String expectedIdentity)
             }
             backend.close();
             return CompletableFuture.failedFuture(
-                    answer.isLost() ? new IOException("lost before it was ready") : new SqlException(error.get()));
+                    answer.isLost()
+                            ? new IOException("the engine connection was lost while its account was being verified")
+                            : new SqlException(error.get()));
         });
     }
 }

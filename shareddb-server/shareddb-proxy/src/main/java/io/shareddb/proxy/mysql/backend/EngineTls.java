@@ -20,7 +20,7 @@ final class EngineTls {
                     .trustManager(InsecureTrustManagerFactory.INSTANCE)
                     .build();
         } catch (SSLException e) {
-            throw new IllegalStateException("TLS is part of every JDK", e);
+            throw new IllegalStateException("cannot create the TLS context for engine connections", e);
         }
     }
 }

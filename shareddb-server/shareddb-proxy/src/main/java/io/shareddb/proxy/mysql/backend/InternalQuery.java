@@ -49,7 +49,7 @@ public final class InternalQuery implements ResponseStream.Listener {
     private final Backend backend;
     private final CompositeByteBuf packets; // Owned by this query until it completes or fails.
     private final CompletableFuture<Result> resultFuture = new CompletableFuture<>();
-    private boolean rows;
+    private boolean hasResultSet;
     private boolean numeric;
     private long statementId;
     private ServerStatus status = ServerStatus.AUTOCOMMIT;
@@ -185,7 +185,7 @@ public final class InternalQuery implements ResponseStream.Listener {
 
     @Override
     public boolean onResult(OkPacket ok) {
-        rows = ok.endOfRows();
+        hasResultSet = ok.endOfRows();
         status = ok.status();
         backend.applySessionChanges(ok.changes());
         return true;
@@ -216,7 +216,7 @@ public final class InternalQuery implements ResponseStream.Listener {
             if (allRows != null) {
                 readRows(allRows);
             }
-            value = rows && allRows == null ? firstValue() : Optional.empty();
+            value = hasResultSet && allRows == null ? firstValue() : Optional.empty();
         } finally {
             packets.release();
         }

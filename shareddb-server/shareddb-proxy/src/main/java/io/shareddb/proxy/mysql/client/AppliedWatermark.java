@@ -9,8 +9,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the sequence number that reads on this node must see, and the one that its engine is known to have applied.
- * Sessions share this information, so that they need not each query the engine. Thread-safe, never blocks.
+ * Tracks two sequence numbers: the one that reads on this node must see, and the one that the local engine is known to
+ * have applied. Sessions share this information, so that they need not each query the engine. Thread-safe, never
+ * blocks.
  */
 public final class AppliedWatermark {
     /** For this long after a timed-out wait, the engine's lag decides whether another wait is worthwhile. */
@@ -29,7 +30,7 @@ public final class AppliedWatermark {
     public final class Wait {
         private final long seq;
         private final int generation;
-        private final CompletableFuture<Outcome> end = new CompletableFuture<>();
+        private final CompletableFuture<Outcome> completion = new CompletableFuture<>();
 
         private Wait(long seq, int generation) {
             this.seq = seq;
@@ -39,7 +40,7 @@ public final class AppliedWatermark {
         /** Records the outcome and notifies the sessions that joined. */
         public void complete(Outcome outcome) {
             onWaitCompleted(this, outcome);
-            end.complete(outcome);
+            completion.complete(outcome);
         }
     }
 
@@ -65,8 +66,8 @@ public final class AppliedWatermark {
     }
 
     /**
-     * Records that a session has committed the transaction {@code seq}, or has read from the leader when it was the
-     * latest one.
+     * Records that a session has committed the transaction {@code seq}, or has read from the leader while {@code seq}
+     * was the latest transaction.
      */
     public void recordSeen(long seq) {
         if (seq > seenSeq.get()) {
@@ -111,11 +112,12 @@ public final class AppliedWatermark {
      */
     public synchronized Optional<CompletionStage<Outcome>> join(long seq) {
         Wait running = current;
-        return running == null || running.seq < seq ? Optional.empty() : Optional.of(running.end);
+        return running == null || running.seq < seq ? Optional.empty() : Optional.of(running.completion);
     }
 
     /**
-     * Registers a session's wait for the engine to apply {@code seq}. The caller must report the outcome to the result.
+     * Registers a session's wait for the engine to apply {@code seq}. The caller must call {@link Wait#complete} on the
+     * result.
      */
     public synchronized Wait begin(long seq) {
         Wait wait = new Wait(seq, engineGeneration);
@@ -142,7 +144,7 @@ public final class AppliedWatermark {
      * Records that this node's log did not receive the transaction {@code seq} in time, so the engine cannot have it
      * either.
      */
-    public void logTimedOut(long seq) {
+    public void recordLogTimeout(long seq) {
         if (seq > seenSeq()) {
             return; // The value is a client's own token, which may come from another cluster.
         }

@@ -154,7 +154,9 @@ public final class ClientConnection {
                 flush();
             });
         } catch (RejectedExecutionException e) {
-            log.debug("the client at {} gets no memory, because the proxy stops", channel.remoteAddress());
+            log.debug(
+                    "cannot resume the command of the client at {}, because the proxy is stopping",
+                    channel.remoteAddress());
         }
     }
 

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * unless noted otherwise.
  */
 public interface SessionHandle {
-    /** The work of a session on this node's engine while this node is the leader. */
-    enum Load {
+    /** A session's use of this node's engine while this node is the leader. */
+    enum WorkState {
         NONE,
         EXECUTING,
         /** A transaction is open, and no statement runs. */
@@ -58,7 +58,7 @@ public interface SessionHandle {
     /** Describes the session for the management API; empty before the login and after the session has closed. */
     Optional<SessionActivity> activity();
 
-    Load load();
+    WorkState workState();
 
     /** Records what this node's engine reports about the running statement. */
     void observe(LongFunction<@Nullable Observation> engine);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One session's share of the {@link NodeMemory}. Event loop only. */
 public final class SessionMemory {
-    /** The bytes that each session may use without a reservation, so that large clients cannot block small ones. */
+    /** The bytes that each session may use without a reservation, so that large commands cannot block small ones. */
     private static final int UNRESERVED_BYTES = 16 << 10;
 
     private final NodeMemory node;
@@ -30,7 +30,7 @@ public final class SessionMemory {
     /**
      * Returns whether the next command may be buffered. If not, the session waits in the node's queue.
      *
-     * @param mayHoldLocks whether other commands may be waiting for this session in the engine
+     * @param mayHoldLocks whether this session may hold locks that block other commands in the engine
      */
     public boolean admitCommand(int bytes, boolean mayHoldLocks) {
         if (bytes <= UNRESERVED_BYTES) {

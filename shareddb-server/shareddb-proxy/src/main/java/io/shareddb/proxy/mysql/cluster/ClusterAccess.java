@@ -4,7 +4,7 @@ import io.shareddb.proxy.Topology;
 import io.shareddb.proxy.mysql.programs.StoredPrograms;
 import java.util.Optional;
 
-/** Adds to the {@link Topology} what the proxy must know about MySQL engines. Thread-safe, never blocks. */
+/** Extends the {@link Topology} with information about MySQL engines. Thread-safe, never blocks. */
 public interface ClusterAccess extends Topology {
     /**
      * Returns the last transaction that may have changed accounts or privileges; 0 if none has since this node started.

@@ -41,11 +41,12 @@ public final class EngineCache {
     public TransactionId parseGtid(String text) {
         return lastKnown()
                 .map(engine -> engine.flavor().parseTransactionId(text))
-                .orElseThrow(() -> new IllegalStateException("no engine, but a commit of it: " + text));
+                .orElseThrow(() ->
+                        new IllegalStateException("cannot parse the GTID, because the engine is unknown: " + text));
     }
 
     /** Delegates to {@link io.shareddb.engine.mysql.flavor.SessionDialect#resetRestoresDefaultCharset}. */
-    public boolean resetForgetsCharset() {
+    public boolean resetRestoresDefaultCharset() {
         return lastKnown()
                 .map(engine -> engine.flavor().sessions().resetRestoresDefaultCharset())
                 .orElse(false);
@@ -54,7 +55,7 @@ public final class EngineCache {
     /**
      * Returns whether clients are forbidden to set {@code variable} to {@code value}, given as the engine reports it.
      */
-    public boolean isFenced(String variable, String value) {
+    public boolean isForbiddenAssignment(String variable, String value) {
         return lastKnown()
                 .map(engine -> engine.flavor().sessions().protectedVariables().get(variable))
                 .map(allowed -> !allowed.equalsIgnoreCase(value))
@@ -62,7 +63,7 @@ public final class EngineCache {
     }
 
     /** Delegates to {@link io.shareddb.engine.mysql.flavor.SessionDialect#supportsProcessInfo}. */
-    public boolean knowsProcessInfo() {
+    public boolean supportsProcessInfo() {
         return lastKnown()
                 .map(engine -> engine.flavor().sessions().supportsProcessInfo(engine.version()))
                 .orElse(true);

@@ -61,7 +61,7 @@ public final class SessionDefaultsCache {
             try (AdminSession session = AdminSession.open(source, QUERY_TIMEOUT)) {
                 cached = SessionDefaults.read(session);
             } catch (EngineException e) {
-                log.debug("the engine does not tell its global variables: {}", e.toString());
+                log.debug("cannot read the engine's global variables: {}", e.toString());
             }
         });
     }

@@ -126,7 +126,7 @@ final class BackendFactory {
      *
      * @param leader the address of the remote leader, or null to connect to the local {@code engine}
      * @param database the database to select at login, or empty for none
-     * @param first a statement that a connection to the leader must execute first
+     * @param initialSql a statement that a connection to the leader must execute first
      * @param seq the sequence number up to which the engine is known to have applied transactions
      */
     private record Attempt(
@@ -137,11 +137,11 @@ final class BackendFactory {
             @Nullable InetSocketAddress leader,
             SessionLogin login,
             String database,
-            Optional<String> first,
+            Optional<String> initialSql,
             long seq) {}
 
     private void reusePooled(Backend pooled, Attempt attempt) {
-        pool.reset(pooled, attempt.login(), session.engine().resetForgetsCharset())
+        pool.reset(pooled, attempt.login(), session.engine().resetRestoresDefaultCharset())
                 .thenAccept(usable -> {
                     if (isCancelled(attempt)) {
                         pooled.close();
@@ -202,7 +202,7 @@ final class BackendFactory {
         pendingRoute = null;
         backend.database(attempt.database());
         backend.charset(Collation.charset(attempt.login().collation()));
-        initialize(backend, attempt.engine(), attempt.first());
+        initialize(backend, attempt.engine(), attempt.initialSql());
     }
 
     /**

@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends a client's command to a backend that already has the session's state. {@link EnginePath}
- * leads to this node's engine, and {@link ForwardingPath} to the leader's proxy. The command is sent unchanged, with
- * the backend's id for a prepared statement, or in chunks while the client is still sending. Event loop only.
+ * leads to this node's engine, and {@link ForwardingPath} to the leader's proxy. The command is sent unchanged, except
+ * that a prepared statement's id is replaced with the backend's id. A long command is sent in chunks while the client
+ * is still sending. Event loop only.
  */
 abstract class BackendPath {
     final Session session;

@@ -24,7 +24,7 @@ final class BackendSelector implements Router.RoutingContext {
      */
     @Nullable
     ConnectionRole select(RoleView view, Execution execution) {
-        return switch (Router.route(role(view), need(execution), this)) {
+        return switch (Router.route(role(view), requirementOf(execution), this)) {
             case LOCAL -> ConnectionRole.READER;
             case LEADER -> ConnectionRole.WRITER;
             case WAIT -> null;
@@ -38,7 +38,7 @@ final class BackendSelector implements Router.RoutingContext {
         return view.readable() ? Router.Role.FOLLOWER : Router.Role.UNREADABLE;
     }
 
-    private static Router.EngineRequirement need(Execution execution) {
+    private static Router.EngineRequirement requirementOf(Execution execution) {
         Request request = execution.request();
         if (execution.requiresLeader() || request.large()) {
             return Router.EngineRequirement.LEADER;

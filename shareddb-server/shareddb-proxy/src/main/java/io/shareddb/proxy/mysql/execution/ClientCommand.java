@@ -146,7 +146,6 @@ public final class ClientCommand implements Request {
         return prepared;
     }
 
-    /** Associates this request with {@code statement}. */
     public ClientCommand withPrepared(PreparedStatement statement) {
         prepared = statement;
         cleanup = statement.cleanup();
@@ -221,20 +220,20 @@ public final class ClientCommand implements Request {
     OptionalLong fingerprint() {
         ByteBuf buffer = packet;
         PreparedStatement preparedStatement = prepared;
-        boolean common =
+        boolean isVeryCommon =
                 switch (statement.kind()) {
                     case BEGIN, COMMIT, ROLLBACK, SAVEPOINT, USE, KILL -> true;
                     case READ, DML, LOAD, SET, MAINTENANCE, OTHER -> false;
                 };
-        if (common || buffer == null || responseType == null) {
+        if (isVeryCommon || buffer == null || responseType == null) {
             return OptionalLong.empty();
         }
         // The statement id differs between sessions.
         int offset = BODY_OFFSET + (preparedStatement == null ? 0 : STATEMENT_ID_BYTES);
         int length = Math.max(0, buffer.readableBytes() - offset);
         long hash = ByteBufUtil.hashCode(buffer.slice(buffer.readerIndex() + buffer.readableBytes() - length, length));
-        int text = preparedStatement == null ? command : Arrays.hashCode(preparedStatement.sql());
-        return OptionalLong.of(hash << Integer.SIZE | (text + length & 0xffff_ffffL));
+        int sqlHash = preparedStatement == null ? command : Arrays.hashCode(preparedStatement.sql());
+        return OptionalLong.of(hash << Integer.SIZE | (sqlHash + length & 0xffff_ffffL));
     }
 
     /** Returns an estimate of the bytes that the session retains if this command succeeds. */

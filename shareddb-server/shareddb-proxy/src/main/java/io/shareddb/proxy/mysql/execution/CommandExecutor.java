@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs those commands of a session that need an engine. Each becomes an {@link Execution}. This class connects its
- * steps, and receives the events of its response and of the session's backends. Event loop only.
+ * Runs those commands of a session that need an engine. Each command becomes an {@link Execution}. This class wires up
+ * the {@link ExecutionSteps}, and receives the events of the response and of the session's backends. Event loop only.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel, which ends the session.
 public final class CommandExecutor implements Backend.Owner {
@@ -365,8 +365,8 @@ public final class CommandExecutor implements Backend.Owner {
             active.endInFlight();
             tokens.onCompleted(response);
             if (active.isPartlySent()) {
-                client.close(); // The engine rejected a partly sent long command,
-                // so the stream is out of sync.
+                // The engine rejected a partly sent long command, so the stream is out of sync.
+                client.close();
                 return;
             }
             active.beginTracking();

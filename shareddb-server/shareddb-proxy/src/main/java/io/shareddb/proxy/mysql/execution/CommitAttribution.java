@@ -13,8 +13,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records in the transaction history which client made the transactions that a session commits on the local engine.
- * Event loop only.
+ * Records in the transaction history the origin (account, address, program and statements) of each transaction that a
+ * session commits on the local engine. Event loop only.
  */
 final class CommitAttribution {
     private static final int MAX_STATEMENTS = 10;

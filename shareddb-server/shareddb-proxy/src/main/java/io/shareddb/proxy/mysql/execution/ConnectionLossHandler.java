@@ -40,7 +40,7 @@ final class ConnectionLossHandler {
         this.backends = session.backends();
     }
 
-    /** Returns whether the next command must pass {@link #reportLostState}. */
+    /** Returns whether {@link #reportLostState} must be called before the next command runs. */
     boolean hasLostState() {
         return engineLost || session.state().lost().any();
     }
@@ -113,7 +113,7 @@ final class ConnectionLossHandler {
     }
 
     /**
-     * Handles a former leader's response that it has not executed {@code refused}. Returns true if the caller must
+     * Handles a command that a former leader rejected without executing it. Returns true if the caller must
      * retry the command.
      */
     boolean notExecuted(ResponseListener refused) {

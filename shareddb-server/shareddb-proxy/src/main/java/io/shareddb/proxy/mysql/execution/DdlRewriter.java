@@ -89,9 +89,9 @@ final class DdlRewriter {
         return new Refusal("this text", cause.getMessage() + " to be replicated; send it in smaller parts");
     }
 
-    private static boolean isTemporaryTable(SessionState state, String marked) {
+    private static boolean isTemporaryTable(SessionState state, String markedName) {
         return state.pins()
-                .isTemporaryTable(state.charset().hideTrailingBytes(ClientCharset.unmarkTrailingBytes(marked)));
+                .isTemporaryTable(state.charset().hideTrailingBytes(ClientCharset.unmarkTrailingBytes(markedName)));
     }
 
     /** Returns whether {@link #begin} must be called for {@code request}. */

@@ -43,7 +43,8 @@ final class EngineResponseListener extends ResponseListener {
     private final OneShotQueries queries;
     private boolean hasResult;
     private boolean hasCommitted;
-    private boolean storesGlobals; // True if the current OK is held until the new global settings are replicated.
+    private boolean
+            mustReplicateGlobals; // True if the current OK is held until the new global settings are replicated.
     private @Nullable TransactionId heldGtid;
     private long heldNanos;
     private boolean resolving;
@@ -101,8 +102,9 @@ final class EngineResponseListener extends ResponseListener {
         }
         hasResult = true;
         Statement statement = request.statement();
-        storesGlobals = (statement.has(Statement.Effect.SETS_GLOBALS) || statement.has(Statement.Effect.CHANGES_EVENTS))
-                && !ok.status().has(StatusFlag.MORE_RESULTS);
+        mustReplicateGlobals =
+                (statement.has(Statement.Effect.SETS_GLOBALS) || statement.has(Statement.Effect.CHANGES_EVENTS))
+                        && !ok.status().has(StatusFlag.MORE_RESULTS);
         if (gtid != null && recordCommit(gtid, seq) == CommitPolicy.Check.AWAIT_LOG) {
             hasCommitted = true;
             session.countAsWriter();
@@ -110,7 +112,7 @@ final class EngineResponseListener extends ResponseListener {
                 return false;
             }
         }
-        if (storesGlobals) {
+        if (mustReplicateGlobals) {
             replicateVariables();
             return false;
         }
@@ -183,7 +185,7 @@ final class EngineResponseListener extends ResponseListener {
         if (isDetached() || resolving) {
             return; // The client or the backend has disconnected.
         }
-        applyStep(CommitPolicy.onLogResult(committed, storesGlobals));
+        applyStep(CommitPolicy.onLogResult(committed, mustReplicateGlobals));
     }
 
     private void applyStep(CommitPolicy.Step step) {
@@ -205,8 +207,8 @@ final class EngineResponseListener extends ResponseListener {
 
     /**
      * Polls the log for the outcome, because the epoch ended or the engine was lost before the log committed the
-     * transaction. The outcome is certain once the log contains the transaction, or once a later epoch has decided
-     * without it. In the second case, every node discards the transaction.
+     * transaction. The outcome is certain once the log contains the transaction, or once a later epoch has finalized
+     * the history without it. In the second case, every node discards the transaction.
      */
     @Override
     void resolve() {
@@ -243,7 +245,7 @@ final class EngineResponseListener extends ResponseListener {
         if (result != Resolution.UNKNOWN) {
             session.metrics().increment(ProxyCounter.RESOLVED_COMMITS);
         }
-        boolean globalsNotStored = storesGlobals && result == Resolution.COMMITTED;
+        boolean globalsNotStored = mustReplicateGlobals && result == Resolution.COMMITTED;
         switch (globalsNotStored ? Resolution.UNKNOWN : result) {
             case COMMITTED -> {
                 heldGtid = null;

@@ -23,7 +23,7 @@ public final class Execution {
         /** The command waits for a leader, an engine or a read index. */
         ROUTING,
         CONNECTING,
-        /** The backend receives the session's settings, or catches up with its writes. */
+        /** The backend receives the session's settings, or catches up with the session's writes. */
         SYNCING,
         /** The backend has the command, and its response goes to the client. */
         STREAMING,
@@ -57,7 +57,7 @@ public final class Execution {
     private @Nullable LongAdder waiters; // Counts this command while the timer runs.
     private boolean requiresLeader;
     private boolean refusedLocally;
-    private boolean withoutDatabase;
+    private boolean databaseUnavailable;
     private boolean readIndexKnown;
     private long minSeq;
     private long acknowledgedSeq = -1; // The highest sequence number that the node had acknowledged at the start.
@@ -231,11 +231,11 @@ public final class Execution {
      * revoked.
      */
     boolean isDatabaseUnavailable() {
-        return withoutDatabase;
+        return databaseUnavailable;
     }
 
     void markDatabaseUnavailable() {
-        withoutDatabase = true;
+        databaseUnavailable = true;
     }
 
     /** Returns whether the local engine rejected the statement as a write, regardless of its classification. */

@@ -121,7 +121,7 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
         ConnectionRole role = requiredBackend == null
                 ? backendSelector.select(view, execution)
                 : requiredBackend.route().role();
-        Backend backend = role == null ? null : withoutDroppedDatabase(backends.get(role));
+        Backend backend = role == null ? null : closeIfDatabaseDropped(backends.get(role));
         if (role == null) {
             if (session.isPeer() && !view.switching()) {
                 active.fail(ProxyErrors.notLeader()); // The forwarding proxy can find the current leader.
@@ -152,7 +152,7 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
      * Closes a reader backend and returns null if the session's default database was dropped. A connection cannot
      * deselect its database, so it must be replaced.
      */
-    private @Nullable Backend withoutDroppedDatabase(@Nullable Backend backend) {
+    private @Nullable Backend closeIfDatabaseDropped(@Nullable Backend backend) {
         if (backend != null
                 && backend.route().role() == ConnectionRole.READER
                 && !backend.database().isEmpty()
@@ -225,7 +225,7 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
         if (!view.writable() || !(execution.request() instanceof ClientCommand request)) {
             return Optional.empty();
         }
-        if (isFenced(request)) {
+        if (isBlockedByRestore(request)) {
             return Optional.of(ProxyErrors.restoring());
         }
         return request.mayNeedDiskSpace()
@@ -237,7 +237,7 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
      * Returns whether a restore blocks the request. A restore blocks all writers except the cluster itself, but open
      * transactions may end.
      */
-    private boolean isFenced(ClientCommand request) {
+    private boolean isBlockedByRestore(ClientCommand request) {
         return session.cluster().restoreFence().filter(RestoreFence::isClosed).isPresent()
                 && request.mayWrite()
                 && session.login()

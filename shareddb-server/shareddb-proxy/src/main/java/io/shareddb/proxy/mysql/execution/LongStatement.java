@@ -47,7 +47,7 @@ public final class LongStatement {
 
     private final Session session;
     private final Executor checkExecutor;
-    private final Consumer<ClientCommand> executor;
+    private final Consumer<ClientCommand> onAccepted;
     private final int command;
     private final int textOffset;
     private final LongStatementCheck check;
@@ -60,21 +60,21 @@ public final class LongStatement {
     /**
      * Reserves memory for the command that is waiting in the session's {@link CommandStream}.
      *
-     * @param executor receives the command after it has passed the check
+     * @param onAccepted receives the command after it has passed the check
      * @param textOffset the offset of the statement text in the payload, in bytes
      */
     LongStatement(
             Session session,
             ByteBudget budget,
             Executor checkExecutor,
-            Consumer<ClientCommand> executor,
+            Consumer<ClientCommand> onAccepted,
             int command,
             int textOffset,
             LongStatementCheck check) {
         OptionalInt bytes = session.client().commands().largeCommandBytes();
         this.session = session;
         this.checkExecutor = checkExecutor;
-        this.executor = executor;
+        this.onAccepted = onAccepted;
         this.command = command;
         this.textOffset = textOffset;
         this.check = check;
@@ -150,12 +150,12 @@ public final class LongStatement {
         } else if (result.refusal().isPresent()) {
             session.client().reply(result.refusal().get());
         } else if (command == CommandCode.QUERY) {
-            executor.accept(new ClientCommand(command, result.statement(), ResponseType.RESULTS, null)
+            onAccepted.accept(new ClientCommand(command, result.statement(), ResponseType.RESULTS, null)
                     .usingInsertId(result.usesInsertId()));
         } else {
             Statement preparation = Statement.of(Statement.Kind.READ, Statement.Target.LEADER)
                     .addingPins(SessionPin.Reason.LONG_STATEMENT);
-            executor.accept(
+            onAccepted.accept(
                     new ClientCommand(command, preparation, ResponseType.PREPARED, null).preparing(result.statement()));
         }
     }

@@ -23,7 +23,7 @@ import java.util.Optional;
 public record LongStatementCheck(
         Optional<StatementPolicy> policy, ClientCharset charset, boolean backslashEscapes, boolean multiStatements) {
 
-    private static final StatementPolicy.Refusal OPEN_ALTER = new StatementPolicy.Refusal(
+    private static final StatementPolicy.Refusal NONDETERMINISTIC_ALTER = new StatementPolicy.Refusal(
             "this ALTER TABLE in a text of more than 1 MB",
             "other nodes might compute different rows; send it as a separate statement");
 
@@ -52,10 +52,10 @@ public record LongStatementCheck(
         }
         try {
             return DdlParser.hasNondeterministicAlter(sql, backslashEscapes)
-                    ? Optional.of(OPEN_ALTER)
+                    ? Optional.of(NONDETERMINISTIC_ALTER)
                     : policy.get().findRefusal(sql, backslashEscapes);
         } catch (TextTooLargeException e) {
-            return Optional.of(OPEN_ALTER);
+            return Optional.of(NONDETERMINISTIC_ALTER);
         }
     }
 }

@@ -67,8 +67,8 @@ final class ReadGate {
     }
 
     /**
-     * Returns the minimum sequence number that the read must see. For the node level, the first call fixes the node's
-     * acknowledged sequence number.
+     * Returns the minimum sequence number that the read must see. For {@link Consistency#NODE}, the first call captures
+     * the highest sequence number that this node has acknowledged.
      */
     private long requiredSeq(Execution execution, SessionState state) {
         return switch (consistency(execution, state)) {
@@ -152,7 +152,7 @@ final class ReadGate {
         }
         LocalEngine engine = session.engine()
                 .lastKnown()
-                .orElseThrow(() -> new IllegalStateException("a connection to an engine that never was"));
+                .orElseThrow(() -> new IllegalStateException("a reader connection is open, but the engine is unknown"));
         SessionDialect dialect = engine.flavor().sessions();
         Duration waitTimeout = session.config().timeouts().ownWriteWait();
         String gtid = state.position().awaitedGtid();
@@ -233,7 +233,7 @@ final class ReadGate {
                 () -> {
                     if (completed.compareAndSet(false, true)) {
                         logged.cancel(false);
-                        watermark.logTimedOut(seq);
+                        watermark.recordLogTimeout(seq);
                         rerouteToLeader(execution);
                         onStepDone.run();
                     }

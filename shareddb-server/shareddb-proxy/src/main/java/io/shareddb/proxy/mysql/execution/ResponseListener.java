@@ -56,7 +56,9 @@ public abstract class ResponseListener implements ResponseStream.Listener {
         /** Called when a former leader rejected the command without executing it. */
         void notExecuted(ResponseListener response);
 
-        /** Called when the response cannot be completed. The listener must report {@code outcome} to the client. */
+        /**
+         * Called when the response cannot be completed. The implementation must report {@code outcome} to the client.
+         */
         void abandon(ResponseListener response, Outcome outcome);
 
         /** Called when the command failed and the session must close without an error packet. */
@@ -263,7 +265,7 @@ public abstract class ResponseListener implements ResponseStream.Listener {
                     seq = Long.parseLong(variable.value());
                 } else if (variable.name().equals(ProgramState.CHANGED)) {
                     session.state().programs().onChangeAnnounced();
-                } else if (session.engine().isFenced(variable.name(), variable.value())) {
+                } else if (session.engine().isForbiddenAssignment(variable.name(), variable.value())) {
                     abortForPolicyViolation(variable.name());
                     return false;
                 } else if (request.replaySql().isEmpty()) {

@@ -224,7 +224,7 @@ final class SessionVariableTracker {
 
     private void scheduleQuery(String variable) {
         if (session.isPeer()) {
-            // The forwarding proxy queries the value and relies on it staying set on this backend.
+            // The forwarding proxy queries the value later, so this backend must keep it.
             state.markPeerSetting();
         } else if (VARIABLE.matcher(variable).matches()) {
             pendingVariables.add(variable);

@@ -3,16 +3,16 @@ package io.shareddb.proxy.mysql.execution;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.state.PreparedStatement;
-import io.shareddb.proxy.stats.Execution;
 import io.shareddb.proxy.stats.SlowStatement;
 import io.shareddb.proxy.stats.SlowStatements;
 import io.shareddb.proxy.stats.StatementCounter;
+import io.shareddb.proxy.stats.StatementSample;
 import io.shareddb.proxy.stats.StatementStatistics;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the statements of a session and records slow ones. Statements of peer sessions are counted on their own node;
- * this node records only their execution on its engine. Event loop only.
+ * Counts the statements of a session and records slow ones. A peer session's statements are counted on the node that
+ * forwarded them; this node records only the slow ones. Event loop only.
  */
 public final class StatementRecorder {
     private final Session session;
@@ -46,10 +46,10 @@ public final class StatementRecorder {
         StatementCounter counter = request.counter();
         if (counter != null) {
             long micros = (System.nanoTime() - request.receivedNanos()) / 1_000;
-            Execution execution = new Execution(micros, !session.servesLocally(), true, false, 0, 0);
-            statistics.record(counter, database(), execution);
+            StatementSample sample = new StatementSample(micros, !session.servesLocally(), true, false, 0, 0);
+            statistics.record(counter, database(), sample);
             if (SlowStatements.isSlow(micros)) {
-                recordSlow(request, execution, 0, new SlowStatement.Waits(micros, 0, 0, null, null));
+                recordSlow(request, sample, 0, new SlowStatement.Waits(micros, 0, 0, null, null));
             }
         }
     }
@@ -64,7 +64,7 @@ public final class StatementRecorder {
         long micros = (System.nanoTime() - request.receivedNanos()) / 1_000;
         boolean slow = SlowStatements.isSlow(micros);
         if (counter != null || slow) {
-            Execution execution = new Execution(
+            StatementSample sample = new StatementSample(
                     micros,
                     response.backend().route().role() == ConnectionRole.WRITER,
                     response.failed(),
@@ -72,10 +72,10 @@ public final class StatementRecorder {
                     response.stream().rows(),
                     response.rowsChanged());
             if (counter != null) {
-                statistics.record(counter, database(), execution);
+                statistics.record(counter, database(), sample);
             }
             if (slow) {
-                recordSlow(request, execution, response.backend().threadId(), response.waits());
+                recordSlow(request, sample, response.backend().threadId(), response.waits());
             }
         }
     }
@@ -84,7 +84,8 @@ public final class StatementRecorder {
         return session.state().variables().database();
     }
 
-    private void recordSlow(ClientCommand request, Execution execution, long connectionId, SlowStatement.Waits waits) {
+    private void recordSlow(
+            ClientCommand request, StatementSample sample, long connectionId, SlowStatement.Waits waits) {
         String text = DisplayedStatement.of(request).summary();
         if (text == null) {
             return;
@@ -100,7 +101,7 @@ public final class StatementRecorder {
                         session.account().map(account -> account.user()).orElse(""),
                         database.isEmpty() ? null : database,
                         text,
-                        execution,
+                        sample,
                         waits));
     }
 }

@@ -40,13 +40,14 @@ public final class TransactionTokens {
     private final Backend.Owner owner;
 
     private @Nullable TrackedTransaction transaction;
-    private @Nullable Prepared prepared;
+    private @Nullable StepResult stepResult;
 
     /**
      * The result of the step that precedes {@code request}. If {@code answer} is not null, it runs instead of sending
      * the request.
      */
-    private record Prepared(ClientCommand request, @Nullable Runnable answer) {}
+    private record StepResult(
+            ClientCommand request, @Nullable Runnable answer) {}
 
     TransactionTokens(Session session, CurrentExecution active, Backend.Owner owner) {
         this.session = session;
@@ -65,14 +66,14 @@ public final class TransactionTokens {
      * is needed.
      */
     boolean prepare(ClientCommand request, Backend backend, Execution.StepListener step) {
-        if (prepared != null && prepared.request() == request) {
+        if (stepResult != null && stepResult.request() == request) {
             return false;
         }
         if (request.leaderProxyStatement() instanceof ProxyStatement.ShowOutcome query) {
             resolve(query)
                     .thenAcceptAsync(
                             answer -> {
-                                prepared = new Prepared(request, answer);
+                                stepResult = new StepResult(request, answer);
                                 step.stepCompleted();
                             },
                             session.channel().eventLoop());
@@ -84,7 +85,7 @@ public final class TransactionTokens {
         InternalQuery.run(backend, MarkerSavepoint.sql(transaction.token().marker()))
                 .thenAccept(answer -> {
                     ErrPacket error = answer.error().orElse(null);
-                    prepared = new Prepared(request, error == null ? null : () -> active.fail(error));
+                    stepResult = new StepResult(request, error == null ? null : () -> active.fail(error));
                     step.stepCompleted();
                 });
         return true;
@@ -122,8 +123,8 @@ public final class TransactionTokens {
      * sent.
      */
     boolean intercept(ClientCommand request, Backend backend) {
-        Runnable answer = prepared != null && prepared.request() == request ? prepared.answer() : null;
-        prepared = null;
+        Runnable answer = stepResult != null && stepResult.request() == request ? stepResult.answer() : null;
+        stepResult = null;
         if (answer != null) {
             answer.run();
             return true;

@@ -36,7 +36,7 @@ final class LockOwners {
 
     private static Map<Long, Long> resolve(List<TextRow> rows) {
         Map<Long, Long> sessionByConnection = new HashMap<>();
-        rows.forEach(row -> sessionByConnection.put(number(row, 0), number(row, 1)));
+        rows.forEach(row -> sessionByConnection.put(longAt(row, 0), longAt(row, 1)));
         Map<Long, Long> owners = new HashMap<>();
         sessionByConnection.forEach((connection, session) -> {
             if (!SessionRegistry.isSessionId(connection)) {
@@ -46,7 +46,7 @@ final class LockOwners {
         return owners;
     }
 
-    private static long number(TextRow row, int column) {
+    private static long longAt(TextRow row, int column) {
         return Long.parseLong(String.valueOf(row.text(column)));
     }
 

@@ -38,8 +38,8 @@ public final class ProgramState {
      * Predicts the effects of a statement that the local engine is about to execute as the leader.
      *
      * @param sql the statement text, one character per byte
-     * @return a stage that must complete first, on any thread, after which the caller calls this method again; empty if
-     *     no wait is needed
+     * @return empty if the prediction is complete; otherwise a stage, completed on any thread, after which the caller
+     *     must call this method again
      */
     public Optional<CompletionStage<?>> predictEffects(
             StoredPrograms programs,
@@ -113,7 +113,7 @@ public final class ProgramState {
         programs.heldBy(connectionId, locks)
                 .thenAcceptAsync(
                         heldLocks -> {
-                            // Otherwise the locks are free only because the connection was lost.
+                            // If the connection was lost, its locks appear free, but the loss must still be reported.
                             if (engine.isActive()) {
                                 locks = heldLocks;
                             }

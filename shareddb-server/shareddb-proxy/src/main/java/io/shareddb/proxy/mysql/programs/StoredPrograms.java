@@ -35,7 +35,7 @@ public final class StoredPrograms {
     private static final Duration REFRESH_TIMEOUT = Duration.ofSeconds(3);
     private static final Pattern MAY_CHANGE_PROGRAMS =
             Pattern.compile("(?i)\\b(PROCEDURE|FUNCTION|TRIGGER|PACKAGE|VIEW|RENAME|DROP)\\b");
-    private static final Pattern DROPS_UNNAMED =
+    private static final Pattern MAY_DROP_PROGRAMS_IMPLICITLY =
             Pattern.compile("(?is)\\b(DROP|REPLACE)\\b.{1,200}?\\b(TRIGGER|DATABASE|SCHEMA)\\b");
 
     private final Supplier<Optional<DataSource>> engine;
@@ -75,7 +75,8 @@ public final class StoredPrograms {
                 && (isStale()
                         || !SessionEffects.of(sql).isEmpty()
                         || catalog.isReferencedIn(sql)
-                        || (!catalog.isEmpty() && DROPS_UNNAMED.matcher(sql).find()))) {
+                        || (!catalog.isEmpty()
+                                && MAY_DROP_PROGRAMS_IMPLICITLY.matcher(sql).find()))) {
             invalidate();
         }
     }

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Handles {@code COM_CHANGE_USER}, a new login on the same connection. As with the engines, the command carries the
  * response to the nonce of the previous login. If that response is missing or wrong, the client is challenged again
- * with the same nonce, because libmariadb and libmysqlclient support no other. Event loop only.
+ * with the same nonce, because libmariadb and libmysqlclient do not support a new nonce. Event loop only.
  *
  * <pre>
  * int&lt;1&gt; 11 | terminated string: user | int&lt;1&gt; length | authentication data
@@ -82,7 +82,7 @@ final class ChangeUser {
         String user = Fields.readTerminatedString(body);
         int length = Fields.readInt1(body);
         if (body.readableBytes() < length) {
-            throw new MalformedPacketException("response has " + length + " extra bytes");
+            throw new MalformedPacketException("authentication response of " + length + " bytes is truncated");
         }
         Bytes offered = Bytes.of(body.readSlice(length));
         ByteBuf databaseName = Fields.readTerminatedSlice(body);
@@ -189,8 +189,9 @@ final class ChangeUser {
             session.client().commands().expectAuthResponse((sequence - 1) & 0xff);
             return;
         }
-        LoginSecret secret =
-                step.presentedSecret().orElseThrow(() -> new IllegalStateException("nothing shown of " + user));
+        LoginSecret secret = step.presentedSecret()
+                .orElseThrow(
+                        () -> new IllegalStateException("authentication succeeded without a secret for user " + user));
         account.onVerified().accept(secret);
         auth.failedLogins().recordSuccess(address(), user);
         int okSequence = sequence;

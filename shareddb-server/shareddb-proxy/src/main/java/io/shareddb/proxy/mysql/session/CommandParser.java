@@ -113,7 +113,7 @@ final class CommandParser {
             case CommandCode.STATISTICS -> forward(command, NO_TABLES, ResponseType.TEXT, packet);
             case CommandCode.PROCESS_INFO -> {
                 packet.release();
-                yield session.engine().knowsProcessInfo()
+                yield session.engine().supportsProcessInfo()
                         ? Plan.replyWith(proxyStatements.showProcessList("", false))
                         : Plan.reject(ProxyErrors.unknownCommand(command));
             }
@@ -297,7 +297,7 @@ final class CommandParser {
     }
 
     private Optional<ErrPacket> checkPolicy(String sql) {
-        if (isReplayOfRows(sql)) {
+        if (isRowReplay(sql)) {
             return Optional.empty();
         }
         Optional<LocalEngine> engine = session.engine().lastKnown();
@@ -373,11 +373,11 @@ final class CommandParser {
                 .countedBy(recorder.counter(prepared))
                 .withHint(prepared.hint())
                 .withTypesIncluded(includesTypes);
-        Backend bound = prepared.longDataBackend();
-        if (bound == null && !prepared.template().isEmpty()) {
+        Backend longDataBackend = prepared.longDataBackend();
+        if (longDataBackend == null && !prepared.template().isEmpty()) {
             return executeTemplate(prepared, request, packet);
         }
-        return new Plan.Forward(request.withRequiredBackend(bound));
+        return new Plan.Forward(request.withRequiredBackend(longDataBackend));
     }
 
     private Plan executeTemplate(PreparedStatement prepared, ClientCommand request, ByteBuf packet) {
@@ -390,7 +390,8 @@ final class CommandParser {
     }
 
     /**
-     * Keeps the backend if the execution opens a cursor, because a cursor exists only on the connection that opened it.
+     * Prevents the backend from being released if the execution opens a cursor, because a cursor exists only on the
+     * connection that opened it.
      */
     private void trackCursor(int command, ByteBuf packet, int headerBytes) {
         int flags = packet.readerIndex() + headerBytes + 1 + 4;
@@ -517,7 +518,7 @@ final class CommandParser {
         }
         Optional<StatementPolicy> policy = session.engine()
                 .lastKnown()
-                .filter(any -> !isReplayOfRows(prefix.get()))
+                .filter(any -> !isRowReplay(prefix.get()))
                 .map(engine -> engine.flavor().statements());
         LongStatementCheck check = new LongStatementCheck(
                 policy,
@@ -528,7 +529,7 @@ final class CommandParser {
         return new Plan.ReceiveLong(command, head.readableBytes() - prefix.get().length(), check);
     }
 
-    private boolean isReplayOfRows(String sql) {
+    private boolean isRowReplay(String sql) {
         return session.replaysRows() && sql.startsWith("BINLOG '");
     }
 }

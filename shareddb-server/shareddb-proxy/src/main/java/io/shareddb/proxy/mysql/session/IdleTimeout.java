@@ -26,8 +26,8 @@ final class IdleTimeout {
     private static final Logger log = LoggerFactory.getLogger(IdleTimeout.class);
 
     /**
-     * Extends the time before backends are released, because the client may still query the last statement's warnings
-     * or error.
+     * Multiplies the delay before backends are released if the last statement left warnings or an error, which the
+     * client may still query.
      */
     private static final int DIAGNOSTICS_FACTOR = 6;
 
@@ -121,12 +121,12 @@ final class IdleTimeout {
         }
         if (stuckNanos(nowNanos) > timeouts.slowReader().toNanos()) {
             session.metrics().increment(ProxyCounter.SLOW_READERS_CUT);
-            log.debug("session {} is cut: its client does not read", session.id());
+            log.debug("closing session {}: its client does not read the response", session.id());
             session.channel().close();
             return;
         }
         if (blocksOtherSessions(timeouts.slowReader(), nowNanos)) {
-            log.debug("session {} is cut: its client does not send the rest of a command", session.id());
+            log.debug("closing session {}: its client does not send the rest of a command", session.id());
             session.channel().close();
             return;
         }
@@ -170,7 +170,7 @@ final class IdleTimeout {
                 : timeouts.engineIdle();
     }
 
-    /** Returns how long the pending output to the client has not decreased, in nanoseconds. */
+    /** Returns how long the client has made no progress in reading its pending output, in nanoseconds. */
     private long stuckNanos(long nowNanos) {
         Channel channel = session.channel();
         ChannelOutboundBuffer buffer = channel.unsafe().outboundBuffer();

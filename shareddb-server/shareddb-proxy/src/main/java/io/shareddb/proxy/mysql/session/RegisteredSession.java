@@ -175,16 +175,16 @@ final class RegisteredSession implements SessionHandle {
     }
 
     @Override
-    public Load load() {
+    public WorkState workState() {
         Backend writer = session.backends().get(ConnectionRole.WRITER);
         if (session.isClosed() || writer == null || !writer.route().local()) {
-            return Load.NONE;
+            return WorkState.NONE;
         }
         ResponseListener inFlight = active.inFlight();
         if (inFlight != null && inFlight.backend() == writer) {
-            return Load.EXECUTING;
+            return WorkState.EXECUTING;
         }
-        return session.state().inTransaction() ? Load.IN_TRANSACTION : Load.NONE;
+        return session.state().inTransaction() ? WorkState.IN_TRANSACTION : WorkState.NONE;
     }
 
     @Override

@@ -95,8 +95,8 @@ public final class SessionStarter {
     /**
      * Resets the session to its state directly after login.
      *
-     * @param collation the session's collation, or 0 for the engine's default. All ids that do not fit into a login
-     *     packet belong to {@code utf8mb4}.
+     * @param collation the session's collation, or 0 for the engine's default. A collation id that is too large for a
+     *     login packet is set with a statement; all such collations belong to {@code utf8mb4}.
      */
     CompletionStage<OkPacket> initialize(SessionLogin.Principal principal, @Nullable String database, int collation) {
         boolean fitsLogin = collation <= SessionLogin.MAX_COLLATION;
@@ -129,7 +129,7 @@ public final class SessionStarter {
 
     /** Discards all session state except the default database. The next statement gets a fresh backend. */
     void reset() {
-        if (session.engine().resetForgetsCharset()) {
+        if (session.engine().resetRestoresDefaultCharset()) {
             session.useDefaultCollation();
         }
         resetState(session.state().variables().database());

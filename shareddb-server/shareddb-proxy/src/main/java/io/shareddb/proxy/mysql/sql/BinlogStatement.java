@@ -55,7 +55,7 @@ public sealed interface BinlogStatement {
     /** Matches the start of these statements, so that ordinary reads and writes are not searched further. */
     Pattern START = Pattern.compile("(?i)\\s*+(?:/\\*.{0,100}?\\*/\\s*+)?(?:set|show|select\\s*+@)");
 
-    /** Matches keywords of which each of these statements contains at least one. */
+    /** Matches the keywords of these statements; each statement contains at least one. */
     Pattern KEYWORDS = Pattern.compile("(?i)master|slave|@source_|@rpl_|binlog|binary|gtid_purged|replica");
 
     /** Parses {@code sql}, or returns empty if it is not a binlog statement. */

@@ -29,7 +29,7 @@ final class ReadRules {
             "CLIENT_STATISTICS",
             "INNODB_SYS_TABLESTATS",
             "INNODB_TABLESTATS",
-            "AUTO_INCREMENT"); // The binlog does not record ids that the leader has used up.
+            "AUTO_INCREMENT"); // Differs on followers: the binlog omits ids that were allocated but not used.
 
     private static final Set<String> LEADER_VARIABLES = Set.of(
             "IDENTITY",

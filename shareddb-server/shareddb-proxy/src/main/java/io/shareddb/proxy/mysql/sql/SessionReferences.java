@@ -95,7 +95,7 @@ public final class SessionReferences {
         return sql.contains("()") && FOUND_ROWS.matcher(sql).lookingAt();
     }
 
-    /** Replaces each {@code FOUND_ROWS()} with {@code rows}, in the manner of {@link #withConnectionId}. */
+    /** Replaces each {@code FOUND_ROWS()} with {@code rows}, like {@link #withConnectionId}. */
     public static String withFoundRows(String sql, boolean backslashEscapes, long rows) {
         return replaceCalls(sql, Tokenizer.tokenize(sql, backslashEscapes), "FOUND_ROWS", rows);
     }
@@ -135,8 +135,8 @@ public final class SessionReferences {
     }
 
     /**
-     * Makes each {@code IS_USED_LOCK(name)} return the id of a session. An owner that is no known session, such as an
-     * event, appears as 1.
+     * Makes each {@code IS_USED_LOCK(name)} return the id of a session. An owner that is not a known session, such as
+     * an event, appears as 1.
      *
      * @param sessions the id of each session, by the id of its connection to the leader's engine
      */
@@ -192,8 +192,8 @@ public final class SessionReferences {
         return -1;
     }
 
-    private static boolean isDdlKeyword(Token first) {
-        return first.isWord("CREATE") || first.isWord("ALTER");
+    private static boolean isDdlKeyword(Token token) {
+        return token.isWord("CREATE") || token.isWord("ALTER");
     }
 
     private static boolean isEngineIdTable(Token token) {
@@ -226,7 +226,7 @@ public final class SessionReferences {
         StringBuilder text = new StringBuilder(sql);
         for (int i = tokenized.list().size() - 1; i > 0; i--) {
             Token before = tokenized.list().get(i - 1);
-            if (isNamed(tokenized.list().get(i), PROCESSLIST) && (before.isWord("FROM") || before.isWord("JOIN"))) {
+            if (hasName(tokenized.list().get(i), PROCESSLIST) && (before.isWord("FROM") || before.isWord("JOIN"))) {
                 text.insert(tokenized.list().get(i).begin(), " information_schema.");
             }
         }
@@ -256,9 +256,9 @@ public final class SessionReferences {
         for (int i = 0;
                 i + 2 < tokens.size() && !isDdlKeyword(tokens.get(i)) && text.length() < MAX_REWRITTEN_LENGTH;
                 i++) {
-            if (!isNamed(tokens.get(i), "INFORMATION_SCHEMA")
+            if (!hasName(tokens.get(i), "INFORMATION_SCHEMA")
                     || !tokens.get(i + 1).isSymbol(".")
-                    || !isNamed(tokens.get(i + 2), PROCESSLIST)) {
+                    || !hasName(tokens.get(i + 2), PROCESSLIST)) {
                 continue;
             }
             int name = tokenized.list().get(i + 2).begin();
@@ -280,7 +280,7 @@ public final class SessionReferences {
         return copied == 0 ? sql : text.append(sql, copied, sql.length()).toString();
     }
 
-    private static boolean isNamed(Token token, String name) {
+    private static boolean hasName(Token token, String name) {
         return token.isName() && token.text().equalsIgnoreCase(name);
     }
 

@@ -23,7 +23,7 @@ final class SetRules {
             "RAND_SEED2",
             "PROFILING");
 
-    /** Variables of which an assignment changes only a part, so that only the engine knows the complete value. */
+    /** Variables whose assignments change only part of the value, so that only the engine knows the complete value. */
     private static final Set<String> PARTIALLY_ASSIGNED =
             Set.of("OPTIMIZER_SWITCH", "OPTIMIZER_TRACE", "OPTIMIZER_TRACE_FEATURES", "DEBUG", "DEBUG_DBUG");
 
@@ -63,7 +63,7 @@ final class SetRules {
             if (rest.stream().anyMatch(token -> token.isSymbol(","))) {
                 return Statement.of(Kind.OTHER, Target.LEADER)
                         .with(Effect.SETS_ISOLATION)
-                        .with(Effect.SETS_ACCESS_MODE); // A reader needs only the first.
+                        .with(Effect.SETS_ACCESS_MODE); // A reader must get only the isolation level.
             }
             return Statement.of(Kind.SET, setsAccessMode ? Target.LEADER : Target.ANY)
                     .with(setsAccessMode ? Effect.SETS_ACCESS_MODE : Effect.SETS_ISOLATION);
@@ -170,7 +170,7 @@ final class SetRules {
         if (effects.contains(Effect.SETS_GLOBALS) || !pins.isEmpty()) {
             return Statement.of(Kind.OTHER, Target.LEADER).addingPins(pins).with(names, effects);
         }
-        // A reader needs only some of these settings.
+        // A reader must get only some of these settings, so the text cannot be replayed.
         boolean mixed = target == Target.LEADER && names.size() + effects.size() > 1;
         if (computed || mixed) {
             return Statement.of(Kind.OTHER, ReadRules.stricter(target, targetOfValues(tokens)))
@@ -179,7 +179,7 @@ final class SetRules {
         return Statement.of(Kind.SET, target).with(names, effects);
     }
 
-    /** Returns the target on which all inputs of the assigned values are correct. */
+    /** Returns the target on which the assigned expressions evaluate correctly. */
     private static Target targetOfValues(List<Token> tokens) {
         Statement read = ReadRules.classifyRead(tokens);
         return read.kind() == Kind.READ ? read.target() : Target.LEADER;

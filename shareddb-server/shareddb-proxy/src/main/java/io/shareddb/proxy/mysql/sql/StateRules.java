@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** Determines which pins a statement adds and removes if it is neither a read nor DML. */
+/** Determines the pins that are added and removed by statements other than reads and DML. */
 final class StateRules {
     /** The kinds of pin that a later statement can remove. */
     private static final Set<Reason> REMOVABLE_PINS = EnumSet.of(
@@ -57,8 +57,8 @@ final class StateRules {
     }
 
     /**
-     * Returns the pin for a lock. {@code LOCK INSTANCE FOR BACKUP} has its own, because {@code UNLOCK TABLES} does not
-     * release it.
+     * Returns the pin for a lock. {@code LOCK INSTANCE FOR BACKUP} has a separate pin, because {@code UNLOCK TABLES}
+     * does not release it.
      */
     private static SessionPin lockPin(Token second) {
         return new SessionPin(Reason.TABLE_LOCK, second.isWord("INSTANCE") ? "INSTANCE" : "");

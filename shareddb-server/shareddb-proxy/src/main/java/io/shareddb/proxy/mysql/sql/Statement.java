@@ -58,7 +58,7 @@ public record Statement(
         OTHER
     }
 
-    /** An effect on settings that names no single session variable. */
+    /** An effect on settings other than an assignment to a named session variable. */
     public enum Effect {
         /** {@code SET NAMES} or {@code SET CHARACTER SET}. */
         SETS_CHARSET,
@@ -135,8 +135,8 @@ public record Statement(
     }
 
     /**
-     * Returns whether the statement has its own settings. The engine reports them as a session change, although they no
-     * longer apply to the next statement.
+     * Returns whether the statement has per-statement settings from {@code SET STATEMENT}. The engine reports them as a
+     * session change, although they no longer apply to the next statement.
      */
     public boolean hasOwnSettings() {
         return has(Effect.OWN_SETTINGS) && effects.size() == 1 && variables.isEmpty();

@@ -17,8 +17,10 @@ public final class StatementClassifier {
     private static final Set<String> STORED_PROGRAM_KINDS =
             Set.of("PROCEDURE", "FUNCTION", "TRIGGER", "EVENT", "PACKAGE");
 
-    /** Beyond this number, the session stays pinned, because comparing all pins takes quadratic time. */
-    private static final int MAX_CLEARED = 1_000;
+    /**
+     * If a text removes more pins than this, the session stays pinned, because comparing all pins takes quadratic time.
+     */
+    private static final int MAX_REMOVED_PINS = 1_000;
 
     private StatementClassifier() {}
 
@@ -141,7 +143,9 @@ public final class StatementClassifier {
     private static Set<SessionPin> pinsRemovedByAll(Iterable<Statement> statements) {
         Set<SessionPin> cleared = new HashSet<>();
         for (Statement statement : statements) {
-            if (statement.kind() == Kind.USE || statement.equals(Statement.UNKNOWN) || cleared.size() > MAX_CLEARED) {
+            if (statement.kind() == Kind.USE
+                    || statement.equals(Statement.UNKNOWN)
+                    || cleared.size() > MAX_REMOVED_PINS) {
                 return Set.of();
             }
             cleared.addAll(statement.removesPins());
@@ -240,7 +244,7 @@ public final class StatementClassifier {
     /** Returns the keyword for the kind of object that is created, altered or dropped, or an empty string. */
     private static String objectKind(List<Token> statement) {
         int index = 1;
-        while (index < statement.size() && isBeforeKind(statement.get(index))) {
+        while (index < statement.size() && mayPrecedeObjectKind(statement.get(index))) {
             index += statement.get(index).isWord("DEFINER") ? 3 : 1; // This also skips the = and the user.
         }
         return index < statement.size() && statement.get(index).kind() == Token.Kind.WORD
@@ -252,7 +256,7 @@ public final class StatementClassifier {
      * Returns whether the token may appear between {@code CREATE} and the object kind. This includes the definer's
      * host.
      */
-    private static boolean isBeforeKind(Token token) {
+    private static boolean mayPrecedeObjectKind(Token token) {
         return token.isWord("OR")
                 || token.isWord("REPLACE")
                 || token.isWord("AGGREGATE")

@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.RandomAccess;
 
 /**
- * Gives the routing rules random access to the tokens of {@link SqlTokens}. It keeps offsets and no objects.
+ * Gives the routing rules random access to the tokens of {@link SqlTokens}. It stores offsets instead of one object per
+ * token.
  *
  * <p>No character above 127 may stand for a quote or a backslash. UTF-8 bytes read as Latin-1 meet this condition, and
  * other character sets meet it after {@code ClientCharset.hideTrailingBytes}.

@@ -25,7 +25,7 @@ public final class TrackerChange {
     private TrackerChange() {}
 
     /**
-     * Returns whether {@code sql} names one of the tracking variables outside of data.
+     * Returns whether {@code sql} names one of the tracking variables outside of string data and comments.
      *
      * @param backslashEscapes false if the session's {@code sql_mode} has {@code NO_BACKSLASH_ESCAPES}
      */

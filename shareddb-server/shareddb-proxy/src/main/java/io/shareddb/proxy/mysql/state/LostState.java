@@ -32,8 +32,8 @@ public final class LostState {
     }
 
     /**
-     * Returns whether the values of {@code LASTVAL} may have been lost with a connection, and no later statement can
-     * have used a sequence.
+     * Returns whether the values of {@code LASTVAL} may have been lost with a connection, and no statement that could
+     * use a sequence has run since.
      */
     public boolean sequenceValuesLost() {
         return sequenceValuesLost;

@@ -100,8 +100,8 @@ public final class PreparedStatement {
     }
 
     /**
-     * Returns the database in which names in the text are resolved, regardless of the session's default at execution.
-     * It is empty for none.
+     * Returns the database in which names in the text are resolved, regardless of the session's default at execution,
+     * or an empty string if there is none.
      */
     public String database() {
         return database;
@@ -338,11 +338,11 @@ public final class PreparedStatement {
         out.writeBytes(knownTypes);
         out.writeBytes(packet, packet.readerIndex() + typesOffset, length - typesOffset);
         out.setMediumLE(0, out.readableBytes() - Packets.HEADER_BYTES);
-        int bound = layout.get().typesFlagOffset();
+        int typesFlagOffset = layout.get().typesFlagOffset();
         if (command == CommandCode.STMT_BULK_EXECUTE) {
-            out.setShortLE(bound, out.getUnsignedShortLE(bound) | ExecutionLayout.BULK_SENDS_TYPES);
+            out.setShortLE(typesFlagOffset, out.getUnsignedShortLE(typesFlagOffset) | ExecutionLayout.BULK_SENDS_TYPES);
         } else {
-            out.setByte(bound, 1);
+            out.setByte(typesFlagOffset, 1);
         }
         return out;
     }

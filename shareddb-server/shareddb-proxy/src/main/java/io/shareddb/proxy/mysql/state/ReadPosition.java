@@ -25,8 +25,8 @@ public final class ReadPosition {
     }
 
     /**
-     * Returns the highest sequence number that the session has written, has read on the leader, or has been asked to
-     * see.
+     * Returns the highest sequence number that the session has written or read on the leader, or that its client has
+     * set as the minimum.
      */
     public long minSeq() {
         return minSeq;

@@ -123,8 +123,8 @@ public final class SessionState {
     }
 
     /**
-     * Returns whether the backends can be reused after the session ends: a reset cleans them completely, and they block
-     * no other session until then.
+     * Returns whether the backends can be reused after the session ends: a reset clears all their state, and they hold
+     * no locks in the meantime.
      */
     public boolean isClean() {
         return !isPinned() && !hiddenState;
@@ -249,7 +249,7 @@ public final class SessionState {
         prepared.clear();
     }
 
-    /** Records that the connection to the leader was lost while no command was running on it. */
+    /** Records that the connection to the leader was lost, together with the state that only this connection held. */
     public void onWriterLost() {
         lost.add(inTransaction(), hasIrreplaceableState(), hiddenState, insertIdUnknown);
         if (insertIdUnknown) {

@@ -92,7 +92,7 @@ class ClassificationCacheTest {
     @Test
     void sameNormalizedSqlHasSameClassification() {
         Random random = new Random(20_261_129);
-        int shapes = 0;
+        int comparedPairs = 0;
         for (int i = 0; i < ITERATIONS; i++) {
             String text = randomSql(random);
             String other = withOtherLiterals(text, random);
@@ -100,7 +100,7 @@ class ClassificationCacheTest {
             if (normalizedSql.isEmpty() || !ClassificationCache.normalize(other).equals(normalizedSql)) {
                 continue;
             }
-            shapes++;
+            comparedPairs++;
             assertThat(cached(normalizedSql.get(), other))
                     .as("%s, %s", text, other)
                     .isEqualTo(cached(normalizedSql.get(), text));
@@ -110,7 +110,7 @@ class ClassificationCacheTest {
                         .isEqualTo(flavor.statements().findRefusal(text, true).isPresent());
             }
         }
-        assertThat(shapes).isGreaterThan(ITERATIONS / 10);
+        assertThat(comparedPairs).isGreaterThan(ITERATIONS / 10);
     }
 
     private static String randomSql(Random random) {
@@ -130,9 +130,9 @@ class ClassificationCacheTest {
     }
 
     private static Optional<Statement> cached(String normalizedSql, String text) {
-        ClassificationCache shapes = new ClassificationCache();
-        shapes.put(normalizedSql, StatementClassifier.classify(text));
-        return shapes.find(normalizedSql);
+        ClassificationCache cache = new ClassificationCache();
+        cache.put(normalizedSql, StatementClassifier.classify(text));
+        return cache.find(normalizedSql);
     }
 
     @ParameterizedTest
@@ -174,14 +174,14 @@ class ClassificationCacheTest {
 
     @Test
     void cacheSizeIsBounded() {
-        ClassificationCache shapes = new ClassificationCache();
+        ClassificationCache cache = new ClassificationCache();
         Statement read = Statement.of(Kind.READ, Target.ANY);
         String prefix = "SELECT " + "a".repeat(1_000);
         for (int i = 0; i < 5_000; i++) {
-            shapes.put(prefix + i, read);
+            cache.put(prefix + i, read);
         }
-        assertThat(shapes.find(prefix + 4_999)).contains(read);
-        assertThat(IntStream.range(0, 5_000).filter(i -> shapes.find(prefix + i).isPresent()))
+        assertThat(cache.find(prefix + 4_999)).contains(read);
+        assertThat(IntStream.range(0, 5_000).filter(i -> cache.find(prefix + i).isPresent()))
                 .hasSizeLessThan(1_000);
     }
 }
