@@ -54,11 +54,12 @@ import org.junit.jupiter.params.provider.MethodSource;
  * corrupted or random input must yield either a value or a {@link MalformedPacketException}.
  */
 class GoldenTest {
-    private static final Capabilities TRACK = Capabilities.of(Capability.SESSION_TRACK);
-    private static final Capabilities EXTENDED = Capabilities.of(Capability.MARIADB_EXTENDED_METADATA);
-    private static final Capabilities OPTIONAL = Capabilities.of(Capability.OPTIONAL_RESULTSET_METADATA);
-    private static final Capabilities COMMAND = Capabilities.of(Capability.PLUGIN_AUTH, Capability.CONNECT_ATTRS);
-    private static final Capabilities ATTRIBUTES = COMMAND.with(Capability.QUERY_ATTRIBUTES);
+    private static final Capabilities SESSION_TRACKING = Capabilities.of(Capability.SESSION_TRACK);
+    private static final Capabilities EXTENDED_METADATA = Capabilities.of(Capability.MARIADB_EXTENDED_METADATA);
+    private static final Capabilities OPTIONAL_METADATA = Capabilities.of(Capability.OPTIONAL_RESULTSET_METADATA);
+    private static final Capabilities COMMAND_CAPABILITIES =
+            Capabilities.of(Capability.PLUGIN_AUTH, Capability.CONNECT_ATTRS);
+    private static final Capabilities WITH_QUERY_ATTRIBUTES = COMMAND_CAPABILITIES.with(Capability.QUERY_ATTRIBUTES);
     private static final List<ColumnDefinition> BINARY_COLUMNS = List.of(column(3), column(253), column(12));
 
     private static ColumnDefinition column(int type) {
@@ -76,36 +77,36 @@ class GoldenTest {
                 example("auth_more_fast_mysql97", AuthMoreData::read),
                 example("auth_more_full_mysql97", AuthMoreData::read),
                 example("auth_more_key_mysql97", AuthMoreData::read),
-                example("ok_insert_mariadb1145", in -> OkPacket.read(in, TRACK)),
+                example("ok_insert_mariadb1145", in -> OkPacket.read(in, SESSION_TRACKING)),
                 example("ok_update_without_session_track_mysql97", in -> OkPacket.read(in, Capabilities.NONE)),
-                example("ok_update_mysql97", in -> OkPacket.read(in, TRACK)),
-                example("ok_schema_mysql97", in -> OkPacket.read(in, TRACK)),
-                example("ok_last_gtid_mariadb1145", in -> OkPacket.read(in, TRACK)),
-                example("rows_end_last_gtid_mariadb1145", in -> OkPacket.read(in, TRACK)),
-                example("ok_begin_mariadb1145", in -> OkPacket.read(in, TRACK)),
-                example("ok_commit_mariadb1145", in -> OkPacket.read(in, TRACK)),
-                example("ok_set_names_mysql97", in -> OkPacket.read(in, TRACK)),
-                example("ok_own_gtid_mysql97", in -> OkPacket.read(in, TRACK)),
-                example("ok_tagged_gtid_mysql97", in -> OkPacket.read(in, TRACK)),
+                example("ok_update_mysql97", in -> OkPacket.read(in, SESSION_TRACKING)),
+                example("ok_schema_mysql97", in -> OkPacket.read(in, SESSION_TRACKING)),
+                example("ok_last_gtid_mariadb1145", in -> OkPacket.read(in, SESSION_TRACKING)),
+                example("rows_end_last_gtid_mariadb1145", in -> OkPacket.read(in, SESSION_TRACKING)),
+                example("ok_begin_mariadb1145", in -> OkPacket.read(in, SESSION_TRACKING)),
+                example("ok_commit_mariadb1145", in -> OkPacket.read(in, SESSION_TRACKING)),
+                example("ok_set_names_mysql97", in -> OkPacket.read(in, SESSION_TRACKING)),
+                example("ok_own_gtid_mysql97", in -> OkPacket.read(in, SESSION_TRACKING)),
+                example("ok_tagged_gtid_mysql97", in -> OkPacket.read(in, SESSION_TRACKING)),
                 example("err_syntax_mariadb1145", ErrPacket::read),
                 example("err_syntax_mysql97", ErrPacket::read),
                 example("err_too_many_connections_mariadb1145", ErrPacket::read),
                 example("err_unknown_gtid_mariadb1145", ErrPacket::read),
                 example("eof_mysql97", EofPacket::read),
                 example("column_int_mariadb1145", in -> ColumnDefinition.read(in, Capabilities.NONE)),
-                example("column_json_extended_mariadb1145", in -> ColumnDefinition.read(in, EXTENDED)),
+                example("column_json_extended_mariadb1145", in -> ColumnDefinition.read(in, EXTENDED_METADATA)),
                 example("row_text_mariadb1145", TextRow::read),
                 example("row_binary_mysql97", in -> BinaryRow.read(in, BINARY_COLUMNS)),
                 example("prepare_ok_mariadb1145", PrepareOk::read),
-                example("header_without_metadata_mysql97", in -> ResultSetHeader.read(in, OPTIONAL)),
+                example("header_without_metadata_mysql97", in -> ResultSetHeader.read(in, OPTIONAL_METADATA)),
                 example("file_request_mysql97", LocalFileRequest::read),
-                example("com_register_replica", in -> command(in, COMMAND)),
-                example("com_binlog_dump_mariadb1145", in -> command(in, COMMAND)),
-                example("com_binlog_dump_gtid", in -> command(in, COMMAND)),
-                example("com_query_mysql97_cli", in -> command(in, ATTRIBUTES)),
-                example("com_query_attributes", in -> command(in, ATTRIBUTES)),
-                example("com_stmt_execute", in -> command(in, COMMAND)),
-                example("com_change_user", in -> command(in, COMMAND)),
+                example("com_register_replica", in -> command(in, COMMAND_CAPABILITIES)),
+                example("com_binlog_dump_mariadb1145", in -> command(in, COMMAND_CAPABILITIES)),
+                example("com_binlog_dump_gtid", in -> command(in, COMMAND_CAPABILITIES)),
+                example("com_query_mysql97_cli", in -> command(in, WITH_QUERY_ATTRIBUTES)),
+                example("com_query_attributes", in -> command(in, WITH_QUERY_ATTRIBUTES)),
+                example("com_stmt_execute", in -> command(in, COMMAND_CAPABILITIES)),
+                example("com_change_user", in -> command(in, COMMAND_CAPABILITIES)),
                 example("semi_sync_ack", SemiSyncAck::read));
     }
 
@@ -216,8 +217,8 @@ class GoldenTest {
                     "event packet", Unpooled.wrappedBuffer(noise), in -> EventPacket.readAckRequest(in, true));
             assertReadsOrRejects("event", Unpooled.wrappedBuffer(noise), GoldenTest::readEvent);
             assertReadsOrRejects("gtid set", Unpooled.wrappedBuffer(noise), GtidSetCodec::read);
-            assertReadsOrRejects("command", Unpooled.wrappedBuffer(noise), in -> command(in, ATTRIBUTES));
-            assertReadsOrRejects("end", Unpooled.wrappedBuffer(noise), in -> OkPacket.readEnd(in, TRACK));
+            assertReadsOrRejects("command", Unpooled.wrappedBuffer(noise), in -> command(in, WITH_QUERY_ATTRIBUTES));
+            assertReadsOrRejects("end", Unpooled.wrappedBuffer(noise), in -> OkPacket.readEnd(in, SESSION_TRACKING));
         }
     }
 

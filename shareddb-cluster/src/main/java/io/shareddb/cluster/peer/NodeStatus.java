@@ -67,14 +67,15 @@ public record NodeStatus(
             this.text = text;
         }
 
-        /** Returns the description. It must not change, because older nodes search the reason for it. */
+        /** Returns the description. It must not change, because older nodes detect the condition by this text. */
         public String text() {
             return text;
         }
     }
 
     /**
-     * Creates a status. Older nodes report their conditions only in the reason, and newer ones may add unknown ones.
+     * Creates a status. Older nodes report their conditions only in the reason. Unknown conditions from newer nodes are
+     * dropped.
      */
     public NodeStatus {
         if (conditions == null) {

@@ -40,7 +40,7 @@ public interface OperationClient {
      *
      * @param clusterName the cluster name in the node's configuration
      * @param member the node, with its advertised addresses
-     * @param empty whether the node has no data in an engine, so that it does not need the complete log
+     * @param empty whether the node has no engine data, in which case it does not need the complete log
      * @param forwarded whether a member has forwarded the request to the presumed leader
      */
     record JoinRequest(String clusterName, Member member, boolean empty, boolean forwarded) {
@@ -51,7 +51,7 @@ public interface OperationClient {
     }
 
     /**
-     * The response to a successful join request. The node is now a member of the Raft log, but does not vote until it
+     * The response to a successful join request. The node is now a Raft member, but does not vote until it
      * has caught up.
      *
      * @param formation the cluster's initial membership

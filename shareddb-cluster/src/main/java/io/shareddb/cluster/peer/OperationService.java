@@ -13,7 +13,7 @@ public interface OperationService {
     CompletionStage<TransferResult> transfer(TransferRequest request);
 
     /**
-     * Starts or cancels the drain of a node. A drained node leaves leadership to other nodes.
+     * Starts or cancels the drain of a node. A drained node yields leadership to other nodes.
      *
      * @return a stage that completes with {@code request}
      */
@@ -42,7 +42,8 @@ public interface OperationService {
     record TransferResult(NodeId leader) {}
 
     /**
-     * A request that a node leave leadership to other nodes, until the drain is canceled or the node's process exits.
+     * A request to drain a node. A drained node yields leadership to other nodes until the drain is canceled or the
+     * node's process exits.
      *
      * @param node the name or id of the node
      * @param on true to drain the node, false to cancel the drain
@@ -54,9 +55,8 @@ public interface OperationService {
      *
      * @param node the name or id of the node
      * @param force whether to remove the node even if too few of the remaining nodes are reachable
-     * @param replacing the reason if the node requests its own removal in order to rejoin under a new id, or null for
-     *     an
-     *     administrator's request
+     * @param replacing why the node requests its own removal in order to rejoin under a new id, or null if an
+     *     administrator requests the removal
      */
     record RemoveRequest(
             String node, boolean force, @Nullable String replacing) {

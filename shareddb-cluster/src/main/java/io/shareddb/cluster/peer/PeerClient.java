@@ -16,7 +16,8 @@ public interface PeerClient {
     /**
      * Proposes a bootstrap plan to a node. The node persists the plan before it responds.
      *
-     * @return the plan that the node has accepted: {@code plan}, or an earlier one that still binds it; fails with
+     * @return the plan that the node has accepted: {@code plan}, or an earlier plan to which the node is still bound;
+     *     fails with
      *     {@link OperationException} if the plan does not apply to the node
      */
     CompletionStage<Membership> propose(PeerAddress address, Membership plan);

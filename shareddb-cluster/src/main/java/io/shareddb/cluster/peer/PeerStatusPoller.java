@@ -40,7 +40,7 @@ public final class PeerStatusPoller implements AutoCloseable {
     private final PeerClient client;
     private final LongSupplier nanoTime;
     private final Consumer<PeerReport> listener;
-    private final Map<NodeId, LastPoll> lastResults = new HashMap<>(); // guarded by this
+    private final Map<NodeId, LastPoll> lastPolls = new HashMap<>(); // guarded by this
     private final Set<PeerAddress> inFlight = new HashSet<>(); // guarded by this; one request per address at a time
     private @Nullable ScheduledFuture<?> timer; // guarded by this
 
@@ -66,7 +66,7 @@ public final class PeerStatusPoller implements AutoCloseable {
         long now = nanoTime.getAsLong();
         directory
                 .others(selfId)
-                .forEach(member -> lastResults.put(member.id(), new LastPoll(null, now, false, "not polled yet")));
+                .forEach(member -> lastPolls.put(member.id(), new LastPoll(null, now, false, "not polled yet")));
     }
 
     /** Starts polling every {@code period} on {@code executor}. The caller keeps ownership of the executor. */
@@ -88,7 +88,7 @@ public final class PeerStatusPoller implements AutoCloseable {
         boolean anyUnreachable = false;
         for (Member member : directory.others(selfId)) {
             synchronized (this) {
-                lastResults.putIfAbsent(member.id(), new LastPoll(null, nanoTime.getAsLong(), false, "not polled yet"));
+                lastPolls.putIfAbsent(member.id(), new LastPoll(null, nanoTime.getAsLong(), false, "not polled yet"));
             }
             addresses.add(member.apiAddress());
             anyUnreachable |= !isReachable(member.id());
@@ -140,8 +140,8 @@ public final class PeerStatusPoller implements AutoCloseable {
         }
         boolean recovered;
         synchronized (this) {
-            LastPoll before = lastResults.put(id, new LastPoll(report.status(), nanoTime.getAsLong(), true, ""));
-            recovered = before != null && !before.reachable();
+            LastPoll previous = lastPolls.put(id, new LastPoll(report.status(), nanoTime.getAsLong(), true, ""));
+            recovered = previous != null && !previous.reachable();
         }
         if (recovered) {
             log.info("{} is reachable", report.member().describe());
@@ -178,13 +178,13 @@ public final class PeerStatusPoller implements AutoCloseable {
             }
             boolean wasReachable;
             synchronized (this) {
-                LastPoll before = lastResults.get(member.id());
-                lastResults.put(
+                LastPoll previous = lastPolls.get(member.id());
+                lastPolls.put(
                         member.id(),
-                        before == null
+                        previous == null
                                 ? new LastPoll(null, nanoTime.getAsLong(), false, problem)
-                                : new LastPoll(before.status(), before.lastResponseNanos(), false, problem));
-                wasReachable = before != null && before.reachable();
+                                : new LastPoll(previous.status(), previous.lastResponseNanos(), false, problem));
+                wasReachable = previous != null && previous.reachable();
             }
             if (wasReachable) {
                 log.warn("{} is unreachable: {}", member.describe(), problem);
@@ -193,8 +193,8 @@ public final class PeerStatusPoller implements AutoCloseable {
     }
 
     private synchronized boolean isReachable(NodeId id) {
-        LastPoll state = lastResults.get(id);
-        return state != null && state.reachable();
+        LastPoll lastPoll = lastPolls.get(id);
+        return lastPoll != null && lastPoll.reachable();
     }
 
     /** Returns the status of all other members, ordered by id. */
@@ -202,10 +202,11 @@ public final class PeerStatusPoller implements AutoCloseable {
         List<PeerStatus> statuses = new ArrayList<>();
         for (Member member : directory.others(selfId)) {
             synchronized (this) {
-                LastPoll state = lastResults.get(member.id());
-                if (state != null) {
-                    Duration age = Duration.ofNanos(nanoTime.getAsLong() - state.lastResponseNanos());
-                    statuses.add(new PeerStatus(member, state.reachable(), state.status(), age, state.problem()));
+                LastPoll lastPoll = lastPolls.get(member.id());
+                if (lastPoll != null) {
+                    Duration age = Duration.ofNanos(nanoTime.getAsLong() - lastPoll.lastResponseNanos());
+                    statuses.add(
+                            new PeerStatus(member, lastPoll.reachable(), lastPoll.status(), age, lastPoll.problem()));
                 }
             }
         }

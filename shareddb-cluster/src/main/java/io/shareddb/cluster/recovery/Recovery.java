@@ -45,19 +45,19 @@ public record Recovery(List<Survivor> survivors, RecoveryPlan plan, boolean resu
             return resume(survivors, unfinishedPlan.get());
         }
         Survivor first = survivors.get(0);
-        Set<NodeId> ids = new HashSet<>();
+        Set<NodeId> survivingIds = new HashSet<>();
         for (Survivor survivor : survivors) {
             if (!survivor.membership().clusterId().equals(first.membership().clusterId())) {
                 throw new RecoveryException(survivor.location() + " belongs to the cluster "
                         + survivor.membership().clusterId() + ", but " + first.location() + " belongs to "
                         + first.membership().clusterId() + " (expected: nodes of one cluster)");
             }
-            if (!ids.add(survivor.id())) {
+            if (!survivingIds.add(survivor.id())) {
                 throw new RecoveryException(survivor.location() + " is another copy of " + survivor.id()
                         + " (expected: only the newest copy of each node)");
             }
         }
-        Survivor chosen = chosen(survivors);
+        Survivor chosen = chooseSurvivor(survivors);
         chosen.incompleteReason().ifPresent(reason -> {
             throw new RecoveryException(chosen.location() + ": " + reason + " (use another survivor, or a backup)");
         });
@@ -67,13 +67,14 @@ public record Recovery(List<Survivor> survivors, RecoveryPlan plan, boolean resu
                 .filter(members::isVoter)
                 .sorted()
                 .toList();
-        long present = members.voters().stream()
-                .filter(voter -> ids.contains(voter) || reachableVoters.contains(voter))
+        long availableVoters = members.voters().stream()
+                .filter(voter -> survivingIds.contains(voter) || reachableVoters.contains(voter))
                 .count();
-        if (present * 2 > members.voters().size()) {
-            throw new RecoveryException(present + " of the " + members.voters().size() + " voters " + members.voters()
-                    + " are present or reachable, which is a quorum: no recovery is needed (start them"
-                    + " all, then remove the lost nodes with 'shareddb node remove')");
+        if (availableVoters * 2 > members.voters().size()) {
+            throw new RecoveryException(
+                    availableVoters + " of the " + members.voters().size() + " voters " + members.voters()
+                            + " are present or reachable, which is a quorum: no recovery is needed (start them"
+                            + " all, then remove the lost nodes with 'shareddb node remove')");
         }
         if (voters.isEmpty()) {
             voters = List.of(chosen.id()); // Only a replica has survived.
@@ -103,7 +104,7 @@ public record Recovery(List<Survivor> survivors, RecoveryPlan plan, boolean resu
     }
 
     /** Returns the survivor with the most advanced log, preferring voters. */
-    private static Survivor chosen(List<Survivor> survivors) {
+    private static Survivor chooseSurvivor(List<Survivor> survivors) {
         Survivor best = survivors.stream().max(MOST_ADVANCED).orElseThrow();
         return survivors.stream()
                 .filter(survivor -> best.members().isVoter(survivor.id()))
@@ -128,7 +129,7 @@ public record Recovery(List<Survivor> survivors, RecoveryPlan plan, boolean resu
 
     /**
      * Performs the recovery. After a crash, the survivors are either unchanged or in a state from which a second run
-     * completes it.
+     * completes the recovery.
      */
     public void apply() throws IOException {
         for (Survivor survivor : survivors) {

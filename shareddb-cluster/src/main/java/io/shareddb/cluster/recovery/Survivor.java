@@ -115,7 +115,7 @@ public final class Survivor implements AutoCloseable {
         return history.seq();
     }
 
-    /** Returns the sequence number of the last transaction that the node is known to have considered committed. */
+    /** Returns the sequence number of the last transaction that the node's files show to be committed. */
     public long committedSeq() {
         return history.committedSeq();
     }
@@ -131,7 +131,7 @@ public final class Survivor implements AutoCloseable {
         boolean logComplete = log.firstIndex() <= 1 && membership.adopted() == null;
         return engineProblem
                 .filter(problem -> !logComplete)
-                .map(what -> what + ", and its Raft log does not start at the first transaction");
+                .map(problem -> problem + ", and its Raft log does not start at the first transaction");
     }
 
     /** Returns the plan of an interrupted recovery, if any. */

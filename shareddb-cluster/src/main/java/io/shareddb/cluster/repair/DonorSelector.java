@@ -14,8 +14,8 @@ final class DonorSelector {
     /**
      * Returns the possible donors, best first. Followers come first, ordered by lag, to keep the load off the leader.
      *
-     * @param seq the transaction that a donor must have applied, because this node cannot apply earlier ones on top of
-     *     the snapshot
+     * @param seq the sequence number of a transaction that a donor must have applied, so that this node can continue
+     *     from the snapshot
      */
     static List<Member> candidates(List<PeerStatus> peers, long seq) {
         return upToRank(1, peers, seq);
@@ -43,6 +43,7 @@ final class DonorSelector {
         return status != null && status.appliedSeq() >= seq;
     }
 
+    /** Ranks a peer: 0 for a follower, 1 for the leader, and 2 if it cannot provide a snapshot. */
     private static int rank(PeerStatus peer) {
         NodeStatus status = peer.lastKnown();
         if (status == null || !status.readable()) {

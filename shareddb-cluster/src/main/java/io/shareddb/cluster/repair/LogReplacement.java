@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
  * quorum that does not include the node removes that id first. Therefore a node that is needed for a quorum never
  * discards its log, and no two nodes do so at the same time.
  *
- * <p>Every step can be repeated after a crash. If a node with a pending request finds that it was removed, the request
- * has succeeded.
+ * <p>Every step can be repeated after a crash. A node that has a pending request and learns of its removal treats the
+ * request as successful.
  */
 public final class LogReplacement {
     private static final Logger log = LoggerFactory.getLogger(LogReplacement.class);

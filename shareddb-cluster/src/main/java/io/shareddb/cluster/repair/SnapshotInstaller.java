@@ -46,7 +46,7 @@ public final class SnapshotInstaller {
      * Creates an instance without fetching anything.
      *
      * @param requiredSeq supplies the last transaction that a snapshot must contain, because this node's log starts
-     *     after it
+     *     after that transaction
      */
     public SnapshotInstaller(Supplier<List<PeerStatus>> peers, LongSupplier requiredSeq, SnapshotFetcher fetcher) {
         this.peers = peers;
@@ -211,8 +211,8 @@ public final class SnapshotInstaller {
         /**
          * Requests a snapshot from {@code donor} and waits until the transfer starts.
          *
-         * @return the output of the donor's snapshot source, on which reads fail if the transfer is interrupted; the
-         *     caller must close it, and may do so early to abort
+         * @return the snapshot stream, whose reads fail if the transfer is interrupted. The caller must close the
+         *     stream, and may close it early to abort the transfer.
          * @throws IOException if the donor provides no snapshot; the message states why
          */
         InputStream open(Member donor, SnapshotFormat format) throws IOException;

@@ -1,6 +1,6 @@
 /**
- * Replaces an engine's data with a snapshot from another node. Start at {@link
- * io.shareddb.cluster.repair.SnapshotInstaller}.
+ * Repairs a node: replaces its engine's data with a snapshot from another node, or replaces its unusable Raft log.
+ * Start at {@link io.shareddb.cluster.repair.SnapshotInstaller}.
  */
 @NullMarked
 package io.shareddb.cluster.repair;

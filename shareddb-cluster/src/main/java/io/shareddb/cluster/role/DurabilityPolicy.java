@@ -23,24 +23,25 @@ import org.slf4j.LoggerFactory;
  * must be reseeded. The boot id detects a power loss: it is stored before the first unsynced commit, and cleared once
  * the engine's files are synced.
  *
- * <p>Every quorum that may restart must contain an intact engine to reseed from. The leader therefore stops syncing
- * only if the other voters that may be unsynced are fewer than the voter failures that the cluster tolerates. In a
- * cluster of three, both other nodes must be following. A single node never stops syncing.
+ * <p>After a power loss, every possible quorum must contain an intact engine to reseed from. The leader therefore
+ * counts the other voters that may have unsynced data, and stops syncing only if that count is less than the number of
+ * voter failures that the cluster tolerates. In a cluster of three, both other nodes must be following. A single node
+ * never stops syncing.
  */
 final class DurabilityPolicy {
     private static final Logger log = LoggerFactory.getLogger(DurabilityPolicy.class);
 
     /**
-     * The minimum time to keep syncing after a resume. Each resume syncs all files, so a flapping follower must not
-     * cause many.
+     * The minimum time before syncing may stop again. Resuming syncs all files, which a flapping follower must not
+     * trigger repeatedly.
      */
     private static final Duration MIN_SYNCED_PERIOD = Duration.ofSeconds(10);
 
     private final RoleDependencies dependencies;
     private final PersistentRoleState savedState;
     private final RoleExecutor executor;
-    private boolean relaxed; // Whether the engine leads without syncing.
-    private long relaxNotBeforeNanos;
+    private boolean skipsSyncs; // Whether the engine leads without syncing.
+    private long keepSyncingUntilNanos;
 
     DurabilityPolicy(RoleDependencies dependencies, PersistentRoleState savedState, RoleExecutor executor) {
         this.executor = executor;
@@ -61,8 +62,8 @@ final class DurabilityPolicy {
 
     /** Resets this policy after a promotion. A new leader starts by syncing each commit. */
     void reset() {
-        relaxed = false;
-        relaxNotBeforeNanos = executor.nanoTime();
+        skipsSyncs = false;
+        keepSyncingUntilNanos = executor.nanoTime();
     }
 
     /**
@@ -76,11 +77,11 @@ final class DurabilityPolicy {
         }
         try {
             boolean safe = enoughVotersAreSynced(leadershipDuration);
-            if (relaxed && !safe) {
+            if (skipsSyncs && !safe) {
                 resumeSyncing(engine);
-            } else if (!relaxed && safe && executor.nanoTime() - relaxNotBeforeNanos >= 0) {
+            } else if (!skipsSyncs && safe && executor.nanoTime() - keepSyncingUntilNanos >= 0) {
                 savedState.markUnsynced(dependencies.bootId());
-                relaxed = true;
+                skipsSyncs = true;
                 engine.syncCommits(false);
             }
         } catch (EngineException e) {
@@ -90,17 +91,17 @@ final class DurabilityPolicy {
 
     /** Makes the leading engine sync each commit again, and syncs its earlier writes. Blocks on disk I/O. */
     void resumeSyncing(Engine engine) {
-        relaxNotBeforeNanos = executor.nanoTime() + MIN_SYNCED_PERIOD.toNanos();
-        if (relaxed) {
+        keepSyncingUntilNanos = executor.nanoTime() + MIN_SYNCED_PERIOD.toNanos();
+        if (skipsSyncs) {
             engine.syncCommits(true);
             syncPending();
-            relaxed = false;
+            skipsSyncs = false;
         }
     }
 
     /**
      * Returns whether enough other voters are known to follow. Reports from before this node's promotion are ignored,
-     * because their sender may have led since.
+     * because their sender may have been the leader in the meantime.
      */
     private boolean enoughVotersAreSynced(Duration leadershipDuration) {
         LogState state = dependencies.log().state();
@@ -123,7 +124,7 @@ final class DurabilityPolicy {
     }
 
     /**
-     * Syncs the engine's files if they contain unsynced data. Called when the engine no longer skips syncs or has
+     * Syncs the engine's files if they contain unsynced data. Called after the engine has resumed syncing or has
      * exited. Blocks on disk I/O.
      */
     void syncPending() {

@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
 final class EngineSupervisor {
     private static final Logger log = LoggerFactory.getLogger(EngineSupervisor.class);
 
-    /** The time after an engine exit by which all sessions have detected their lost statements. */
-    private static final Duration SESSION_NOTICE_DELAY = Duration.ofMillis(100);
+    /** The time that client sessions need after an engine exit to detect that their statements were lost. */
+    private static final Duration LOST_STATEMENT_DETECTION_DELAY = Duration.ofMillis(100);
 
     /** The availability of the engine. */
     enum Condition {
@@ -150,10 +150,10 @@ final class EngineSupervisor {
         }
         runJob(
                 () -> {
-                    boolean empty = process.start();
+                    boolean wasEmpty = process.start();
                     Engine engine = process.administer();
                     String incomplete = prepare(engine);
-                    return new Running(engine, engine.info(), empty, incomplete);
+                    return new Running(engine, engine.info(), wasEmpty, incomplete);
                 },
                 null);
     }
@@ -165,8 +165,8 @@ final class EngineSupervisor {
      * @param callback called on the role thread when the job has finished
      */
     void reload(Callable<Engine> job, JobCallback callback) {
-        // Reuse the known engine info. Loading replaces the accounts too, which closes sessions that a pool may still
-        // hand out.
+        // Reuse the known engine info instead of querying it. Loading also replaces the accounts, which closes
+        // connections that may still be in the pool.
         runJob(
                 () -> {
                     Engine loaded = job.call();
@@ -229,7 +229,7 @@ final class EngineSupervisor {
         failureReason = message;
         backOff.recordFailure();
         if (hasDiskSpace()) {
-            executor.schedule(SESSION_NOTICE_DELAY, () -> {
+            executor.schedule(LOST_STATEMENT_DETECTION_DELAY, () -> {
                 engineFailures.recordCrash(message, clients.pollLostStatementCount() > 0);
                 wake.run();
             });
@@ -238,7 +238,7 @@ final class EngineSupervisor {
         wake.run();
     }
 
-    /** Returns false if the disk of a managed engine is full. A failure then says nothing about the data. */
+    /** Returns false if the disk of a managed engine is full. A failure is then no sign of corrupt data. */
     private boolean hasDiskSpace() {
         return process.data().map(DataDirectory::hasDiskSpace).orElse(true);
     }

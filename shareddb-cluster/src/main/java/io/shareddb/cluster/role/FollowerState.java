@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * Reconciles the engine's data with the transaction history and makes the engine follow. Role thread only, except for
  * {@link #progress}.
  *
- * <p>Any disruption of the engine invalidates the result, so the data is then reconciled again.
+ * <p>If the engine restarts, leads or stops applying, its data must be reconciled again.
  */
 final class FollowerState {
     private static final Logger log = LoggerFactory.getLogger(FollowerState.class);
@@ -58,7 +58,7 @@ final class FollowerState {
     private final BackOff reconcileBackOff;
     private final ApplierStops applierStops = new ApplierStops();
     private final ParallelApplyTuner applyTuner = new ParallelApplyTuner();
-    private final ApplierCrashDetector crashes;
+    private final ApplierCrashDetector crashDetector;
     private DataState dataState = DataState.UNVERIFIED;
     private int failedPromotions;
 
@@ -87,7 +87,7 @@ final class FollowerState {
                 commitHorizon,
                 adoption);
         this.reconcileBackOff = context.newBackOff();
-        this.crashes = new ApplierCrashDetector(context.executor());
+        this.crashDetector = new ApplierCrashDetector(context.executor());
     }
 
     /** Returns whether the engine's data has been reconciled with the history, and the result is still valid. */
@@ -200,7 +200,7 @@ final class FollowerState {
         commitHorizon.restart();
     }
 
-    /** Requires a new reconciliation, because the engine may have local writes or may still be ahead of the history. */
+    /** Marks the data as unverified, because the engine may have local writes or may still be ahead of the history. */
     void invalidate() {
         dataState = DataState.UNVERIFIED;
         commitHorizon.restart();
@@ -271,22 +271,22 @@ final class FollowerState {
         TransactionArchive archive = context.archive();
         long seq = archive.resolve(from).nextSeq();
         if (seq > archive.committed().seq()) {
-            crashes.reset(); // There was nothing to apply.
+            crashDetector.reset(); // There was nothing to apply.
             return false;
         }
-        if (crashes.detectRepeatedCrash(seq, context.supervisor().exitCount())) {
+        if (crashDetector.detectRepeatedCrash(seq, context.supervisor().exitCount())) {
             String reason = "the engine exited "
-                    + (crashes.consecutiveCrashes() == 1 ? "once" : crashes.consecutiveCrashes() + " times")
+                    + (crashDetector.consecutiveCrashes() == 1 ? "once" : crashDetector.consecutiveCrashes() + " times")
                     + " before it had applied " + describe(archive, seq);
             log.warn("{}: {}", context.selfId(), reason);
             context.statusReason().set(reason);
-            if (crashes.needsReseed()) {
-                crashes.reset();
+            if (crashDetector.needsReseed()) {
+                crashDetector.reset();
                 reseeding.requestForCrash(seq - 1, reason);
                 return true;
             }
         }
-        return !crashes.isRetryDue(context.wake());
+        return !crashDetector.isRetryDue(context.wake());
     }
 
     private String describe(TransactionArchive archive, long seq) {
@@ -298,13 +298,15 @@ final class FollowerState {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return "seq=" + seq;
-        } catch (RuntimeException e) { // The log segment is old or damaged. Code that needs it reports the error.
+        } catch (
+                RuntimeException
+                        e) { // The log segment is old or damaged. The readers that depend on it report the error.
             return "seq=" + seq;
         }
     }
 
     private boolean handleAhead(Reconciliation.Ahead aheadResult, EngineState state) {
-        // The engine's extra transactions do not continue the log, or cannot be read.
+        // Repeated failures mean that the engine's extra transactions do not continue the log or cannot be read.
         if (failedPromotions >= context.settings().failureThreshold()) {
             reseeding.request(aheadResult.description() + " and cannot be appended to it");
             return true;
@@ -371,7 +373,7 @@ final class FollowerState {
             return stopCount == 1;
         }
 
-        /** Returns whether only a reseed can help. */
+        /** Returns whether the retries are exhausted, so that the engine must be reseeded. */
         boolean needsReseed() {
             return stopCount > MAX_RETRIES;
         }

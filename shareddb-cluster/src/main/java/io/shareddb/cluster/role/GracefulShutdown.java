@@ -26,7 +26,7 @@ final class GracefulShutdown {
     /**
      * Advances the shutdown.
      *
-     * @param logStarted whether the Raft log has started, so that there may be leadership to transfer
+     * @param logStarted whether the Raft log has started, without which this node cannot be the leader
      * @return whether the shutdown is complete
      */
     boolean advance(RoleInputs.Snapshot inputs, boolean logStarted) {
@@ -36,11 +36,11 @@ final class GracefulShutdown {
             transfer.advance(leader.isWritable());
             return false;
         }
-        boolean clean =
+        boolean closedCleanly =
                 !leader.isWritable() || (transfer.isFinished() ? transfer.closedCleanly() : tryCloseForWrites());
         leader.shutDown();
         context.dependencies().snapshotInstaller().cancel();
-        if (clean) {
+        if (closedCleanly) {
             context.supervisor().stop(context.settings().stopTimeout());
         } else {
             context.supervisor().kill();

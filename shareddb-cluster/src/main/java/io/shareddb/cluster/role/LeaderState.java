@@ -21,13 +21,13 @@ final class LeaderState {
     private static final Duration STEP_DOWN_PERIOD = Duration.ofSeconds(3);
 
     private static final Duration RECHECK_DELAY = Duration.ofMillis(50);
-    private static final int MAX_DOUBLINGS = 3;
+    private static final int MAX_TIMEOUT_DOUBLINGS = 3;
 
     /**
      * A promotion or a term as leader that failed while this node remained the Raft leader.
      *
      * @param retryAtNanos the time until which leadership is offered to other nodes
-     * @param engineGeneration the engine process that failed
+     * @param engineGeneration the generation of the engine process at the time of the failure
      */
     private record Failure(long term, long retryAtNanos, int engineGeneration) {}
 
@@ -38,8 +38,8 @@ final class LeaderState {
     private final DurabilityPolicy durability;
     private final GroupCommitTuner groupCommit;
     private @Nullable Promotion promotion;
-    private long openingSinceNanos;
-    private long capturedIndex;
+    private long openTimeoutStartNanos;
+    private long lastSeenCommitIndex;
     private long leadingSinceNanos;
     private @Nullable Failure lastFailure;
     private int openTimeouts; // Counted since this node last became writable.
@@ -116,7 +116,7 @@ final class LeaderState {
                 follower.isAhead(),
                 context.nanoTime(),
                 context.wake());
-        openingSinceNanos = context.nanoTime();
+        openTimeoutStartNanos = context.nanoTime();
         Duration timeout =
                 follower.isAhead() ? openTimeout() : context.settings().catchUpTimeout();
         context.wakeAfter(timeout);
@@ -138,8 +138,11 @@ final class LeaderState {
             return false;
         }
         Promotion.Step step = current.nextStep();
-        if (step == Promotion.Step.STOP_FOLLOWING) { // The remaining steps do not depend on the engine's lag.
-            openingSinceNanos = context.nanoTime();
+        if (step
+                == Promotion.Step
+                        .STOP_FOLLOWING) { // The engine has caught up, so the open timeout replaces the catch-up
+            // timeout.
+            openTimeoutStartNanos = context.nanoTime();
             context.wakeAfter(openTimeout());
         }
         try {
@@ -236,9 +239,9 @@ final class LeaderState {
         }
         long index = context.archive().committed().logIndex();
         if (current.nextStep() == Promotion.Step.AWAIT_CAPTURED
-                && index != capturedIndex) { // A large backlog is making progress, so restart the timeout.
-            capturedIndex = index;
-            openingSinceNanos = context.nanoTime();
+                && index != lastSeenCommitIndex) { // A large backlog is making progress, so restart the timeout.
+            lastSeenCommitIndex = index;
+            openTimeoutStartNanos = context.nanoTime();
             context.wakeAfter(openTimeout());
         }
         return hasTimedOut(current)
@@ -247,7 +250,7 @@ final class LeaderState {
     }
 
     private boolean hasTimedOut(Promotion current) {
-        long sinceNanos = current.stoppedFollowing() ? openingSinceNanos : current.startedNanos();
+        long sinceNanos = current.stoppedFollowing() ? openTimeoutStartNanos : current.startedNanos();
         return context.nanoTime() - sinceNanos >= timeout(current).toNanos();
     }
 
@@ -259,7 +262,7 @@ final class LeaderState {
      * Returns the timeout for becoming writable. It doubles after each expiry, so that a slow machine can still lead.
      */
     private Duration openTimeout() {
-        return context.settings().openTimeout().multipliedBy(1L << Math.min(openTimeouts, MAX_DOUBLINGS));
+        return context.settings().openTimeout().multipliedBy(1L << Math.min(openTimeouts, MAX_TIMEOUT_DOUBLINGS));
     }
 
     /**

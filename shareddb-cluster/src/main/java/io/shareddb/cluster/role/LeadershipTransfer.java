@@ -42,14 +42,14 @@ final class LeadershipTransfer {
     private static final int MAX_ATTEMPTS = 5;
 
     /**
-     * A leader that fails after this long resets the restart back-off, because its failure is unrelated to the previous
-     * leader's.
+     * A failure after leading for this long is unrelated to the failure of the previous leader, so it resets the
+     * restart back-off.
      */
     private static final Duration STABLE_LEADERSHIP = Duration.ofSeconds(10);
 
     /**
-     * The initial time that a leader waits for its engine to restart after a short leadership. It grows with each
-     * failure.
+     * How long a leader whose engine failed soon after the promotion waits for a restart before it steps down. The wait
+     * doubles with each failure.
      */
     private static final Duration INITIAL_RESTART_WAIT = Duration.ofSeconds(2);
 
@@ -61,8 +61,8 @@ final class LeadershipTransfer {
     private static final Duration CANDIDATE_POLL_INTERVAL = Duration.ofMillis(200);
 
     /**
-     * The number of attempts that wait for open transactions. Later attempts let them roll back, and clients can retry
-     * them.
+     * The number of attempts that wait for open transactions. Later attempts roll the transactions back, and clients
+     * can retry them.
      */
     private static final int ATTEMPTS_AWAITING_TRANSACTIONS = 3;
 
@@ -101,8 +101,8 @@ final class LeadershipTransfer {
 
     private Phase phase = Phase.NONE;
     private Mode mode = Mode.IF_QUIET;
-    private boolean clean = true;
-    private int attempt;
+    private boolean closedCleanly = true;
+    private int quiesceAttempt;
     private long phaseSinceNanos;
     private Clients.@Nullable Activity clientActivity;
     private boolean activityPollInFlight;
@@ -159,7 +159,7 @@ final class LeadershipTransfer {
 
     /** Returns whether all client work finished before the engine became read-only. */
     boolean closedCleanly() {
-        return clean;
+        return closedCleanly;
     }
 
     /** Returns whether another node could lead and the back-off since the last failed transfer has elapsed. */
@@ -175,7 +175,7 @@ final class LeadershipTransfer {
                 dependencies.peers().get()));
     }
 
-    /** Returns why this node should leave leadership to another candidate, or empty if it may lead. */
+    /** Returns why this node should yield leadership to another candidate, or empty if it may lead. */
     Optional<String> yieldReason(RoleInputs.Snapshot inputs) {
         if (inputs.draining() && !candidates().isEmpty()) {
             return Optional.of("the node is drained");
@@ -188,7 +188,7 @@ final class LeadershipTransfer {
     }
 
     /**
-     * Records that this node cannot continue as the leader, so that a transfer follows.
+     * Records that this node cannot continue as the leader, and adjusts the back-offs for the transfer that follows.
      *
      * @param leadershipDuration how long this node accepted writes
      * @param engineLost whether the engine must be restarted, which takes seconds
@@ -310,8 +310,8 @@ final class LeadershipTransfer {
             successors.addAll(target.map(List::of).orElse(candidates));
             result = new CompletableFuture<>();
             mode = requestedMode;
-            clean = true;
-            attempt = 0;
+            closedCleanly = true;
+            quiesceAttempt = 0;
             quiesce();
         }
         var unused = result.whenComplete((leader, failure) -> {
@@ -330,14 +330,14 @@ final class LeadershipTransfer {
     }
 
     private void quiesce() {
-        attempt++;
+        quiesceAttempt++;
         clientActivity = null;
         enter(Phase.QUIESCING);
         wake.run();
     }
 
-    private boolean phaseExceeds(Duration limit) {
-        return executor.nanoTime() - phaseSinceNanos >= limit.toNanos();
+    private boolean isInPhaseFor(Duration duration) {
+        return executor.nanoTime() - phaseSinceNanos >= duration.toNanos();
     }
 
     /**
@@ -346,16 +346,16 @@ final class LeadershipTransfer {
      * @param writable whether clients may write to the engine
      */
     void advance(boolean writable) {
-        if (phase == Phase.PAUSED && phaseExceeds(RETRY_DELAY)) {
+        if (phase == Phase.PAUSED && isInPhaseFor(RETRY_DELAY)) {
             quiesce();
         } else if (phase == Phase.QUIESCING) {
             Clients.Activity activity = clientActivity;
             clientActivity = null;
             if (!writable || (activity != null && isQuiet(activity))) {
                 closeWrites(writable);
-            } else if (!phaseExceeds(QUIESCE_TIMEOUT)) {
+            } else if (!isInPhaseFor(QUIESCE_TIMEOUT)) {
                 pollClientActivity();
-            } else if (attempt < MAX_ATTEMPTS) {
+            } else if (quiesceAttempt < MAX_ATTEMPTS) {
                 enter(Phase.PAUSED);
                 executor.schedule(RETRY_DELAY, wake);
             } else if (mode != Mode.IF_QUIET) {
@@ -369,7 +369,7 @@ final class LeadershipTransfer {
 
     private boolean isQuiet(Clients.Activity activity) {
         boolean ignoreOpenTransactions =
-                attempt > ATTEMPTS_AWAITING_TRANSACTIONS && phaseExceeds(TRANSACTION_GRACE_PERIOD);
+                quiesceAttempt > ATTEMPTS_AWAITING_TRANSACTIONS && isInPhaseFor(TRANSACTION_GRACE_PERIOD);
         return activity.executing() == 0 && (activity.inTransaction() == 0 || ignoreOpenTransactions);
     }
 
@@ -397,20 +397,20 @@ final class LeadershipTransfer {
         enter(Phase.CLOSED);
         if (writable && supervisor.isReady()) {
             try { // The capture still acknowledges, so pending commits can finish.
-                clean = supervisor
+                closedCleanly = supervisor
                         .engine()
                         .closeForWrites(mode == Mode.LEAVE ? settings.drainTimeout() : settings.fenceTimeout());
             } catch (EngineException e) {
-                clean = false;
+                closedCleanly = false;
             }
         }
         log.info(
                 "{} stopped accepting writes: attempts={} quiesced={}ms closed={}ms clean={}",
                 dependencies.selfId(),
-                attempt,
+                quiesceAttempt,
                 quiescedMillis,
                 (executor.nanoTime() - phaseSinceNanos) / 1_000_000,
-                clean);
+                closedCleanly);
         transferToNextSuccessor("no other node can lead now");
     }
 

@@ -32,7 +32,7 @@ final class Promotion {
         DONE
     }
 
-    /** The furthest change that was requested of the engine. A request that failed may still have taken effect. */
+    /** The last mode that was requested of the engine. A request that failed may still have taken effect. */
     private enum EngineMode {
         FOLLOWING,
         DETACHED,
@@ -58,7 +58,7 @@ final class Promotion {
     /**
      * Creates a promotion without performing a step.
      *
-     * @param term the term in which this node leads; it has all entries of earlier terms
+     * @param term the term in which this node leads; the node must already have all entries of earlier terms
      * @param ahead whether the engine is ahead of the history, and therefore not following
      */
     Promotion(
@@ -142,7 +142,9 @@ final class Promotion {
                     throw new IllegalStateException("no binlog capture is running to open epoch " + term);
                 }
                 CompletableFuture<Void> opening = session.openEpoch().toCompletableFuture();
-                epochOpened = opening; // Keep this future: unlike the dependent stage, it is done when the role wakes.
+                epochOpened =
+                        opening; // Keep this future rather than the dependent stage, which is not yet done when the
+                // role wakes.
                 var unused = opening.whenComplete((result, failure) -> wake.run());
                 nextStep = Step.AWAIT_EPOCH;
             }

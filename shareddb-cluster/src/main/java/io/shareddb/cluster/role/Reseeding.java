@@ -39,7 +39,7 @@ final class Reseeding {
     private OptionalLong untrustedLeaderSinceNanos = OptionalLong.empty();
     private ReplayPolicy replayPolicy = ReplayPolicy.FIRST;
 
-    /** Whether a replay of the history into an empty engine is tried before a snapshot, after it, or never. */
+    /** The order of the reseed methods: a replay of the history is tried before a snapshot, after it, or never. */
     private enum ReplayPolicy {
         FIRST,
         LAST,
@@ -72,8 +72,8 @@ final class Reseeding {
 
     /**
      * Requests a reseed because the applier cannot get past {@code seq}. The history itself may be at fault, so a
-     * snapshot that contains the next transaction is preferred. The history is replayed only if no node provides one,
-     * and only once.
+     * snapshot that contains the next transaction is preferred. The history is replayed only if no node provides such a
+     * snapshot, and only once.
      */
     void requestForApplier(long seq, String reason) {
         request(reason);
@@ -118,7 +118,7 @@ final class Reseeding {
 
     /**
      * Handles data that a power loss may have damaged. The engine is reseeded from a snapshot or from the log if
-     * possible. If no node has better data, the elected leader keeps its own, and the other nodes reseed from it.
+     * possible. If no node has better data, the elected leader keeps its own data, and the other nodes reseed from it.
      *
      * @return whether a decision was made
      */
@@ -131,7 +131,7 @@ final class Reseeding {
             return false;
         }
         boolean singleVoter = context.dependencies().log().state().voters().size() == 1;
-        // No follower has ever applied a single node's log, so that node does not discard its only copy for a replay.
+        // No follower has ever applied the log of a single-node cluster, so a replay is too risky for the only copy.
         if (context.dependencies().snapshotInstaller().hasDonor() || (!singleVoter && canReplay(true))) {
             request(reason);
             return true;
@@ -180,7 +180,8 @@ final class Reseeding {
                                 && canReplay(lastResort);
                     case NEVER -> false;
                 };
-        Optional<FileSnapshots> files = // Try files only once, because the engine may not work with them.
+        Optional<FileSnapshots>
+                files = // Try a file snapshot only once, because the engine may be unable to use the files.
                 backOff.failures() == 0 ? data().flatMap(DataDirectory::fileSnapshots) : Optional.empty();
         long minSeq = Math.min(stoppedAtSeq + 1, context.archive().committed().seq());
         supervisor.reload(() -> load(running, useReplay, files, minSeq), this::onFinished);
@@ -190,9 +191,10 @@ final class Reseeding {
      * Loads the engine's new data. Blocks.
      *
      * @param running the engine to load, or null to start an empty one
-     * @param useReplay whether the relay is to replay the entire history into an empty engine
+     * @param useReplay whether to replay the entire history into an empty engine
      * @param files the receiver for a file snapshot, or empty to load rows
-     * @param minSeq the transaction on which the applier stopped; other followers may be stuck before it too
+     * @param minSeq the transaction at which the applier stopped; a donor must have applied it, because other followers
+     *     may be stuck at the same transaction
      */
     private Engine load(@Nullable Engine running, boolean useReplay, Optional<FileSnapshots> files, long minSeq)
             throws InterruptedException {

@@ -70,7 +70,7 @@ public interface Role extends AutoCloseable {
     }
 
     /**
-     * Starts or cancels a drain. A drained node leaves leadership to any other node that can lead. The drain also ends
+     * Starts or cancels a drain. A drained node yields leadership to any other node that can lead. The drain also ends
      * when the process exits.
      */
     void drain(boolean enabled);

@@ -1,11 +1,11 @@
 package io.shareddb.cluster.role;
 
 /**
- * The states of a data node's role. Each pass of the control loop derives the current state from the facts and takes
+ * The states of a data node's role. Each pass of the control loop derives the current state from its inputs and takes
  * that state's step. If the conditions of several states hold, the state that is declared first applies.
  *
  * <p>The package description has the diagram. Users and peers see the coarser {@link
- * io.shareddb.cluster.peer.NodeState}.
+ * io.shareddb.engine.role.NodeState}.
  */
 enum RoleState {
     /** The node has stopped. This state is final. */

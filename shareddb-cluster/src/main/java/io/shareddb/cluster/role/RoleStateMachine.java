@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
  * Derives a data node's {@link RoleState} and takes that state's step. Role thread only, except for {@link
  * #whenStopped}.
  *
- * <p>The state is derived in each pass and never stored, because elections and engine exits change the facts at any
- * time.
+ * <p>The state is derived in each pass and never stored, because elections and engine exits can change the inputs at
+ * any time.
  */
 final class RoleStateMachine {
     private static final Logger log = LoggerFactory.getLogger(RoleStateMachine.class);

@@ -131,7 +131,10 @@ final class RoleViewBuilder {
         };
     }
 
-    /** Returns the status reason of a node whose Raft log has stopped. A removal is not called a failure. */
+    /**
+     * Returns the status reason of a node whose Raft log has stopped. The node's removal from the cluster is not
+     * reported as a failure.
+     */
     static String describeLogFailure(Throwable cause) {
         return (cause instanceof RemovedException ? "" : "the Raft log failed: ") + cause.getMessage();
     }

@@ -21,7 +21,7 @@ public final class StaleReadPolicy {
     private static final Duration REPORT_THRESHOLD = Duration.ofSeconds(3);
 
     private final NodeId localId;
-    private final LeaderlessTimer leaderless;
+    private final LeaderlessTimer leaderlessTimer;
     private final Optional<Duration> staleReadLimit;
     private final Supplier<Optional<Members>> members;
     private final Supplier<List<PeerStatus>> peers;
@@ -34,23 +34,23 @@ public final class StaleReadPolicy {
      */
     public StaleReadPolicy(
             NodeId localId,
-            LeaderlessTimer leaderless,
+            LeaderlessTimer leaderlessTimer,
             Optional<Duration> staleReadLimit,
             Supplier<Optional<Members>> members,
             Supplier<List<PeerStatus>> peers) {
         this.localId = localId;
-        this.leaderless = leaderless;
+        this.leaderlessTimer = leaderlessTimer;
         this.staleReadLimit = staleReadLimit;
         this.members = members;
         this.peers = peers;
     }
 
     /**
-     * Returns how long the node has had no leader if it now refuses reads, or empty if it still serves them. Reads that
-     * accept stale data are never refused.
+     * Returns the time without a leader if that time has reached the limit, so that reads are refused. Returns empty
+     * while the node serves reads. Reads that accept stale data are never refused.
      */
     public Optional<Duration> refusesReads() {
-        return leaderless.duration().filter(elapsed -> staleReadLimit
+        return leaderlessTimer.duration().filter(elapsed -> staleReadLimit
                 .filter(limit -> elapsed.compareTo(limit) >= 0)
                 .isPresent());
     }
@@ -59,7 +59,7 @@ public final class StaleReadPolicy {
      * Returns a human-readable description of the leader's absence, or an empty string if there is nothing to report.
      */
     public String describe() {
-        Optional<Duration> elapsed = leaderless.duration().filter(time -> time.compareTo(REPORT_THRESHOLD) >= 0);
+        Optional<Duration> elapsed = leaderlessTimer.duration().filter(time -> time.compareTo(REPORT_THRESHOLD) >= 0);
         if (elapsed.isEmpty()) {
             return "";
         }
@@ -89,7 +89,7 @@ public final class StaleReadPolicy {
         private volatile @Nullable Long sinceNanos;
 
         /**
-         * Creates a tracker that starts without a known leader.
+         * Creates a timer that starts without a known leader.
          *
          * @param nanoTime a monotonic clock, in nanoseconds
          */

@@ -74,8 +74,8 @@ final class SuccessorSelector {
     }
 
     /**
-     * Returns why this node should not lead if a voter with an older engine series could lead instead. An older engine
-     * is not guaranteed to replicate from a newer one.
+     * Returns the reason to yield leadership to a voter with an older engine series, or empty if no such voter is
+     * ready. An older engine is not guaranteed to replicate from a newer one.
      *
      * @param engine this node's engine
      */

@@ -151,13 +151,13 @@ public final class WitnessRole implements Role {
 
     @Override
     public void close() {
-        Duration limit = settings.transferTimeout()
+        Duration timeout = settings.transferTimeout()
                 .multipliedBy(MAX_TRANSFERS_BEFORE_STOP)
                 .plus(settings.transferTimeout());
         try {
-            stop().toCompletableFuture().get(limit.toMillis(), TimeUnit.MILLISECONDS);
+            stop().toCompletableFuture().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException e) {
-            log.warn("{} did not stop gracefully within {}ms", dependencies.localId(), limit.toMillis());
+            log.warn("{} did not stop gracefully within {}ms", dependencies.localId(), timeout.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -25,10 +25,13 @@ import org.jspecify.annotations.Nullable;
 public final class ProbedDisk implements NodeDisk, AutoCloseable {
     private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
 
-    /** Longer than a healthy device needs to flush a few gigabytes of other pending writes first. */
+    /** The timeout of a probe. It allows a healthy device to flush a few gigabytes of other pending writes first. */
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(20);
 
-    /** Only a new file needs an inode and a block. Creating one also costs a journal commit, so few probes do it. */
+    /**
+     * Only creating a file detects a lack of inodes or blocks. That costs a journal commit, so only every tenth probe
+     * creates one.
+     */
     private static final int PROBES_PER_NEW_FILE = 10;
 
     private final Path directory;

@@ -93,8 +93,8 @@ public final class StorageManager {
 
     /**
      * Returns the reason why this node must refuse writes as the leader, or empty if it may accept them. Writes are
-     * refused if the local disk is nearly full or failing, or if so many other disks are that the remaining nodes form
-     * no quorum. Cheap to call.
+     * refused if the local disk is nearly full or failing, or if the nodes with healthy disks do not form a quorum.
+     * Cheap to call.
      */
     public Optional<String> writeRefusal() {
         return writeRefusal;
@@ -225,8 +225,8 @@ public final class StorageManager {
     }
 
     /**
-     * Returns the last sequence number that both the local engine and the logs of all reachable nodes have. A node that
-     * stays unreachable for too long has to reset its log.
+     * Returns the highest sequence number that the local engine has applied and that all reachable nodes have in their
+     * logs. A node that stays unreachable for too long has to reset its log.
      */
     private long releasableSeq(NodeStatus status) {
         long seq = status.writable() ? status.committedSeq() : status.appliedSeq();

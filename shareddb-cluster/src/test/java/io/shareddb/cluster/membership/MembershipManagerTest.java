@@ -318,14 +318,14 @@ class MembershipManagerTest {
     /** No voter will replace a node that an administrator removed, so waiting would not help. */
     @Test
     void shrunkClusterReplacesNodeIfAllOtherVotersAreReachable() {
-        MembershipManager managerOfFive = manager(5, Optional.empty());
+        MembershipManager fiveNodeManager = manager(5, Optional.empty());
         log.members = Members.ofVoters(List.of(a.id(), b.id(), c.id()));
         setReachable(b, NodeState.FAILED);
         setUnreachable(c, Duration.ofSeconds(5));
-        assertThat(refusalMessage(managerOfFive.replace(b.id(), "disk")))
+        assertThat(refusalMessage(fiveNodeManager.replace(b.id(), "disk")))
                 .contains("only 2 voters are left, of which 1 are reachable");
         setReachable(c, NodeState.FOLLOWING);
-        assertThat(managerOfFive.replace(b.id(), "disk")).isCompleted();
+        assertThat(fiveNodeManager.replace(b.id(), "disk")).isCompleted();
         assertThat(log.changes).containsExactly("REMOVE b");
     }
 

@@ -121,16 +121,16 @@ class LogReplacementTest {
         addPeer(true);
         leaderResponds = false;
         replacement().request("no log");
-        LogReplacement before = replacement();
-        before.tick();
-        before.tick();
+        LogReplacement beforeRestart = replacement();
+        beforeRestart.tick();
+        beforeRestart.tick();
         assertThat(requests).as("one request at a time").hasSize(1);
 
         local = LocalNode.open(disk, "node1");
-        LogReplacement after = replacement();
-        assertThat(after.isRequested()).isTrue();
-        after.onRemoved(); // The node learned this from its log or from a peer.
-        after.onRemoved();
+        LogReplacement afterRestart = replacement();
+        assertThat(afterRestart.isRequested()).isTrue();
+        afterRestart.onRemoved(); // The node learned this from its log or from a peer.
+        afterRestart.onRemoved();
         assertThat(replaced).hasSize(1);
     }
 

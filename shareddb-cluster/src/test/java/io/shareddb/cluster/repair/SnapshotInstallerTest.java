@@ -63,7 +63,7 @@ class SnapshotInstallerTest {
                 peer("refuses", NodeState.FOLLOWING, 0, true),
                 peer("dies", NodeState.FOLLOWING, 1, true),
                 peer("leader", NodeState.LEADING, 0, true));
-        SnapshotInstaller reseed = new SnapshotInstaller(() -> peers, () -> 0, (donor, form) -> {
+        SnapshotInstaller installer = new SnapshotInstaller(() -> peers, () -> 0, (donor, format) -> {
             if (donor.name().equals("refuses")) {
                 throw new IOException("the donor has no snapshot");
             }
@@ -73,32 +73,32 @@ class SnapshotInstallerTest {
         SnapshotLoader loader = (in, progress) -> {
             String from = new String(in.readAllBytes(), StandardCharsets.UTF_8);
             progress.accept(new SnapshotProgress("shop.t", 40, 4, 400));
-            loaded.add(from + " " + reseed.percent().orElseThrow());
+            loaded.add(from + " " + installer.percent().orElseThrow());
             if (from.equals("dies")) {
                 throw new SnapshotFormatException("the snapshot is truncated");
             }
             return new ToyFamily().parsePosition("0-1-9");
         };
-        AtomicInteger wiped = new AtomicInteger();
-        EnginePosition position = reseed.load(
+        AtomicInteger wipeCount = new AtomicInteger();
+        EnginePosition position = installer.load(
                 rowsOnlyTarget(() -> {
-                    wiped.incrementAndGet();
+                    wipeCount.incrementAndGet();
                     return new LoadOnlyEngine(loader);
                 }),
                 0,
                 line -> {});
         assertThat(position.text()).isEqualTo("0-1-9");
         assertThat(loaded).containsExactly("dies 40.0", "leader 40.0");
-        assertThat(wiped).hasValue(2);
-        assertThat(reseed.percent()).isEmpty();
+        assertThat(wipeCount).hasValue(2);
+        assertThat(installer.percent()).isEmpty();
     }
 
     /** Returns a target whose files cannot be replaced. */
-    private static SnapshotInstaller.Target rowsOnlyTarget(Supplier<Engine> ready) {
+    private static SnapshotInstaller.Target rowsOnlyTarget(Supplier<Engine> engineSupplier) {
         return new SnapshotInstaller.Target() {
             @Override
             public Engine prepareForRows() {
-                return ready.get();
+                return engineSupplier.get();
             }
 
             @Override
@@ -165,7 +165,7 @@ class SnapshotInstallerTest {
         return new SnapshotInstaller(
                 () -> peers,
                 () -> 0,
-                (donor, form) -> new ByteArrayInputStream(donor.name().getBytes(StandardCharsets.UTF_8)));
+                (donor, format) -> new ByteArrayInputStream(donor.name().getBytes(StandardCharsets.UTF_8)));
     }
 
     @Test
@@ -193,20 +193,20 @@ class SnapshotInstallerTest {
 
     @Test
     void localEngineFailureIsNotRetriedWithOtherDonors() {
-        SnapshotInstaller reseed = new SnapshotInstaller(
+        SnapshotInstaller installer = new SnapshotInstaller(
                 () -> List.of(
                         peer("first", NodeState.FOLLOWING, 0, true), peer("second", NodeState.FOLLOWING, 1, true)),
                 () -> 0,
-                (donor, form) -> new ByteArrayInputStream(new byte[0]));
-        AtomicInteger loads = new AtomicInteger();
+                (donor, format) -> new ByteArrayInputStream(new byte[0]));
+        AtomicInteger loadCount = new AtomicInteger();
         SnapshotLoader loader = (in, progress) -> {
-            loads.incrementAndGet();
+            loadCount.incrementAndGet();
             throw new EngineException("the disk is full");
         };
-        assertThatThrownBy(() -> reseed.load(rowsOnlyTarget(() -> new LoadOnlyEngine(loader)), 0, line -> {}))
+        assertThatThrownBy(() -> installer.load(rowsOnlyTarget(() -> new LoadOnlyEngine(loader)), 0, line -> {}))
                 .isInstanceOf(ReseedException.class)
                 .hasMessageContaining("first")
                 .hasMessageContaining("the disk is full");
-        assertThat(loads).hasValue(1);
+        assertThat(loadCount).hasValue(1);
     }
 }

@@ -32,7 +32,7 @@ import java.util.function.IntConsumer;
 final class FakeEngine implements EngineProcess, DataDirectory, Engine, CaptureSessionFactory {
     private final EngineFamily family = new ToyFamily();
     private final FakeArchive archive;
-    private final ManualRoleExecutor thread;
+    private final ManualRoleExecutor executor;
 
     final List<String> calls = new ArrayList<>();
     IntConsumer beforeCall = number -> {};
@@ -42,7 +42,7 @@ final class FakeEngine implements EngineProcess, DataDirectory, Engine, CaptureS
     Optional<String> originated = Optional.empty();
     boolean empty = true;
     boolean broken;
-    boolean hasRoom = true;
+    boolean hasDiskSpace = true;
     boolean managed = true;
     boolean partlyLoaded;
     boolean sessionsLost;
@@ -61,10 +61,10 @@ final class FakeEngine implements EngineProcess, DataDirectory, Engine, CaptureS
     boolean catchesUp = true;
     boolean refusesTransactions;
     private CompletableFuture<Integer> exited = new CompletableFuture<>();
-    private Optional<Consumer<Throwable>> captureLost = Optional.empty();
+    private Optional<Consumer<Throwable>> captureLostListener = Optional.empty();
 
-    FakeEngine(FakeArchive archive, ManualRoleExecutor thread) {
-        this.thread = thread;
+    FakeEngine(FakeArchive archive, ManualRoleExecutor executor) {
+        this.executor = executor;
         this.archive = archive;
     }
 
@@ -93,7 +93,7 @@ final class FakeEngine implements EngineProcess, DataDirectory, Engine, CaptureS
     void loseCapture(String reason) {
         if (capturing) {
             capturing = false;
-            captureLost.ifPresent(listener -> listener.accept(new EngineException(reason)));
+            captureLostListener.ifPresent(listener -> listener.accept(new EngineException(reason)));
         }
     }
 
@@ -118,7 +118,7 @@ final class FakeEngine implements EngineProcess, DataDirectory, Engine, CaptureS
 
     @Override
     public boolean hasDiskSpace() {
-        return hasRoom;
+        return hasDiskSpace;
     }
 
     @Override
@@ -206,7 +206,7 @@ final class FakeEngine implements EngineProcess, DataDirectory, Engine, CaptureS
     public EngineState state() {
         requireAlive();
         if (unresponsive) {
-            thread.simulateBlocking(Duration.ofMillis(1));
+            executor.simulateBlocking(Duration.ofMillis(1));
             throw new EngineException("Connection is not available, request timed out");
         }
         if (sessionsLost) {
@@ -271,7 +271,7 @@ final class FakeEngine implements EngineProcess, DataDirectory, Engine, CaptureS
         apply();
         boolean reached = applied.equals(position.text());
         if (!reached) {
-            thread.simulateBlocking(timeout);
+            executor.simulateBlocking(timeout);
         }
         return reached;
     }
@@ -348,14 +348,14 @@ final class FakeEngine implements EngineProcess, DataDirectory, Engine, CaptureS
         recordCall("connectCapture " + epoch);
         requireAlive();
         capturing = true;
-        captureLost = Optional.of(onLost);
+        captureLostListener = Optional.of(onLost);
         epochOpened = new CompletableFuture<>();
         CompletableFuture<Void> result = epochOpened;
         return new CaptureSession() {
             @Override
             public CompletionStage<Void> openEpoch() {
                 recordCall("openEpoch");
-                thread.simulateBlocking(epochOpenDelay);
+                executor.simulateBlocking(epochOpenDelay);
                 if (opensEpochImmediately) {
                     archive.openEpoch(epoch, RoleFixture.LOCAL_ID.value());
                     result.complete(null);

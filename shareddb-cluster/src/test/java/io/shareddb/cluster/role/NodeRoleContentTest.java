@@ -146,7 +146,7 @@ class NodeRoleContentTest {
     @Test
     void restartedFollowerWaitsForCommitPointOfLeader() {
         node.archive.commit("0-6-1");
-        node.engine.applied = "0-6-2"; // The GTID is of the same epoch. The restart lost the known commit point.
+        node.engine.applied = "0-6-2"; // Committed in the current epoch, but the restart lost the commit point.
         node.start();
         node.depose(6);
         node.archive.openEpoch(6);

@@ -101,7 +101,7 @@ class NodeRoleTest {
     }
 
     @Test
-    void deposedLeaderFencesFirstAndFollowsWithoutARestartWhenNothingIsStuck() {
+    void deposedLeaderFencesFirstAndFollowsWithoutEngineRestart() {
         node.start();
         node.elect(5);
         node.awaitLeading();
@@ -167,7 +167,9 @@ class NodeRoleTest {
         assertThat(node.views).anyMatch(view -> !view.writable() && view.state() == NodeState.STARTING);
     }
 
-    /** The statement that has just crashed the former leader's engine may have moved here with the leadership. */
+    /**
+     * A client may repeat the statement that crashed the former leader's engine, so another failover would not help.
+     */
     @Test
     void newLeaderKeepsLeadershipAcrossEngineRestarts() {
         node.log.transfersSucceed = true;
@@ -198,7 +200,7 @@ class NodeRoleTest {
         node.awaitLeading();
         assertThat(node.log.transfers).isEmpty();
         node.executor.advance(Duration.ofSeconds(11));
-        node.engine.hasRoom = false;
+        node.engine.hasDiskSpace = false;
         node.engine.broken = true; // The engine cannot restart.
         node.engine.crash();
         node.executor.advance(Duration.ofSeconds(10));
@@ -238,7 +240,7 @@ class NodeRoleTest {
     }
 
     @Test
-    void doesNotLeadAgainInATermWhileItsAppendsAreUndecided() {
+    void doesNotLeadAgainInSameTermWhileItsEntriesAreUncommitted() {
         node.log.voters = List.of(RoleFixture.LOCAL_ID);
         node.start();
         node.elect(5);
@@ -318,15 +320,15 @@ class NodeRoleTest {
     void failureOnFullDiskIsNotTreatedAsCorruption() {
         node.archive.commit("0-1-1");
         node.log.barrierSucceeds = true;
-        node.engine.hasRoom = false;
+        node.engine.hasDiskSpace = false;
         node.engine.broken = true;
         node.start();
         node.executor.advance(Duration.ofMinutes(5));
         assertThat(node.role.view().state()).isEqualTo(NodeState.FAILED);
         node.engine.broken = false;
-        node.engine.hasRoom = true;
+        node.engine.hasDiskSpace = true;
         node.awaitFollowing();
-        node.engine.hasRoom = false;
+        node.engine.hasDiskSpace = false;
         for (int crash = 0; crash < 10; crash++) {
             node.engine.crash();
             node.awaitFollowing();
@@ -445,7 +447,7 @@ class NodeRoleTest {
     }
 
     @Test
-    void logFailureFencesAndFails() {
+    void logFailureFencesEngineAndFailsNode() {
         node.start();
         node.elect(5);
         node.awaitLeading();
@@ -554,7 +556,7 @@ class NodeRoleTest {
     }
 
     @Test
-    void commitMayGetStuckAtAnyStepAndLeadershipBeLost() {
+    void leadershipMayBeLostWithAStuckCommitAtAnyStep() {
         injectFaultAtEachStep(fixture -> {
             fixture.engine.stuckCommit = fixture.engine.writable;
             fixture.depose(6);

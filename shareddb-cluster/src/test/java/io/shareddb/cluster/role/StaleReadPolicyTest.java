@@ -22,7 +22,7 @@ class StaleReadPolicyTest {
     private static final NodeId C = new NodeId("c");
 
     private final AtomicLong nanos = new AtomicLong();
-    private final LeaderlessTimer absence = new LeaderlessTimer(nanos::get);
+    private final LeaderlessTimer leaderlessTimer = new LeaderlessTimer(nanos::get);
 
     private StaleReadPolicy refusingAfter(Duration staleReadLimit) {
         return policy(Optional.of(staleReadLimit));
@@ -31,7 +31,7 @@ class StaleReadPolicyTest {
     private StaleReadPolicy policy(Optional<Duration> staleReadLimit) {
         return new StaleReadPolicy(
                 A,
-                absence,
+                leaderlessTimer,
                 staleReadLimit,
                 () -> Optional.of(Members.ofVoters(List.of(A, B, C))),
                 () -> List.of(peer(B, false), peer(C, false)));
@@ -52,14 +52,14 @@ class StaleReadPolicyTest {
     @Test
     void readsAreRefusedAfterLimitAndResumeWithNewLeader() {
         StaleReadPolicy policy = refusingAfter(Duration.ofSeconds(10));
-        absence.accept(view(Optional.of(B)));
+        leaderlessTimer.accept(view(Optional.of(B)));
         advance(Duration.ofMinutes(1));
         assertThat(policy.refusesReads()).isEmpty();
         assertThat(policy.describe()).isEmpty();
 
-        absence.accept(view(Optional.empty()));
+        leaderlessTimer.accept(view(Optional.empty()));
         advance(Duration.ofMillis(9_999));
-        absence.accept(view(Optional.empty()));
+        leaderlessTimer.accept(view(Optional.empty()));
         assertThat(policy.refusesReads()).isEmpty();
         assertThat(policy.describe())
                 .isEqualTo("no leader for 9 s, 1 of 3 voters reachable (a quorum is 2):"
@@ -68,7 +68,7 @@ class StaleReadPolicyTest {
         assertThat(policy.refusesReads()).contains(Duration.ofSeconds(10));
         assertThat(policy.describe()).contains("no leader for 10 s").contains("STALE_READS=refuse");
 
-        absence.accept(view(Optional.of(C)));
+        leaderlessTimer.accept(view(Optional.of(C)));
         assertThat(policy.refusesReads()).isEmpty();
     }
 

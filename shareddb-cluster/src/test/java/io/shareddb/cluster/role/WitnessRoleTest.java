@@ -27,7 +27,7 @@ class WitnessRoleTest {
     private final FakeLog log = new FakeLog();
     private final ManualRoleExecutor executor = new ManualRoleExecutor();
     private final List<PeerStatus> peers = new ArrayList<>();
-    private final List<String> starts = new ArrayList<>();
+    private final List<String> startedComponents = new ArrayList<>();
     private WitnessRole role;
 
     @BeforeEach
@@ -36,7 +36,7 @@ class WitnessRoleTest {
                 FakeLog.LOCAL_ID, new LeaderlessTimer(executor::nanoTime), Optional.empty(), Optional::empty, List::of);
         role = new WitnessRole(
                 new WitnessRole.Dependencies(
-                        FakeLog.LOCAL_ID, log, () -> starts.add("log"), new FakeArchive(), () -> peers),
+                        FakeLog.LOCAL_ID, log, () -> startedComponents.add("log"), new FakeArchive(), () -> peers),
                 RoleSettings.defaults(),
                 executor,
                 staleReadPolicy);
@@ -59,7 +59,7 @@ class WitnessRoleTest {
     void followsWithoutServing() {
         role.leadershipListener().onLeaderChanged(Optional.of(B), 4);
         executor.advance(SHORT_DELAY);
-        assertThat(starts).containsExactly("log");
+        assertThat(startedComponents).containsExactly("log");
         assertThat(role.view().state()).isEqualTo(NodeState.FOLLOWING);
         assertThat(role.status().readable()).isFalse();
         assertThat(role.status().leader()).isEqualTo(B);

@@ -135,7 +135,7 @@ final class ClusterSimulation {
         injectFaults();
         restartFailedNodes();
         scheduler.sleep(Duration.ofMillis(2_000 + random.nextInt(20_000)));
-        recoveryPhase();
+        runRecoveryPhase();
     }
 
     private void after(int millis, Runnable action) {
@@ -156,14 +156,14 @@ final class ClusterSimulation {
     }
 
     /** Simulates a write by a client of the given node. A write that the leader rejects immediately has no effect. */
-    private void write(ModelNode first) {
-        ModelNode leader = first.isUp()
+    private void write(ModelNode contactedNode) {
+        ModelNode leader = contactedNode.isUp()
                 ? nodes.stream()
                         .filter(node -> node.isUp() && node.role().view().writable())
                         .max(Comparator.comparingLong(node -> node.role().view().epoch()))
-                        .orElse(first)
-                : first;
-        ModelNode target = random.nextInt(10) == 0 ? first : leader; // A deposed leader can receive writes too.
+                        .orElse(contactedNode)
+                : contactedNode;
+        ModelNode target = random.nextInt(10) == 0 ? contactedNode : leader; // A deposed leader can receive writes too.
         String key = "k" + ++writes;
         int rows = random.nextInt(12) == 0 ? 2 + random.nextInt(12) : 1;
         target.write(IntStream.range(0, rows).mapToObj(i -> key + "." + i).toList());
@@ -301,15 +301,14 @@ final class ClusterSimulation {
     }
 
     /**
-     * Deletes the engine's files, but only if enough other nodes can provide a snapshot, so that the start of the log
-     * is not the only source of data.
+     * Deletes the engine's files, but only if at least two other nodes can provide a snapshot.
      */
     private void loseEngineFiles(ModelNode node) {
-        long healthy = nodes.stream()
+        long servingNodes = nodes.stream()
                 .filter(other -> other != node && other.isUp())
                 .filter(ModelNode::isServing)
                 .count();
-        if (healthy >= 2) {
+        if (servingNodes >= 2) {
             trace(node.id() + ": the engine's files are lost");
             node.engine().loseFiles();
         }
@@ -355,8 +354,9 @@ final class ClusterSimulation {
     private void remove(ModelNode node) {
         leader().ifPresent(leader -> {
             Members members = leader.log().orElseThrow().committedMembers();
-            boolean whole = lostNodes.stream().noneMatch(members::isVoter); // Otherwise too few voters may remain.
-            if (whole && members.isVoter(node.id()) && members.voters().size() > 2) {
+            boolean noVoterLost =
+                    lostNodes.stream().noneMatch(members::isVoter); // Otherwise too few voters may remain.
+            if (noVoterLost && members.isVoter(node.id()) && members.voters().size() > 2) {
                 trace(node.id() + " is being removed");
                 var unused = leader.membership().remove(node.id(), false);
             }
@@ -370,19 +370,19 @@ final class ClusterSimulation {
         }
         leader().ifPresent(leader -> {
             Members members = leader.log().orElseThrow().committedMembers();
-            long whole = nodes.stream()
+            long followingVoters = nodes.stream()
                     .filter(other -> other != leader) // The leader may still be in promotion.
                     .filter(other -> members.isVoter(other.id()) && other.state() == NodeState.FOLLOWING)
                     .count();
-            boolean settled = leader.log()
+            boolean noChangePending = leader.log()
                     .orElseThrow()
                     .members()
                     .equals(members); // Otherwise a pending change may leave this node as one of two voters.
             if (node != leader
-                    && settled
+                    && noChangePending
                     && members.isVoter(node.id())
-                    && whole == members.voters().size() - 1
-                    && whole > 1) {
+                    && followingVoters == members.voters().size() - 1
+                    && followingVoters > 1) {
                 trace(node.id() + " loses its volume");
                 replaceWithEmptyNode(node);
             }
@@ -404,8 +404,8 @@ final class ClusterSimulation {
      * Stops injecting faults, then checks that within minutes every node serves without help and all nodes hold the
      * same data.
      */
-    private void recoveryPhase() {
-        trace("peace");
+    private void runRecoveryPhase() {
+        trace("the faults end");
         recoveryPhase = true;
         network.heal();
         network.setFaultRates(0, 0, 0);
@@ -415,12 +415,13 @@ final class ClusterSimulation {
                 node.role().drain(false);
             }
         });
-        boolean served = scheduler.await(this::allNodesServe, RECOVERY_TIMEOUT, POLL_INTERVAL);
+        boolean served = scheduler.await(this::restartDownNodesAndCheckAllServe, RECOVERY_TIMEOUT, POLL_INTERVAL);
         ledger.check(
                 served,
                 () -> "some nodes are not serving after " + RECOVERY_TIMEOUT + " without faults: " + describe());
-        int before = ledger.acknowledgedCount();
-        boolean written = scheduler.await(() -> isWriteAcknowledged(before), PROGRESS_TIMEOUT, POLL_INTERVAL);
+        int acknowledgedBefore = ledger.acknowledgedCount();
+        boolean written =
+                scheduler.await(() -> isWriteAcknowledged(acknowledgedBefore), PROGRESS_TIMEOUT, POLL_INTERVAL);
         ledger.check(written, () -> "no write was acknowledged after the faults ended: " + describe());
         scheduler.sleep(Duration.ofSeconds(2)); // Let pending client requests finish.
         boolean applied = scheduler.await(this::allEnginesCaughtUp, PROGRESS_TIMEOUT, POLL_INTERVAL);
@@ -428,11 +429,11 @@ final class ClusterSimulation {
         members().forEach(ModelNode::checkArchive);
         ledger.checkAcknowledged();
         members().forEach(node -> ledger.checkContent(node.id(), node.engine().disk()));
-        trace("over: " + ledger.describe());
+        trace("finished: " + ledger.describe());
     }
 
     /** Returns whether all nodes serve. Nodes that are down are restarted, which is the only intervention. */
-    private boolean allNodesServe() {
+    private boolean restartDownNodesAndCheckAllServe() {
         for (ModelNode node : List.copyOf(nodes)) {
             if (node.hasFailed()) {
                 node.killOperator();
@@ -443,8 +444,8 @@ final class ClusterSimulation {
                 && leader().filter(ModelNode::isServing).isPresent();
     }
 
-    private boolean isWriteAcknowledged(int before) {
-        boolean written = ledger.acknowledgedCount() > before;
+    private boolean isWriteAcknowledged(int acknowledgedBefore) {
+        boolean written = ledger.acknowledgedCount() > acknowledgedBefore;
         if (!written) {
             leader().ifPresent(this::write);
         }

@@ -76,13 +76,13 @@ class ClusterSimulationTest {
         runSchedules(seed, 1, each -> ModelEngine.Features.NONE);
     }
 
-    /** While the node was down, the leader that it must contact replaced a member that it knew. */
+    /** While the node was down, a new member replaced a known member and became the leader. */
     @Test
     void nodeMissingCompactedEntriesFindsLeaderThatJoinedLater() throws Exception {
         runSchedules(5371, 1, each -> ModelEngine.Features.NONE);
     }
 
-    /** Without the other voter, the lagging node would have to acknowledge every entry, which it cannot do. */
+    /** After the removal, every quorum would need the lagging node, which cannot acknowledge entries. */
     @Test
     void voterIsNotRemovedWhileAnotherMissesCompactedEntries() throws Exception {
         runSchedules(7249, 1, each -> ModelEngine.Features.NONE);
@@ -104,8 +104,7 @@ class ClusterSimulationTest {
     }
 
     /**
-     * An administrator would have removed one of the last two nodes with complete data, and the other one was then
-     * lost.
+     * An administrator tries to remove one of the last two nodes with complete data, and the other node is then lost.
      */
     @Test
     void nodeStillNeededAsDonorIsNotRemoved() throws Exception {
@@ -148,7 +147,7 @@ class ClusterSimulationTest {
                         for (long seed = next.getAndIncrement();
                                 seed < firstSeed + schedules && failures.size() < MAX_FAILURES;
                                 seed = next.getAndIncrement()) {
-                            runSchedules(seed, engineFeatures.apply(seed), acknowledged, faults, failures, errors);
+                            runSchedule(seed, engineFeatures.apply(seed), acknowledged, faults, failures, errors);
                             completed.incrementAndGet();
                         }
                     }))
@@ -170,7 +169,7 @@ class ClusterSimulationTest {
         return new ScheduleTotals(completed.get(), acknowledged.get(), faults.get());
     }
 
-    private void runSchedules(
+    private void runSchedule(
             long seed,
             ModelEngine.Features engineFeatures,
             AtomicLong acknowledged,

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs blocking code deterministically on virtual time. Only one thread runs at a time, and it executes the events.
- * When an event blocks, another thread continues with the next event until the wait ends. Only blocking therefore costs
- * a thread switch.
+ * When an event blocks, another thread continues with the next event until the wait ends. Threads are therefore
+ * switched only when an event blocks.
  */
 final class DeterministicScheduler {
     /** Unwinds the threads that are still waiting when the schedule ends. */
@@ -44,7 +44,7 @@ final class DeterministicScheduler {
         private final Semaphore runPermit = new Semaphore(0);
 
         Worker() {
-            super("stage");
+            super("simulation-worker");
             setDaemon(true);
         }
 
@@ -151,14 +151,14 @@ final class DeterministicScheduler {
         return worker;
     }
 
-    private void schedulePoll(Worker waiting, BooleanSupplier condition, long deadlineNanos, long pause) {
-        time.after(Math.max(0, Math.min(pause, deadlineNanos - time.nanos())), () -> {
+    private void schedulePoll(Worker waiting, BooleanSupplier condition, long deadlineNanos, long pauseNanos) {
+        time.after(Math.max(0, Math.min(pauseNanos, deadlineNanos - time.nanos())), () -> {
             if (condition.getAsBoolean() || time.nanos() >= deadlineNanos) {
                 Worker idle = currentWorker();
                 idleWorkers.push(idle);
                 switchTo(idle, waiting);
             } else {
-                schedulePoll(waiting, condition, deadlineNanos, pause);
+                schedulePoll(waiting, condition, deadlineNanos, pauseNanos);
             }
         });
     }

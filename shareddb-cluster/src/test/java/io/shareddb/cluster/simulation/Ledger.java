@@ -25,7 +25,7 @@ final class Ledger {
     private final Map<Long, NodeId> writerByEpoch = new HashMap<>();
     private final Map<String, String> acknowledged = new HashMap<>(); // Maps row keys to GTIDs.
     private final Set<String> rolledBack = new HashSet<>();
-    private int unknown;
+    private int unknownOutcomes;
 
     Ledger(DeterministicScheduler scheduler) {
         this.scheduler = scheduler;
@@ -85,7 +85,7 @@ final class Ledger {
     }
 
     void recordUnknownOutcome() {
-        unknown++;
+        unknownOutcomes++;
     }
 
     long lastSeq() {
@@ -137,6 +137,6 @@ final class Ledger {
 
     String describe() {
         return history.size() + " transactions, " + acknowledged.size() + " rows acknowledged, " + rolledBack.size()
-                + " rolled back, " + unknown + " transactions unknown";
+                + " rolled back, " + unknownOutcomes + " transactions unknown";
     }
 }

@@ -111,9 +111,9 @@ final class ModelEngine implements EngineProcess, DataDirectory, Engine {
     }
 
     /** Attaches the engine to a new operator process. */
-    void attachOperator(SimulatedProcess process, Runnable follows) {
+    void attachOperator(SimulatedProcess process, Runnable followListener) {
         operator = process;
-        onFollow = follows;
+        onFollow = followListener;
     }
 
     ModelDisk disk() {
@@ -244,7 +244,7 @@ final class ModelEngine implements EngineProcess, DataDirectory, Engine {
     }
 
     /** Simulates {@code KILL} of all waiting sessions, whose commits then complete without an acknowledgement. */
-    void releaseAll() {
+    void releasePendingCommits() {
         while (!pendingCommits.isEmpty()) {
             release(pendingCommits.remove());
         }
@@ -368,7 +368,7 @@ final class ModelEngine implements EngineProcess, DataDirectory, Engine {
         if (alive) {
             simulateLatency(200);
             if (await(() -> !hanging, grace)) {
-                releaseAll();
+                releasePendingCommits();
                 disk.sync();
             }
             crash();
@@ -474,8 +474,8 @@ final class ModelEngine implements EngineProcess, DataDirectory, Engine {
         stopApplier();
         origin = FOLLOWER_ORIGIN;
         String lastLocalGtid = disk.lastLogged();
-        boolean before = ModelTransaction.number(lastLocalGtid) < ModelTransaction.number(from.text());
-        if (!lastLocalGtid.isEmpty() && !lastLocalGtid.equals(from.text()) && !before) {
+        boolean endsBeforeStart = ModelTransaction.number(lastLocalGtid) < ModelTransaction.number(from.text());
+        if (!lastLocalGtid.isEmpty() && !lastLocalGtid.equals(from.text()) && !endsBeforeStart) {
             throw new DivergedException(
                     "the binlog ends with " + lastLocalGtid + ", which is not at or before " + from.text());
         }
@@ -555,7 +555,7 @@ final class ModelEngine implements EngineProcess, DataDirectory, Engine {
 
     @Override
     public SnapshotSource snapshotSource() {
-        throw new UnsupportedOperationException("copies are taken with copy()");
+        throw new UnsupportedOperationException("snapshots are taken with takeSnapshot()");
     }
 
     /**

@@ -33,7 +33,7 @@ final class ModelFiles implements FileSnapshots {
 
     @Override
     public SnapshotSource source() {
-        throw new UnsupportedOperationException("copies are taken with copy()");
+        throw new UnsupportedOperationException("snapshots are taken with ModelEngine.takeSnapshot()");
     }
 
     @Override

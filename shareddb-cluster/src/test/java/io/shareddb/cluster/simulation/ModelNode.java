@@ -241,7 +241,7 @@ final class ModelNode {
     /** Starts a new operator process. */
     void start() {
         if (running != null) {
-            throw new IllegalStateException(localMember.id() + " runs");
+            throw new IllegalStateException(localMember.id() + " is already running");
         }
         LocalNode local = LocalNode.open(store, localMember.name(), environment.random());
         if (local.isRejoining()) { // The log of an earlier attempt to rejoin is discarded too.
@@ -389,7 +389,7 @@ final class ModelNode {
                     Optional::empty,
                     reason -> onFatal(new RemovedException(localMember.id(), reason)));
             replacement = new LogReplacement(
-                    local, poller::statuses, peers::remove, this::stepDown, why -> restartWithNewId());
+                    local, poller::statuses, peers::remove, this::stepDown, replaced -> restartWithNewId());
             proxy = new ModelProxy(
                     localMember.id(), engine, archive, environment.ledger(), process, environment.random());
             RoleDependencies dependencies = new RoleDependencies(
@@ -410,13 +410,17 @@ final class ModelNode {
                     dependencies,
                     settings(config.replayLimit()),
                     new SimulatedRoleExecutor(process, environment.time(), environment.random()));
-            LeaderlessTimer absence = new LeaderlessTimer(environment.time()::nanos);
-            role.addListener(absence);
+            LeaderlessTimer leaderlessTimer = new LeaderlessTimer(environment.time()::nanos);
+            role.addListener(leaderlessTimer);
             status = new RoleStatus(
                     role,
                     dependencies,
                     new StaleReadPolicy(
-                            localMember.id(), absence, Optional.empty(), membership::members, poller::statuses));
+                            localMember.id(),
+                            leaderlessTimer,
+                            Optional.empty(),
+                            membership::members,
+                            poller::statuses));
             storage = new StorageManager(
                     localMember.name(),
                     () -> new NodeDisk.State(1L << 40, 1L << 40),
@@ -549,7 +553,7 @@ final class ModelNode {
         void requestJoin() {
             for (Member member : directory.others(localMember.id())) {
                 if (member.apiAddress().equals(localMember.apiAddress())) {
-                    continue; // This member is the node's own former id.
+                    continue; // This member is the node itself, under its former id.
                 }
                 boolean empty = !local.isRejoining();
                 var unused = peers.join(member.apiAddress(), new JoinRequest("simulation", localMember, empty, false))

@@ -37,13 +37,13 @@ final class ModelProxy implements Clients {
     /** One write of a session. */
     private static final class Write {
         final List<String> keys;
-        final boolean transaction;
+        final boolean explicitTransaction;
         long epoch;
         Phase phase = Phase.EXECUTING;
 
-        Write(List<String> keys, boolean transaction) {
+        Write(List<String> keys, boolean explicitTransaction) {
             this.keys = keys;
-            this.transaction = transaction;
+            this.explicitTransaction = explicitTransaction;
         }
     }
 
@@ -100,7 +100,7 @@ final class ModelProxy implements Clients {
         if (write.phase != Phase.EXECUTING) {
             return;
         }
-        if (write.transaction) {
+        if (write.explicitTransaction) {
             write.phase = Phase.IN_TRANSACTION;
             process.schedule(
                     Duration.ofMillis(random.nextInt(random.nextInt(10) == 0 ? 400 : 10)), () -> commit(write));
@@ -197,7 +197,8 @@ final class ModelProxy implements Clients {
 
     /** Abandons a write. It may still commit, because the engine may detect the closed connection too late. */
     private void abandon(Write write) {
-        boolean mayCommit = write.phase == Phase.COMMITTING || (write.phase == Phase.EXECUTING && !write.transaction);
+        boolean mayCommit =
+                write.phase == Phase.COMMITTING || (write.phase == Phase.EXECUTING && !write.explicitTransaction);
         boolean stillCommits = write.phase == Phase.EXECUTING && mayCommit && random.nextBoolean();
         finish(write);
         if (stillCommits) {

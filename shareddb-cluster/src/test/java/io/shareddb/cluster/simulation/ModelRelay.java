@@ -47,12 +47,14 @@ final class ModelRelay {
         try {
             PositionResolution resolution =
                     archive.resolve(engine.family().parsePosition(engine.disk().position()));
-            if (resolution.diverged() && retriesLeft > 0) { // The engine may only be ahead of this node's commit point.
+            if (resolution.diverged()
+                    && retriesLeft > 0) { // The engine might merely be ahead of this node's commit point.
                 process.schedule(Duration.ofMillis(100), () -> openCursor(applierGeneration, retriesLeft - 1));
                 return;
             }
             if (resolution.diverged() || resolution.dropped()) {
-                engine.failApplier("error 1236: no place for " + engine.disk().position());
+                engine.failApplier("error 1236: the history does not contain "
+                        + engine.disk().position());
                 return;
             }
             cursor = archive.read(resolution.nextSeq());
@@ -79,7 +81,7 @@ final class ModelRelay {
             process.schedule(Duration.ofMillis(200), () -> openCursor(applierGeneration, MAX_RESOLVE_RETRIES));
             return;
         } catch (InterruptedException e) {
-            throw new IllegalStateException("nobody interrupts", e);
+            throw new IllegalStateException("unexpected interrupt", e);
         }
         if (record != null && !engine.apply(read(record))) {
             cursor.close();

@@ -52,7 +52,7 @@ final class SimulatedProcess {
             task.run();
         } catch (TerminatedError e) {
             if (!terminated) {
-                throw e; // Another process has terminated.
+                throw e; // The error belongs to another process.
             }
         }
     }

@@ -28,10 +28,10 @@ class StorageManagerTest {
     private static final class FakeHistory implements StorageManager.History {
         final List<LogSegment> segments = new ArrayList<>();
         long released;
-        int trims;
+        int trimCount;
 
-        FakeHistory(int files) {
-            for (int i = 0; i < files; i++) {
+        FakeHistory(int segmentCount) {
+            for (int i = 0; i < segmentCount; i++) {
                 segments.add(new LogSegment(i * 100L + 1, GIGABYTE));
             }
         }
@@ -56,7 +56,7 @@ class StorageManagerTest {
 
         @Override
         public void trimEngine() {
-            trims++;
+            trimCount++;
         }
     }
 
@@ -155,10 +155,10 @@ class StorageManagerTest {
     @Test
     void trimsEngineOnlyOnLeader() {
         storage(50, Duration.ofDays(9)).poll();
-        assertThat(history.trims).isZero();
+        assertThat(history.trimCount).isZero();
         localStatus = status(NodeState.LEADING, 1_000, 1_000);
         storage(50, Duration.ofDays(9)).poll();
-        assertThat(history.trims).isEqualTo(1);
+        assertThat(history.trimCount).isEqualTo(1);
     }
 
     @Test

@@ -21,7 +21,7 @@ public final class AuthWorker {
     private static final int KEY_BITS = 2048;
 
     private final Executor executor;
-    // Guarded by this, so that concurrent event loops generate it only once.
+    // Guarded by this, so that concurrent event loops generate the key pair only once.
     private @Nullable CompletableFuture<KeyPair> keyPair;
 
     /**

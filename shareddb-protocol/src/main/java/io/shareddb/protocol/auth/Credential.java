@@ -11,8 +11,8 @@ public sealed interface Credential {
     List<String> methods();
 
     /**
-     * Returns further methods for clients that support none of {@link #methods}. They can also verify this credential,
-     * but demand more of the client.
+     * Returns further methods for clients that support none of {@link #methods}. These methods require the client to
+     * send its password, over TLS or encrypted with RSA.
      */
     default List<String> fallbackMethods() {
         return List.of();

@@ -32,7 +32,7 @@ public enum Checksum {
         return bytes;
     }
 
-    /** Returns the algorithm with the given number in a format description event. */
+    /** Returns the algorithm that {@code number} denotes in a format description event. */
     public static Checksum of(int number) {
         return switch (number) {
             case 0 -> NONE;

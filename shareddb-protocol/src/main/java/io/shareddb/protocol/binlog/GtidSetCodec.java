@@ -55,7 +55,7 @@ public final class GtidSetCodec {
     private static String readTag(ByteBuf in) {
         int length = Fields.readInt1(in);
         if (length % 2 != 0 || length / 2 > GtidSource.MAX_TAG_LENGTH) {
-            throw new MalformedPacketException("GTID set: tag length 0x" + Integer.toHexString(length));
+            throw new MalformedPacketException("GTID set: invalid tag length 0x" + Integer.toHexString(length));
         }
         return Fields.readSlice(in, length / 2).toString(StandardCharsets.US_ASCII);
     }
@@ -63,8 +63,8 @@ public final class GtidSetCodec {
     private static GtidIntervals readRanges(ByteBuf in) {
         long count = Fields.readInt8(in);
         if (count < 0 || count > in.readableBytes() / RANGE_BYTES) {
-            throw new MalformedPacketException(
-                    "GTID set: " + Long.toUnsignedString(count) + " ranges in " + in.readableBytes() + " bytes");
+            throw new MalformedPacketException("GTID set: " + Long.toUnsignedString(count) + " ranges do not fit in "
+                    + in.readableBytes() + " bytes");
         }
         List<Range> ranges = new ArrayList<>((int) count);
         for (int i = 0; i < count; i++) {

@@ -16,7 +16,7 @@ public record MariaDbGtid(long domain, long server, long sequence) {
     public MariaDbGtid {
         if (domain >>> 32 != 0 || server >>> 32 != 0) {
             throw new IllegalArgumentException("gtid: " + domain + "-" + server + "-" + Long.toUnsignedString(sequence)
-                    + " (expected: domain and server of 0 to 2^32 - 1)");
+                    + " (expected: domain and server from 0 to 2^32 - 1)");
         }
     }
 

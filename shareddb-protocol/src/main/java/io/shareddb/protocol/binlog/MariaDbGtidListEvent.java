@@ -10,7 +10,8 @@ import java.util.List;
  * The {@link EventType#MARIADB_GTID_LIST} event.
  *
  * <p>In a file, it lists the last GTIDs before that file. As an artificial event in a stream, it lists the GTIDs that
- * the replica requested. The header's next position is then the file offset at which the last of them ends.
+ * the replica requested. The header's next position is then the file offset at which the last of those transactions
+ * ends.
  *
  * <pre>
  * int&lt;4&gt; count (28 bits) and flags (4 bits)
@@ -35,7 +36,8 @@ public record MariaDbGtidListEvent(int flags, List<MariaDbGtid> gtids) {
         long countAndFlags = Fields.readInt4(body);
         long count = countAndFlags & ((1L << COUNT_BITS) - 1);
         if (count * MariaDbGtid.BYTES > body.readableBytes()) {
-            throw new MalformedPacketException("GTID list of " + count + " in " + body.readableBytes() + " bytes");
+            throw new MalformedPacketException(
+                    "GTID list of " + count + " entries does not fit in " + body.readableBytes() + " bytes");
         }
         List<MariaDbGtid> gtids = new ArrayList<>((int) count);
         for (int i = 0; i < count; i++) {

@@ -16,8 +16,8 @@ import java.util.UUID;
  * GTID_TAGGED: {@link TaggedGtidFields}
  * </pre>
  *
- * @param lastCommitted a sequence number in the same file; this transaction may run in parallel with the transactions
- *     after that number
+ * @param lastCommitted the sequence number, in the same file, of the last transaction that must be applied before this
+ *     one
  * @param sequenceNumber the number of the transaction within its file
  * @param transactionLength the total bytes of the transaction's events, including checksums and this event; 0 if the
  *     server is older than 8.0.2

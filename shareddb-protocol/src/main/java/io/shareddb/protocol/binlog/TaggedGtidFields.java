@@ -59,7 +59,7 @@ final class TaggedGtidFields {
     private void readField(int id, ByteBuf body) {
         switch (id) {
             case 0 -> flags = (int) readInt(body);
-            case 1 -> uuid = new UUID(readEightBytes(body), readEightBytes(body));
+            case 1 -> uuid = new UUID(readUuidHalf(body), readUuidHalf(body));
             case 2 -> number = readSignedInt(body);
             case 3 -> tag = Fields.readSlice(body, readInt(body)).toString(StandardCharsets.US_ASCII);
             case 4 -> lastCommitted = readSignedInt(body);
@@ -69,7 +69,7 @@ final class TaggedGtidFields {
         }
     }
 
-    private static long readEightBytes(ByteBuf body) {
+    private static long readUuidHalf(ByteBuf body) {
         long value = 0;
         for (int i = 0; i < 8; i++) {
             value = value << 8 | (readInt(body) & 0xff);

@@ -9,8 +9,8 @@ import io.shareddb.protocol.wire.Fields;
  * {@code COM_BINLOG_DUMP}: requests the binlog stream.
  *
  * <p>The server sends {@link io.shareddb.protocol.binlog.EventPacket}s until an error occurs, or until an EOF packet if
- * {@link #NON_BLOCK} is set. MariaDB takes the position from {@code @slave_connect_state} instead if that variable is
- * set.
+ * {@link #NON_BLOCK} is set. If {@code @slave_connect_state} is set, MariaDB takes the position from that variable
+ * instead.
  *
  * <pre>
  * int&lt;1&gt; 0x12 | int&lt;4&gt; position | int&lt;2&gt; flags | int&lt;4&gt; server id | rest: file name

@@ -47,7 +47,7 @@ public record QueryAttributes(List<QueryAttribute> attributes) {
             return NONE;
         }
         if (count < 0 || count > payload.readableBytes()) {
-            throw new MalformedPacketException("query attributes: count " + Long.toUnsignedString(count));
+            throw new MalformedPacketException("query attributes: invalid count " + Long.toUnsignedString(count));
         }
         ByteBuf nullBitmap = Fields.readSlice(payload, (count + 7) / 8);
         if (Fields.readInt1(payload) != 1) {

@@ -29,8 +29,7 @@ public sealed interface StatementCommand extends Command {
      * @param flags a combination of the flag constants
      * @param iterations always 1
      * @param parameters the null bitmap, types and values. They remain undecoded because decoding requires the
-     *     parameter
-     *     count.
+     *     parameter count.
      * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_stmt_execute.html">manual</a>
      */
     record ComStmtExecute(long statementId, int flags, long iterations, Bytes parameters) implements StatementCommand {

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param collation the collation of the connection, 1 to 255; 0 for the server's default
  * @param maxPacketBytes the maximum payload size that the client accepts; also the decoder's limit after the login
  * @param attributes the connection attributes that describe this program
- * @param tls the context with which TLS is required, or {@code null} for no TLS
+ * @param tls the TLS context, or {@code null} for no TLS. If a context is set, the login fails without TLS
  * @param requestPublicKey whether the client may request the server's RSA key without TLS. A man in the middle could
  *     substitute a key and read the password, so enable this only for loopback connections
  * @param timeout the timeout of the entire login

@@ -217,8 +217,8 @@ public final class ServerLogin extends ChannelInboundHandlerAdapter {
             Credential credential = found.orElseGet(this::decoyCredential);
             String method = login.authMethod() == null ? NativePassword.NAME : login.authMethod();
             boolean methodSupported = credential.methods().contains(method);
-            // A client that does not support the greeting's method names another one. Some clients then omit the
-            // response.
+            // A client that does not support the greeting's method names another method. Some clients then omit
+            // the authentication response, so the server must request it with a method switch.
             if (methodSupported
                     && (method.equals(config.defaultMethod())
                             || !attempt.capabilities().has(PLUGIN_AUTH))) {
@@ -362,7 +362,7 @@ public final class ServerLogin extends ChannelInboundHandlerAdapter {
         cancelTimeout();
         phase = new Done();
         ctx.writeAndFlush(error).addListener(ChannelFutureListener.CLOSE);
-        // The client may never read the error.
+        // Close after a delay in any case, because the client may never read the error.
         ctx.executor().schedule(() -> ctx.close(), LINGER_MILLIS, TimeUnit.MILLISECONDS);
         session.completeExceptionally(cause);
     }

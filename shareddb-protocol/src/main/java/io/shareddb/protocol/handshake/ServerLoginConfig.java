@@ -36,12 +36,12 @@ import org.jspecify.annotations.Nullable;
  * @param capabilities the offered capabilities; SSL is added if {@code tls} is set and removed otherwise
  * @param collation the lower 8 bits of the server's default collation
  * @param defaultMethod {@code mysql_native_password} or {@code caching_sha2_password}
- * @param tls the context with which TLS is offered, or {@code null} for no TLS
+ * @param tls the TLS context, or {@code null} to offer no TLS
  * @param timeout the positive timeout for the client's login packet and for each further response. Verification by the
  *     server may take six times as long
  * @param maxPacketBytes the maximum payload size after the login
  * @param compression selects the compression after the login from the negotiated capabilities; {@code capabilities}
- *     must offer the flags that it depends on
+ *     must include the flags of the algorithms that can be selected
  */
 public record ServerLoginConfig(
         String serverVersion,

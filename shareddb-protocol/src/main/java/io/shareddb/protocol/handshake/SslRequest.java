@@ -8,8 +8,8 @@ import io.shareddb.protocol.wire.MalformedPacketException;
 import io.shareddb.protocol.wire.Payload;
 
 /**
- * A request to start TLS, which consists of the header of a {@link LoginPacket}. The TLS handshake follows immediately,
- * and then the login packet.
+ * A request to start TLS. The packet consists of the header of a {@link LoginPacket}. The TLS handshake follows
+ * immediately, and then the login packet.
  *
  * <pre>
  * int&lt;4&gt; capabilities with SSL | int&lt;4&gt; max packet size | int&lt;1&gt; collation

@@ -133,7 +133,10 @@ public final class ResponseCollector {
         return capabilities.has(Capability.DEPRECATE_EOF) ? Expected.ROWS : Expected.DEFINITIONS_EOF;
     }
 
-    /** A row can also start with 0xFE, but then it is at least 16 MB long. */
+    /**
+     * Returns whether {@code payload} terminates the rows. A row can also start with 0xFE, but is then at least 16 MB
+     * long.
+     */
     private static boolean isEnd(ByteBuf payload, int firstByte) {
         return firstByte == EofPacket.HEADER && payload.readableBytes() < Packets.MAX_BODY_BYTES;
     }

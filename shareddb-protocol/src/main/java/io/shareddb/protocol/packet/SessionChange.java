@@ -32,7 +32,7 @@ public sealed interface SessionChange {
     record Schema(String name) implements SessionChange {}
 
     /**
-     * Type 2: session state changed that binds the session to its connection.
+     * Type 2: the session has changed state that cannot move to another connection.
      *
      * @param changed {@code true} if the value is "1"
      */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Splits the bytes from an authenticated client into commands. Event loop only.
  *
- * <p>The stream delivers one command at a time and holds the following one until {@link #next} is called. A command of
+ * <p>The stream delivers one command at a time and holds the next command until {@link #next} is called. A command of
  * up to {@value #MAX_BUFFERED_BYTES} bytes is delivered in full. For a larger command, the listener first receives only
  * the head, and the command is then forwarded in chunks.
  *
@@ -96,7 +96,7 @@ public final class CommandStream {
     private int lastSequence;
     private int sequenceOffset;
     private boolean processing;
-    private boolean anySequence;
+    private boolean acceptsAnySequence;
 
     public CommandStream(ByteBufAllocator allocator, long maxPayloadBytes, Listener listener) {
         this.buffer = new PacketBuffer(allocator);
@@ -109,7 +109,7 @@ public final class CommandStream {
      * compressed packets, and some clients send wrong ones.
      */
     public void acceptAnySequence() {
-        anySequence = true;
+        acceptsAnySequence = true;
     }
 
     /** Returns the sequence number of the client's last packet. */
@@ -133,7 +133,7 @@ public final class CommandStream {
 
     /** Returns whether a delivered or deferred command still awaits its response. */
     public boolean isBusy() {
-        // A client may never send its authentication response.
+        // AUTH_RESPONSE does not count, because the client might never send its response.
         return mode != Mode.IDLE && mode != Mode.CLOSED && mode != Mode.AUTH_RESPONSE;
     }
 
@@ -247,7 +247,9 @@ public final class CommandStream {
                     case DEFERRED, BUSY, LARGE_WAITING, CLOSED -> false;
                 };
             }
-        } catch (MalformedPacketException e) { // The caller of next() may be a handler of another channel.
+        } catch (
+                MalformedPacketException
+                        e) { // Do not rethrow, because the caller of next() may be a handler of another channel.
             fail(ProtocolErrors.malformed(String.valueOf(e.getMessage())));
         } finally {
             processing = false;
@@ -261,7 +263,7 @@ public final class CommandStream {
         }
         int length = buffer.bodyLength();
         if (buffer.sequence() != 0) {
-            if (!anySequence) {
+            if (!acceptsAnySequence) {
                 return fail(ProtocolErrors.outOfOrder(buffer.sequence()));
             }
             buffer.setSequence(0);
@@ -315,7 +317,7 @@ public final class CommandStream {
         }
         int expected = (lastSequence + 1) & 0xff;
         boolean inSequence = buffer.sequence() == expected;
-        if (!inSequence && !anySequence) {
+        if (!inSequence && !acceptsAnySequence) {
             return fail(
                     ProtocolErrors.malformed("sequence number " + buffer.sequence() + " (expected: " + expected + ")"));
         }
@@ -345,7 +347,7 @@ public final class CommandStream {
         }
         int length = buffer.bodyLength();
         int expected = (lastSequence + 1) & 0xff;
-        if ((buffer.sequence() != expected && !anySequence) || length > HEAD_BYTES) {
+        if ((buffer.sequence() != expected && !acceptsAnySequence) || length > HEAD_BYTES) {
             return fail(ProtocolErrors.malformed("invalid authentication response"));
         }
         if (buffer.available() < HEADER_BYTES + length) {

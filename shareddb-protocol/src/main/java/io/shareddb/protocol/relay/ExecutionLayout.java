@@ -85,11 +85,11 @@ public record ExecutionLayout(
     }
 
     /** Returns the index after the types, or a negative value if they are incomplete. */
-    private static int endOfTypes(ByteBuf packet, int count, boolean named) {
+    private static int endOfTypes(ByteBuf packet, int count, boolean typesHaveNames) {
         try {
             for (int i = 0; i < count; i++) {
                 Fields.skip(packet, 2);
-                if (named) {
+                if (typesHaveNames) {
                     Fields.skip(packet, Fields.readLength(packet));
                 }
             }

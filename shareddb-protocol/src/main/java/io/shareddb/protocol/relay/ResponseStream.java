@@ -58,7 +58,7 @@ public final class ResponseStream {
         ROWS,
         PREPARED_PARAMETERS,
         PREPARED_COLUMNS,
-        /** Only the remainder of the packet that is being forwarded. */
+        /** The response ends with the body of the packet that is being forwarded. */
         LAST_BODY,
         DONE
     }
@@ -86,10 +86,10 @@ public final class ResponseStream {
         /**
          * Handles an error that terminates the response.
          *
-         * @param untouched whether nothing of this response has been forwarded to the client
+         * @param nothingForwarded true if no part of this response has been forwarded to the client yet
          * @return false to withhold the error from the client, in which case {@link #onComplete} is not called
          */
-        boolean onError(ErrPacket error, boolean untouched);
+        boolean onError(ErrPacket error, boolean nothingForwarded);
 
         /** Called when the engine requests a local file from the client. */
         void onLocalInfile();
@@ -129,7 +129,7 @@ public final class ResponseStream {
     private long rows;
     private boolean held;
     private boolean resultReleased;
-    private boolean untouched = true;
+    private boolean nothingForwarded = true;
     private boolean awaitingFile;
     private boolean processing;
     private int sequenceOffset;
@@ -333,7 +333,8 @@ public final class ResponseStream {
 
     private boolean isFullyBuffered(int length) {
         if (length > MAX_CONTROL_BYTES) {
-            throw new MalformedPacketException("control packet of " + length + " bytes from the engine");
+            throw new MalformedPacketException(
+                    "control packet of " + length + " bytes from the engine exceeds the size limit");
         }
         return buffer.available() >= HEADER_BYTES + length;
     }
@@ -378,7 +379,7 @@ public final class ResponseStream {
 
     private boolean readError(int length) {
         ErrPacket error = ErrPacket.read(buffer.view(HEADER_BYTES, length));
-        if (!listener.onError(error, untouched)) {
+        if (!listener.onError(error, nothingForwarded)) {
             state = State.DONE;
             return false;
         }
@@ -440,7 +441,7 @@ public final class ResponseStream {
         buffer.advance(HEADER_BYTES);
         remainingBodyBytes = length;
         continued = length == MAX_BODY_BYTES;
-        untouched = false;
+        nothingForwarded = false;
     }
 
     private void insertPendingEof() {
@@ -465,7 +466,7 @@ public final class ResponseStream {
         packet.setMediumLE(0, packet.readableBytes() - HEADER_BYTES);
         packet.setByte(3, sequence);
         lastSequence = sequence;
-        untouched = false;
+        nothingForwarded = false;
         listener.onData(packet);
     }
 

@@ -53,8 +53,8 @@ public final class EventLoops {
     }
 
     /**
-     * A loop that closes its channels whenever it shuts down. Netty 4.2's own loop omits that if a shutdown without a
-     * quiet period begins while it runs a task, which leaks the sockets and their buffers.
+     * A loop that closes its channels whenever it shuts down. Netty 4.2's own loop leaves them open if a shutdown
+     * without a quiet period begins during a task, which leaks the sockets and their buffers.
      */
     private static final class ClosingLoop extends SingleThreadIoEventLoop {
         ClosingLoop(IoEventLoopGroup group, Executor executor, IoHandlerFactory factory) {

@@ -13,7 +13,7 @@ import java.util.List;
 
 /**
  * Connects to a server that has several addresses, such as a Unix socket and a TCP port. For a short statement, a Unix
- * socket costs both sides about a third less than local TCP. Stateless.
+ * socket has about a third less overhead than local TCP on both sides. Stateless.
  */
 public final class SocketConnector {
     private SocketConnector() {}

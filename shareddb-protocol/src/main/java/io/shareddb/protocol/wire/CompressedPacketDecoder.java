@@ -143,7 +143,7 @@ final class CompressedPacketDecoder extends ChannelDuplexHandler {
         }
     }
 
-    /** Returns false if more input is needed. */
+    /** Decodes the next header or chunk, and returns false if more input is needed. */
     private boolean step(ChannelHandlerContext ctx) {
         if (decompressor != null) {
             return inflate(ctx, decompressor);

@@ -35,7 +35,8 @@ public final class CompressedPackets {
      * Inserts the compression handlers into {@code pipeline}, between the socket and the handler of {@code above}. Call
      * this after the OK packet of the login has been written or read.
      *
-     * @return the sequence counter of this layer, which a client resets before each command, like its packet counter
+     * @return the sequence counter of this layer. A client resets it before each command, along with the packet
+     *     counter.
      */
     public static SequenceCounter addTo(
             ChannelPipeline pipeline, ChannelHandlerContext above, Compression compression) {

@@ -223,7 +223,7 @@ public final class Fields {
      */
     public static void writeTerminatedString(ByteBuf out, String value, Charset charset) {
         if (value.indexOf(0) >= 0) {
-            throw new IllegalArgumentException("value: holds a zero character at " + value.indexOf(0));
+            throw new IllegalArgumentException("value: contains a zero character at index " + value.indexOf(0));
         }
         out.writeCharSequence(value, charset);
         out.writeByte(0);

@@ -170,11 +170,11 @@ class LoginTest {
     void logsInThroughTls(String kind, String method) throws Exception {
         InetSocketAddress server =
                 serve(serverConfig().withDefaultMethod(method).withTls(serverTls()), credential(kind, "pässwörd"));
-        SslContext trust = SslContextBuilder.forClient()
+        SslContext clientTls = SslContextBuilder.forClient()
                 .trustManager(resource("certificate.pem"))
                 .endpointIdentificationAlgorithm("")
                 .build();
-        ClientSession session = logIn(server, clientConfig("pw", "pässwörd").withTls(trust));
+        ClientSession session = logIn(server, clientConfig("pw", "pässwörd").withTls(clientTls));
         assertThat(session.encrypted()).isTrue();
         assertThat(session.capabilities().has(Capability.SSL)).isTrue();
         assertThat(awaitServerLogin().encrypted()).isTrue();
@@ -204,13 +204,13 @@ class LoginTest {
 
     @Test
     void slowVerificationDoesNotTimeOutTheClient() throws Exception {
-        Duration limit = Duration.ofMillis(200);
+        Duration timeout = Duration.ofMillis(200);
         InetSocketAddress server = loopback.serve(pipeline -> logins.add(ServerLogin.addTo(
                         pipeline,
-                        serverConfig().withTimeout(limit),
+                        serverConfig().withTimeout(timeout),
                         attempt -> CompletableFuture.supplyAsync(
                                 () -> Optional.of(credential("plain", "p")),
-                                CompletableFuture.delayedExecutor(2 * limit.toMillis(), TimeUnit.MILLISECONDS)),
+                                CompletableFuture.delayedExecutor(2 * timeout.toMillis(), TimeUnit.MILLISECONDS)),
                         worker,
                         new SecureRandom())
                 .session()

@@ -39,7 +39,7 @@ class ResponseCollectorTest {
         return collector.accept(payloads.get(payloads.size() - 1)).orElseThrow();
     }
 
-    /** The last column gives each result as columns/rows. */
+    /** The last argument gives the shape of each result as column count/row count. */
     @ParameterizedTest
     @CsvSource({
         "response_query_mariadb1145, 3, 4/2",

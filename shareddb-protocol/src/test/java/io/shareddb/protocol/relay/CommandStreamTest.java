@@ -26,7 +26,7 @@ class CommandStreamTest {
 
         @Override
         public void onLargeCommand(ByteBuf head) {
-            throw new AssertionError("expected a long command");
+            throw new AssertionError("unexpected large command");
         }
 
         @Override
@@ -42,7 +42,7 @@ class CommandStreamTest {
 
         @Override
         public void onAuthResponse(ByteBuf body) {
-            throw new AssertionError("expected a response");
+            throw new AssertionError("unexpected authentication response");
         }
 
         @Override

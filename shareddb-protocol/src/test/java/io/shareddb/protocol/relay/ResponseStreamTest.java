@@ -58,8 +58,8 @@ class ResponseStreamTest {
         }
 
         @Override
-        public boolean onError(ErrPacket error, boolean untouched) {
-            events.add("error " + error.number() + (untouched ? " untouched" : ""));
+        public boolean onError(ErrPacket error, boolean nothingForwarded) {
+            events.add("error " + error.number() + (nothingForwarded ? " nothing forwarded" : ""));
             return true;
         }
 
@@ -185,7 +185,7 @@ class ResponseStreamTest {
                 stream(ResponseStream.ResponseType.RESULTS, ENGINE),
                 COUNT_1 + COLUMN_2 + ROW_3 + "0a000004" + error,
                 size);
-        assertThat(events).containsExactly("error 1064 untouched", "done", "error 1064", "done");
+        assertThat(events).containsExactly("error 1064 nothing forwarded", "done", "error 1064", "done");
         events.clear();
     }
 
@@ -317,7 +317,7 @@ class ResponseStreamTest {
 
     @ParameterizedTest
     @EnumSource(ResponseStream.ResponseType.class)
-    void randomBytesNeitherHangNorGrow(ResponseStream.ResponseType type) {
+    void randomBytesAreForwardedOrReportedAsMalformed(ResponseStream.ResponseType type) {
         Random random = new Random(5);
         for (int i = 0; i < 2000; i++) {
             byte[] bytes = new byte[random.nextInt(200)];

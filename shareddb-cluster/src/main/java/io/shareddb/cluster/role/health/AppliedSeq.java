@@ -35,8 +35,8 @@ public final class AppliedSeq {
     }
 
     /**
-     * Returns the progress at {@code position}. If the history does not contain that position, the result has the last
-     * known sequence number.
+     * Returns the progress at {@code position}. If the history does not contain that position, the last known sequence
+     * number is used.
      */
     Progress progressAt(EnginePosition position, long nowMillis) throws InterruptedException {
         CommitPoint committed = archive.committed();

@@ -15,7 +15,8 @@ public final class EngineFailures {
     private static final int MAX_EARLY_CRASHES = 5;
 
     /**
-     * The limit for early crashes during a client statement. It is higher because the statement is the likely cause.
+     * The limit for early crashes during a client statement. It is higher because the statement, not the data, is the
+     * likely cause.
      */
     private static final int MAX_EARLY_CRASHES_WITH_CLIENTS = 20;
 

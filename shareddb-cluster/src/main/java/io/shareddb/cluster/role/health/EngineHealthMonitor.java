@@ -39,7 +39,8 @@ public final class EngineHealthMonitor {
     private @Nullable String stopReason;
     private long lastProgressNanos; // The last time that the applier was idle or made progress.
     private boolean stalled;
-    private Optional<String> originated = Optional.empty(); // The last local transaction, or "" for none.
+    // The last local transaction when following started: "" if there was none, empty if unknown.
+    private Optional<String> lastLocalAtFollowStart = Optional.empty();
     private boolean errant;
 
     public EngineHealthMonitor(RoleExecutor executor, TransactionArchive archive) {
@@ -68,14 +69,15 @@ public final class EngineHealthMonitor {
         stopReason = null;
         lastProgressNanos = executor.nanoTime();
         stalled = false;
-        originated = Optional.empty();
+        lastLocalAtFollowStart = Optional.empty();
         errant = false;
     }
 
     /** Records that the engine has just started to follow from {@code state}. Any later local transaction is errant. */
     public void onFollowStarted(EngineState state) {
         onFollowStarted();
-        originated = Optional.of(state.originated().map(TransactionId::text).orElse(""));
+        lastLocalAtFollowStart =
+                Optional.of(state.originated().map(TransactionId::text).orElse(""));
     }
 
     /** Records that the applier was restarted with different settings. */
@@ -104,8 +106,8 @@ public final class EngineHealthMonitor {
     }
 
     /**
-     * Resets all state for a new engine process. Pending polls of the previous process are discarded, and the new
-     * process may hold fewer transactions.
+     * Resets all state for a new engine process. Pending polls of the previous process are discarded. So is the
+     * progress, because the new process may hold fewer transactions.
      */
     public void reset() {
         onFollowStarted();
@@ -165,7 +167,9 @@ public final class EngineHealthMonitor {
 
     private void checkApplier(EngineState state, Runnable wake) {
         String lastLocal = state.originated().map(TransactionId::text).orElse("");
-        if (originated.isPresent() && !lastLocal.isEmpty() && !lastLocal.equals(originated.get())) {
+        if (lastLocalAtFollowStart.isPresent()
+                && !lastLocal.isEmpty()
+                && !lastLocal.equals(lastLocalAtFollowStart.get())) {
             errant = true;
             stopReason = "a client wrote " + lastLocal + " directly to this follower's engine";
             wake.run();

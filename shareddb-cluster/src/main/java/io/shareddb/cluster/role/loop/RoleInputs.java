@@ -48,7 +48,7 @@ public final class RoleInputs implements LeadershipListener {
     }
 
     private final Runnable wake;
-    // The values of the next snapshot, all guarded by this.
+    // The current inputs, all guarded by this.
     private long leadingTerm;
     private Optional<NodeId> leader = Optional.empty();
     private long term;

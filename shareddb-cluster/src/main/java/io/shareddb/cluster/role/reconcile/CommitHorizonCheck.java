@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>This node is the leader, so all entries of earlier terms have been delivered.
  *   <li>This node has applied the index that a leader returned for a read barrier.
- *   <li>This node has the entry with which another node opened the epoch of the current term, and all transactions that
- *       this leader has since reported as committed. The latter is necessary because the engine may have applied
+ *   <li>Another node leads the current term, and this node has both the entry that opened that epoch and all
+ * transactions that the leader has since reported as committed. Those transactions are required because the engine may
+ * have applied
  *       transactions of the current epoch, and a restarted node may know an older commit point than before.
  * </ul>
  */

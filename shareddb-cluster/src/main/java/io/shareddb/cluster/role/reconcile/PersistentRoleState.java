@@ -47,8 +47,8 @@ public final class PersistentRoleState {
         save(Document.EMPTY);
     }
 
-    public void markVerified(String originated) {
-        save(new Document(document.reseed(), originated, document.unsyncedBoot(), document.ahead()));
+    public void markVerified(String lastLocalTransaction) {
+        save(new Document(document.reseed(), lastLocalTransaction, document.unsyncedBoot(), document.ahead()));
     }
 
     /**

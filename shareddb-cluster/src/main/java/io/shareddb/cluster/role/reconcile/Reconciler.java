@@ -117,23 +117,24 @@ public final class Reconciler {
     }
 
     /**
-     * Returns whether this node's engine wrote its extra transactions in the last epoch, or in the previous epoch if
-     * the last one was opened to append them.
+     * Returns whether this node's engine wrote its extra transactions in the last epoch, or wrote them earlier and
+     * opened the last epoch in order to append them.
      */
     private boolean continuesLastEpoch(EngineState state) {
         EngineFamily family = engine.family();
-        String appending = persistentState.lastAheadTransaction();
+        String lastAheadTransaction = persistentState.lastAheadTransaction();
         CommitPoint end = archive.committed();
-        boolean appendStarted =
-                state.originated().filter(last -> last.text().equals(appending)).isPresent();
+        boolean appendStarted = state.originated()
+                .filter(last -> last.text().equals(lastAheadTransaction))
+                .isPresent();
         return archive.leaderOf(end.epoch()).equals(Optional.of(localId))
                 && family.name().equals(end.family())
                 && (appendStarted || family.continues(state, end.position(), end.epoch()));
     }
 
     /**
-     * Decides how to proceed with an engine that holds transactions missing from the history. They can still be
-     * appended until a later epoch opens, because only then do proxies report a rollback to their clients.
+     * Decides how to proceed with an engine that holds transactions missing from the history. These transactions can be
+     * appended until a later epoch opens, because proxies report no rollback to their clients before then.
      *
      * @param continuesLastEpoch whether the transactions continue the last epoch, in which this node was the leader
      */

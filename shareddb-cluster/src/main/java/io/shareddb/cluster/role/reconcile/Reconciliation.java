@@ -13,7 +13,7 @@ public sealed interface Reconciliation {
 
     /**
      * The engine holds the entire history, followed by transactions that it wrote as the most recent leader. If this
-     * node leads next, it appends them to the log, because no client has seen them reported as rolled back.
+     * node leads next, it appends them to the log, because no client has been told that they were rolled back.
      *
      * @param description a human-readable description of the extra transactions
      */

@@ -41,7 +41,9 @@ final class BinaryJson {
     private static final int OPAQUE = 15;
     private static final int MAX_DEPTH = 200;
 
-    /** Entries of a malformed value can share their content, which would make the text grow exponentially. */
+    /**
+     * Limits the output. The entries of a malformed value can overlap, which would make the text grow exponentially.
+     */
     private static final int MAX_CHARS_PER_BYTE = 16;
 
     private final StringBuilder out = new StringBuilder();
@@ -83,13 +85,13 @@ final class BinaryJson {
             case STRING ->
                 appendQuoted(Fields.readSlice(data, readVarLength(data)).toString(StandardCharsets.UTF_8));
             case OPAQUE -> appendOpaque(Fields.readInt1(data), Fields.readSlice(data, readVarLength(data)));
-            default -> throw new MalformedPacketException("JSON value of type " + type);
+            default -> throw new MalformedPacketException("JSON value of unknown type " + type);
         }
     }
 
     private void appendContainer(ByteBuf in, int width, boolean isObject) {
         if (++depth > MAX_DEPTH) {
-            throw new MalformedPacketException("JSON deeper than " + MAX_DEPTH);
+            throw new MalformedPacketException("JSON value is nested deeper than " + MAX_DEPTH + " levels");
         }
         ByteBuf header = in.slice();
         int count = readUnsigned(header, width);
@@ -98,7 +100,7 @@ final class BinaryJson {
         out.append(isObject ? '{' : '[');
         for (int i = 0; i < count; i++) {
             if (out.length() > maxLength) {
-                throw new MalformedPacketException("JSON whose entries overlap");
+                throw new MalformedPacketException("JSON value has overlapping entries");
             }
             out.append(i == 0 ? "" : ", ");
             if (isObject) {
@@ -127,7 +129,7 @@ final class BinaryJson {
     private static int readUnsigned(ByteBuf in, int width) {
         long number = width == 2 ? Fields.readInt2(in) : Fields.readInt4(in);
         if (number > Integer.MAX_VALUE) {
-            throw new MalformedPacketException("JSON of " + number + " bytes");
+            throw new MalformedPacketException("JSON count or offset is too large: " + number);
         }
         return (int) number;
     }
@@ -145,7 +147,7 @@ final class BinaryJson {
                 return length;
             }
         }
-        throw new MalformedPacketException("JSON text of more than 2^35 bytes");
+        throw new MalformedPacketException("JSON length field is longer than 5 bytes");
     }
 
     private void appendLiteral(int number) {
@@ -154,7 +156,7 @@ final class BinaryJson {
                     case 0 -> "null";
                     case 1 -> "true";
                     case 2 -> "false";
-                    default -> throw new MalformedPacketException("JSON literal " + number);
+                    default -> throw new MalformedPacketException("unknown JSON literal " + number);
                 });
     }
 

@@ -39,14 +39,14 @@ final class CompressedColumn {
             return stored;
         }
         if (header >> 4 != ZLIB) {
-            throw new MalformedPacketException("compressed column with method " + (header >> 4));
+            throw new MalformedPacketException("compressed column with unknown method " + (header >> 4));
         }
         long length = 0;
         for (int i = 0; i < (header & 7); i++) {
             length = length << 8 | Fields.readInt1(stored);
         }
         if (length > MAX_INFLATED_BYTES) {
-            throw new MalformedPacketException("compressed column of " + length + " bytes");
+            throw new MalformedPacketException("compressed column of " + length + " bytes exceeds the size limit");
         }
         return inflate(stored, (int) length, (header & 8) != 0);
     }

@@ -42,7 +42,8 @@ final class DecimalValue {
     /** Returns the storage size of a value in bytes. */
     static int size(int precision, int scale) {
         if (precision == 0 || scale > precision) {
-            throw new MalformedPacketException("decimal of precision " + precision + " and scale " + scale);
+            throw new MalformedPacketException(
+                    "invalid decimal type with precision " + precision + " and scale " + scale);
         }
         return bytesForDigits(precision - scale) + bytesForDigits(scale);
     }

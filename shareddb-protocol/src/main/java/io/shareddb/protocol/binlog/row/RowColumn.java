@@ -78,7 +78,7 @@ public record RowColumn(String name, int type, int meta, boolean unsigned, int c
      * Returns a variant of this column whose text is decoded as raw bytes. Undo and rollback write these bytes back.
      */
     public RowColumn withRawText() {
-        // A CHAR is read as a VARCHAR, because a binary one would be padded with zeros.
+        // A CHAR is read as a VARCHAR, because a CHAR with the binary collation would be padded with zeros.
         int rawType = type == ColumnType.STRING ? ColumnType.VARCHAR : type;
         return hasCharacters() ? new RowColumn(name, rawType, meta, unsigned, Collation.BINARY, List.of()) : this;
     }

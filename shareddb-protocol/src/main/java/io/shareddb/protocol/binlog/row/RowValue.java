@@ -68,7 +68,9 @@ public final class RowValue {
                 decodeText(CompressedColumn.read(Fields.readSlice(row, readUnsigned(row, meta))), column);
             case ColumnType.JSON -> BinaryJson.toText(Fields.readSlice(row, readUnsigned(row, meta)));
             case ColumnType.GEOMETRY, ColumnType.VECTOR -> Fields.readBytes(row, readUnsigned(row, meta));
-            default -> throw new MalformedPacketException("column " + column.name() + " of type " + column.type());
+            default ->
+                throw new MalformedPacketException(
+                        "column " + column.name() + " has the unsupported type " + column.type());
         };
     }
 

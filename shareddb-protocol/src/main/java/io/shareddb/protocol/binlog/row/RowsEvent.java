@@ -96,7 +96,7 @@ public final class RowsEvent {
             TableMapEvent table,
             IntPredicate columnFilter,
             Consumer<Change> consumer) {
-        Rows parsed = readHeader(event, checksum, table);
+        ParsedEvent parsed = readHeader(event, checksum, table);
         int rowCount = 0;
         while (parsed.body().isReadable()) {
             List<@Nullable Object> first =
@@ -122,27 +122,28 @@ public final class RowsEvent {
 
     /** Returns the undecoded rows of {@code event}. For an update, before and after images alternate. */
     public static List<RowImage> images(ByteBuf event, Checksum checksum, TableMapEvent table) {
-        Rows parsed = readHeader(event, checksum, table);
+        ParsedEvent parsed = readHeader(event, checksum, table);
         List<RowImage> images = new ArrayList<>();
         ByteBuf body = parsed.body();
         Bytes first = Bytes.of(parsed.presentColumns().bytes());
         Bytes second = Bytes.of(parsed.presentColumnsAfter().bytes());
         while (body.isReadable()) {
-            boolean even = images.size() % 2 == 0;
+            boolean usesFirstBitmap = images.size() % 2 == 0;
             int start = body.readerIndex();
             readRow(
                     body,
                     table.columns(),
-                    even ? parsed.presentColumns() : parsed.presentColumnsAfter(),
+                    usesFirstBitmap ? parsed.presentColumns() : parsed.presentColumnsAfter(),
                     column -> false);
-            images.add(new RowImage(even ? first : second, Bytes.of(body.slice(start, body.readerIndex() - start))));
+            images.add(new RowImage(
+                    usesFirstBitmap ? first : second, Bytes.of(body.slice(start, body.readerIndex() - start))));
         }
         return images;
     }
 
-    private record Rows(Kind kind, ByteBuf body, Bitmap presentColumns, Bitmap presentColumnsAfter) {}
+    private record ParsedEvent(Kind kind, ByteBuf body, Bitmap presentColumns, Bitmap presentColumnsAfter) {}
 
-    private static Rows readHeader(ByteBuf event, Checksum checksum, TableMapEvent table) {
+    private static ParsedEvent readHeader(ByteBuf event, Checksum checksum, TableMapEvent table) {
         Fields.require(event, EventHeader.BYTES);
         int type = EventHeader.type(event);
         Kind kind = kind(type);
@@ -165,7 +166,7 @@ public final class RowsEvent {
         if (presentColumns.count() + presentColumnsAfter.count() == 0 && body.isReadable()) {
             throw new MalformedPacketException("rows of " + table.name() + " without any column");
         }
-        return new Rows(kind, body, presentColumns, presentColumnsAfter);
+        return new ParsedEvent(kind, body, presentColumns, presentColumnsAfter);
     }
 
     private static List<@Nullable Object> readRow(
@@ -191,7 +192,8 @@ public final class RowsEvent {
                         ? bytes.length()
                         : String.valueOf(value).length();
                 if (inflatedBytes > CompressedColumn.MAX_INFLATED_BYTES) {
-                    throw new MalformedPacketException("compressed columns of " + inflatedBytes + " bytes in one row");
+                    throw new MalformedPacketException(
+                            "compressed columns of " + inflatedBytes + " bytes in one row exceed the size limit");
                 }
             }
         }

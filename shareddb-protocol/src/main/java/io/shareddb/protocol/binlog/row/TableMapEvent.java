@@ -75,7 +75,7 @@ public record TableMapEvent(long tableId, String database, String table, List<Ro
         while (body.isReadable()) {
             fields.put(Fields.readInt1(body), Fields.readLengthEncodedSlice(body));
         }
-        // MariaDB gives geometries a character set, MySQL does not. Only MySQL adds visibility to the names.
+        // Only MariaDB gives geometry columns a character set. Unlike MySQL, it sends column names without visibility.
         boolean mariaDb = fields.containsKey(COLUMN_NAME) && !fields.containsKey(VISIBILITY);
         Predicate<RowColumn> hasCharset =
                 column -> column.isText() || (mariaDb && column.type() == ColumnType.GEOMETRY);
@@ -96,7 +96,7 @@ public record TableMapEvent(long tableId, String database, String table, List<Ro
 
     private static int checkRange(long count, int max) {
         if (count < 0 || count > max) {
-            throw new MalformedPacketException("table map of " + count + " columns in " + max + " bytes");
+            throw new MalformedPacketException("table map: count or index " + count + " (expected: 0 to " + max + ")");
         }
         return (int) count;
     }

@@ -192,7 +192,7 @@ public final class InternalQuery implements ResponseStream.Listener {
     }
 
     @Override
-    public boolean onError(ErrPacket error, boolean untouched) {
+    public boolean onError(ErrPacket error, boolean nothingForwarded) {
         backend.endResponse();
         packets.release();
         resultFuture.complete(Result.of(error));

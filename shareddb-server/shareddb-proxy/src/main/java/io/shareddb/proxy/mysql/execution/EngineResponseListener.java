@@ -86,8 +86,11 @@ final class EngineResponseListener extends ResponseListener {
     }
 
     @Override
-    boolean interceptError(ErrPacket error, boolean untouched) {
-        if (backend.route().role() == ConnectionRole.READER && untouched && requiresLeader(error) && !request.large()) {
+    boolean interceptError(ErrPacket error, boolean nothingForwarded) {
+        if (backend.route().role() == ConnectionRole.READER
+                && nothingForwarded
+                && requiresLeader(error)
+                && !request.large()) {
             backend.endResponse();
             events.needsLeader(this);
             return true;

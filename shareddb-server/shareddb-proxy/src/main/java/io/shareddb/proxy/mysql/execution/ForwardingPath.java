@@ -78,8 +78,8 @@ final class ForwardingPath extends BackendPath {
         }
 
         @Override
-        boolean interceptError(ErrPacket error, boolean untouched) {
-            if (untouched && ProxyErrors.isNotLeader(error)) {
+        boolean interceptError(ErrPacket error, boolean nothingForwarded) {
+            if (nothingForwarded && ProxyErrors.isNotLeader(error)) {
                 backend.endResponse();
                 events.notExecuted(this);
                 return true;

@@ -216,9 +216,9 @@ public abstract class ResponseListener implements ResponseStream.Listener {
     /**
      * Returns true if {@code error} was handled here, so that the client must not receive it.
      *
-     * @param untouched whether no part of the response has been sent to the client
+     * @param nothingForwarded whether no part of the response has been sent to the client
      */
-    abstract boolean interceptError(ErrPacket error, boolean untouched);
+    abstract boolean interceptError(ErrPacket error, boolean nothingForwarded);
 
     /** Records a commit on the leader, so that later reads see it. Returns the check that its OK needs. */
     CommitPolicy.Check recordCommit(String gtid, long seq) {
@@ -376,7 +376,7 @@ public abstract class ResponseListener implements ResponseStream.Listener {
     }
 
     @Override
-    public boolean onError(ErrPacket error, boolean untouched) {
+    public boolean onError(ErrPacket error, boolean nothingForwarded) {
         failed = true;
         interrupted = ProxyErrors.bypassesHandlers(error);
         events.failed(error);
@@ -385,15 +385,15 @@ public abstract class ResponseListener implements ResponseStream.Listener {
             events.disconnect(this); // Engines also close a killed session without an error packet.
             return false;
         }
-        if (interceptError(error, untouched)) {
+        if (interceptError(error, nothingForwarded)) {
             return false;
         }
         // A routine can raise any error after it has changed the session.
-        if (untouched
+        if (nothingForwarded
                 && error.number() == ProxyErrors.SYNTAX_ERROR
                 && !request.statement().callsRoutine()) {
             session.state().pins().undoLastStatement();
-        } else if (untouched && !request.statement().callsRoutine()) {
+        } else if (nothingForwarded && !request.statement().callsRoutine()) {
             session.state().pins().undoLastTablePins();
         }
         return true;
