@@ -18,7 +18,7 @@ public interface LogListener {
      * Returns a snapshot of the application's state after the last {@link #onCommitted}. The log stores the snapshot
      * and resumes from it after a restart.
      *
-     * @return at most 64 KB
+     * @return the snapshot, of at most 64 KB
      */
     ByteBuffer takeSnapshot();
 

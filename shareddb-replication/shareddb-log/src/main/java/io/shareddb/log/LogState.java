@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param lastIndex the last entry on this node's disk, committed or not
  * @param members the latest membership in this node's log, which is in effect even before it is committed
  * @param committedMembers the latest membership that this node knows to be committed
- * @param matchIndex the last entry known to be on each other member's disk; filled on the leader only
+ * @param matchIndex the last entry known to be on each other member's disk; empty unless this node is the leader
  */
 public record LogState(
         long term,

@@ -27,8 +27,8 @@ public interface ReplicatedLog extends AutoCloseable {
      * <p>Futures complete in log order on the log thread; callbacks must not block.
      *
      * @param term the leader's term, which prevents appends left over from an earlier leadership
-     * @param payload 1 byte to 2 MB; must not be modified afterwards; this method changes neither its position nor its
-     *     limit
+     * @param payload 1 byte to 2 MB, which the caller must not modify afterwards. This method changes neither the
+     *     position nor the limit of the buffer.
      * @return the entry's position, once the entry is on the disks of a quorum and has been delivered to this node's
      *     listener; fails with {@link AppendException}
      */

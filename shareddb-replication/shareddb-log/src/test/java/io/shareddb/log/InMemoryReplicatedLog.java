@@ -202,7 +202,7 @@ public final class InMemoryReplicatedLog implements ReplicatedLog {
         }
         if (!leading || appendTerm != term || closed) {
             return CompletableFuture.failedFuture(
-                    new AppendException(AppendException.Reason.NOT_LEADER, "leads in " + term + ": " + leading));
+                    new AppendException(AppendException.Reason.NOT_LEADER, "term=" + term + " leading=" + leading));
         }
         Pending entry = new Pending(appendTerm, copy(payload), new CompletableFuture<>());
         pending.add(entry);
@@ -292,7 +292,7 @@ public final class InMemoryReplicatedLog implements ReplicatedLog {
 
     @Override
     public CompletionStage<Members> changeMembers(MemberChange change) {
-        return CompletableFuture.failedFuture(new IllegalArgumentException("one node is all there is"));
+        return CompletableFuture.failedFuture(new IllegalArgumentException("this log has only one node"));
     }
 
     @Override

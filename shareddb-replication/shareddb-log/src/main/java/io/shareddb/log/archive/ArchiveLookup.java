@@ -21,12 +21,12 @@ final class ArchiveLookup {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
 
     private final ReplicatedLog log;
-    private final CheckpointIndex index;
+    private final CheckpointIndex checkpoints;
     private final PositionCodecs codecs;
 
-    ArchiveLookup(ReplicatedLog log, CheckpointIndex index, PositionCodecs codecs) {
+    ArchiveLookup(ReplicatedLog log, CheckpointIndex checkpoints, PositionCodecs codecs) {
         this.log = log;
-        this.index = index;
+        this.checkpoints = checkpoints;
         this.codecs = codecs;
     }
 
@@ -37,13 +37,14 @@ final class ArchiveLookup {
 
     /** Returns a sequencer that is positioned at the last checkpoint that matches {@code before}. */
     TransactionSequencer sequencerBefore(Predicate<Checkpoint> before) {
-        return sequencerAt(index.findLast(before, log.state().firstIndex())
+        return sequencerAt(checkpoints
+                .findLast(before, log.state().firstIndex())
                 .orElseThrow(() -> new IllegalStateException(
                         "transactions before log entry " + log.state().firstIndex() + " were dropped by retention")));
     }
 
     private TransactionSequencer sequencerAt(Checkpoint checkpoint) {
-        return new TransactionSequencer(codecs, checkpoint, index.header(checkpoint));
+        return new TransactionSequencer(codecs, checkpoint, checkpoints.header(checkpoint));
     }
 
     PositionResolution resolve(EnginePosition position, CommitPoint commitPoint) {
@@ -54,7 +55,7 @@ final class ArchiveLookup {
             return new PositionResolution(1, !position.text().isEmpty(), false);
         }
         PositionCodec codec = codecs.forName(commitPoint.family());
-        Optional<Checkpoint> start = index.findLast(
+        Optional<Checkpoint> start = checkpoints.findLast(
                 checkpoint -> checkpoint.lastGtid().isEmpty()
                         || position.contains(codec.parseTransactionId(checkpoint.lastGtid())),
                 log.state().firstIndex());
@@ -86,7 +87,7 @@ final class ArchiveLookup {
 
     /** Resolves a position that does not contain even the oldest retained transaction. */
     private PositionResolution resolveBeforeOldest(EnginePosition position) {
-        Checkpoint first = index.findFirst(log.state().firstIndex()).orElse(Checkpoint.START);
+        Checkpoint first = checkpoints.findFirst(log.state().firstIndex()).orElse(Checkpoint.START);
         boolean atOldest = !first.position().isEmpty() && position.text().equals(first.position());
         return new PositionResolution(first.seq() + 1, false, !atOldest);
     }
@@ -111,7 +112,7 @@ final class ArchiveLookup {
         if (commitPoint.epoch() == 0 || !commitPoint.position().contains(gtid)) {
             return OptionalLong.empty();
         }
-        Optional<Checkpoint> start = index.findLast(
+        Optional<Checkpoint> start = checkpoints.findLast(
                 checkpoint -> checkpoint.epoch() == 0
                         || !codecs.forName(commitPoint.family())
                                 .parsePosition(checkpoint.position())

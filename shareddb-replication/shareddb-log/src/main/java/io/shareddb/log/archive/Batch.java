@@ -62,8 +62,9 @@ record Batch(long epoch, long generation, long number, List<Fragment> fragments)
         int eventBytes = reader.int4();
         ByteBuffer stored = reader.bytes();
         if (eventBytes <= stored.remaining() || eventBytes > Fragment.MAX_BYTES) {
-            throw new LogCorruptException("compressed fragment of " + eventBytes + " bytes (expected: more than "
-                    + stored.remaining() + ", which it takes, and at most " + Fragment.MAX_BYTES + ")");
+            throw new LogCorruptException(
+                    "compressed fragment of " + eventBytes + " bytes (expected: more than its stored size of "
+                            + stored.remaining() + ", and at most " + Fragment.MAX_BYTES + ")");
         }
         return new Fragment(first, last, gtid, timestampMillis, stored, eventBytes);
     }

@@ -169,8 +169,8 @@ final class CheckpointIndex implements AutoCloseable {
     }
 
     /**
-     * Returns the last checkpoint that matches {@code before}, or empty if none matches or the log no longer has its
-     * entry.
+     * Returns the last checkpoint that matches {@code before}, or empty if none matches or the log no longer has the
+     * checkpoint's next entry.
      *
      * @param before a predicate that is true up to some checkpoint and false for all later ones
      * @param firstIndex the first entry that the log still has

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 public final class EpochWriter<T> implements AutoCloseable {
     /**
      * The default number of bytes that may be queued before {@link #add} reports a full queue. A larger queue does not
-     * make the log faster. Its contents would survive a young collection and fill the old generation of a small heap.
+     * make the log faster. The queued bytes would survive a young garbage collection and fill the old generation of a
+     * small heap.
      */
     public static final int DEFAULT_MAX_QUEUED_BYTES = 4 << 20;
 

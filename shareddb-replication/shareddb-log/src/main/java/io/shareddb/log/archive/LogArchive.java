@@ -171,7 +171,7 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
         failed = true;
         logger.error("archive stopped before log entry {}", sequencer.nextIndex(), cause);
         commitWaiters.abortAll();
-        // The entry was read intact from disk, so the log of any other node would contain the same bytes.
+        // This is not disk corruption: the entry was read intact, so all other nodes have the same bytes.
         listener.onFatal(new IllegalStateException(
                 "log entry " + sequencer.nextIndex() + " cannot be applied: " + cause.getMessage(), cause));
     }
@@ -189,7 +189,7 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
         TransactionSequencer restored = SnapshotMetadata.read(metadata, codecs);
         if (restored.nextIndex() != position.index() + 1) {
             throw new IllegalArgumentException(
-                    "marker of log entry " + (restored.nextIndex() - 1) + " (expected: " + position.index() + ")");
+                    "snapshot of log entry " + (restored.nextIndex() - 1) + " (expected: " + position.index() + ")");
         }
         sequencer = restored;
         if (sequencer.partialTransaction() != null) {

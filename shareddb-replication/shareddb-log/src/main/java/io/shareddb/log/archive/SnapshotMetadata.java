@@ -41,7 +41,7 @@ final class SnapshotMetadata {
         FieldReader reader = new FieldReader(metadata);
         int version = reader.int1();
         if (version != VERSION) {
-            throw new LogCorruptException("marker of version " + version + " (expected: " + VERSION + ")");
+            throw new LogCorruptException("snapshot metadata of version " + version + " (expected: " + VERSION + ")");
         }
         Checkpoint checkpoint = Checkpoint.read(reader);
         @Nullable

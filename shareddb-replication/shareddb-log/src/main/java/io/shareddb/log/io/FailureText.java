@@ -41,8 +41,7 @@ public final class FailureText {
             return message == null ? "unknown host name" : "unknown host name: " + message;
         }
         if (failure instanceof ConnectException && message == null) {
-            // The JDK's HTTP client reports both a refused connection and an unknown host this way. Only the cause
-            // differs.
+            // The JDK's HTTP client throws this for both a refused connection and an unknown host.
             return cause == null || cause instanceof ClosedChannelException ? "connection refused" : of(cause);
         }
         if (failure instanceof FileSystemException file && file.getReason() == null) {

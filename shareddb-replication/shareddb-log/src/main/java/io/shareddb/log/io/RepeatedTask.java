@@ -13,35 +13,35 @@ public final class RepeatedTask {
 
     private final ScheduledExecutorService executor;
     private final String purpose;
-    private final Work work;
+    private final Action action;
     private String lastFailure = ""; // Needs no lock: the executor serializes the attempts.
 
     /** One run of the task, which may block. */
     @FunctionalInterface
-    public interface Work {
+    public interface Action {
         void run() throws IOException, InterruptedException;
     }
 
-    private RepeatedTask(ScheduledExecutorService executor, String purpose, Work work) {
+    private RepeatedTask(ScheduledExecutorService executor, String purpose, Action action) {
         this.executor = executor;
         this.purpose = purpose;
-        this.work = work;
+        this.action = action;
     }
 
     /**
-     * Runs {@code work} repeatedly, waiting {@code delay} before each run, until {@code executor} is shut down.
+     * Runs {@code action} repeatedly, waiting {@code delay} before each run, until {@code executor} is shut down.
      *
      * @param purpose the words that follow "cannot" in the warning about a failure
      */
-    public static void schedule(ScheduledExecutorService executor, Duration delay, String purpose, Work work) {
-        RepeatedTask task = new RepeatedTask(executor, purpose, work);
+    public static void schedule(ScheduledExecutorService executor, Duration delay, String purpose, Action action) {
+        RepeatedTask task = new RepeatedTask(executor, purpose, action);
         var unused =
                 executor.scheduleWithFixedDelay(task::attempt, delay.toNanos(), delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private void attempt() {
         try {
-            work.run();
+            action.run();
             lastFailure = "";
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Queues appends for the log thread. That thread drains the queue as one batch, which costs one write, one message to
- * each follower and one sync. The total size of the incomplete appends is bounded. Thread-safe.
+ * Queues appends for the log thread. The log thread drains the queue as one batch, which costs one write, one message
+ * to each follower and one sync. The total size of the incomplete appends is bounded. Thread-safe.
  */
 final class AppendQueue {
     private static final int MAX_PAYLOAD_BYTES = 2 << 20;

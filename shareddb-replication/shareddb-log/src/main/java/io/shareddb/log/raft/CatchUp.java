@@ -19,8 +19,9 @@ import org.slf4j.LoggerFactory;
  * segment files of any member. Log thread only.
  *
  * <p>Fetched entries are passed to MicroRaft as if the leader had sent them. They are therefore checked against the
- * preceding entries, replace conflicting ones, reach the disk before they count, and are delivered one by one. All of
- * them are at or before an entry that the leader has committed, so they are identical on every node that has them.
+ * preceding entries, replace conflicting ones, are synced to disk before they are acknowledged, and are delivered one
+ * by one. All of them are at or before an entry that the leader has committed, so they are identical on every node that
+ * has them.
  */
 final class CatchUp {
     private static final Logger log = LoggerFactory.getLogger(CatchUp.class);
@@ -49,7 +50,7 @@ final class CatchUp {
         int sourceIndex;
         int emptyResponses;
         boolean verifyingSkip; // The next fetched entry must match the local entry at its index.
-        boolean skipped;
+        boolean skipAttempted;
         long firstAvailable = Long.MAX_VALUE;
         long requestId;
         long requestedNanos;
@@ -62,7 +63,7 @@ final class CatchUp {
     }
 
     /**
-     * Creates an instance that waits for {@link #onBehind}.
+     * Creates an instance that is idle until {@link #onBehind} is called.
      *
      * @param maxEntries the number of entries that MicroRaft can accept into memory at once
      */
@@ -131,13 +132,13 @@ final class CatchUp {
         boolean existsLocally = firstAvailable > current.nextIndex
                 && firstAvailable <= current.targetIndex
                 && firstAvailable <= node.state().log().lastLogOrSnapshotIndex();
-        if (!existsLocally || current.skipped) {
+        if (!existsLocally || current.skipAttempted) {
             return false;
         }
         current.nextIndex = firstAvailable;
         current.previousTerm = termOf(firstAvailable - 1);
         current.verifyingSkip = true;
-        current.skipped = true;
+        current.skipAttempted = true;
         return true;
     }
 

@@ -21,8 +21,8 @@ final class Elections {
     private static final int MAX_ELECTION_DELAY_MILLIS = 30;
 
     /**
-     * The number of heartbeats that a candidate with this node's vote has to announce its leadership. After that,
-     * MicroRaft retries by itself.
+     * The number of heartbeat intervals that this node waits for the candidate it voted for to announce its leadership.
+     * After that, MicroRaft may start a pre-vote.
      */
     private static final int VOTE_TIMEOUT_HEARTBEATS = 2;
 

@@ -15,9 +15,9 @@ import java.util.List;
  *     again and how many entry handles stay in memory
  * @param maxPendingEntries the maximum number of appends that wait for a quorum
  * @param maxPendingBytes the maximum total size of those appends
- * @param cacheBytes the size of the payload cache for followers that lag slightly; other followers read from the files.
- *     Payloads must be evicted while in the young generation, or the garbage collector has to scan the entire heap to
- *     free them
+ * @param cacheBytes the size of the payload cache for followers that lag slightly; other followers are served from the
+ *     segment files. Keep it small: payloads must be evicted while they are in the young generation, or the garbage
+ *     collector has to scan the entire heap to free them
  * @param heartbeat the interval between the leader's heartbeats, at least 20 ms
  * @param leaderTimeout the time without a heartbeat after which the leader is considered dead; a whole multiple of
  *     {@code heartbeat}, at least 3. If it is too low, a disk stall causes a failover. If it is too high, a dead leader
@@ -51,7 +51,7 @@ public record LogSettings(
     }
 
     /**
-     * Returns the defaults for a server. Segments are 64 MB, and a dead leader is replaced in 0.5 to 0.8 s or sooner.
+     * Returns the defaults for a server. Segments are 64 MB, and a dead leader is replaced within about 0.8 s.
      */
     public static LogSettings of(String cluster, NodeId self, List<NodeId> voters) {
         return new LogSettings(

@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Validates and appends membership changes. It bypasses MicroRaft's own checks, which reject some valid changes and
- * allow some unsafe ones. Log thread only.
+ * Validates and appends membership changes. This class bypasses MicroRaft's own checks, which reject some valid changes
+ * and allow some unsafe ones. Log thread only.
  */
 final class MemberChanges {
     private static final Logger log = LoggerFactory.getLogger(MemberChanges.class);

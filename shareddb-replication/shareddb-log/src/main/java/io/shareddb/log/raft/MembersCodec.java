@@ -54,7 +54,7 @@ final class MembersCodec {
                     .setVotingMembers(Endpoint.listOf(NodeIdCodec.readList(in)))
                     .build();
         } catch (BufferUnderflowException | IndexOutOfBoundsException | IllegalArgumentException e) {
-            throw new LogCorruptException("not a change of members", e);
+            throw new LogCorruptException("malformed membership change", e);
         }
     }
 }

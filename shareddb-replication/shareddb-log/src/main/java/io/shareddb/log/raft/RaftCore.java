@@ -59,7 +59,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Drives the MicroRaft node: passes messages and calls to it, and publishes its state. Log thread only.
  *
- * <p>The filters on messages work around faults of MicroRaft; see the package documentation.
+ * <p>The message filters work around bugs in MicroRaft; see the package documentation.
  */
 final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObserver, StateMachineAdapter.Callbacks {
     private static final Logger log = LoggerFactory.getLogger(RaftCore.class);
@@ -238,7 +238,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
             handle(elections.hasLeader() ? request : codec.withoutStickiness(request));
             elections.recordVote();
         } else if (isVoter() || !(message instanceof VoteResponse || message instanceof PreVoteResponse)) {
-            handle(message); // Votes for a node that is not a voter are dropped, because it would count its own too.
+            handle(message); // A non-voter drops vote responses, because MicroRaft would also count its own vote.
         }
     }
 
@@ -256,8 +256,8 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
     }
 
     /**
-     * Responds as to a heartbeat, so that the leader learns that this node is alive and how far its log extends. Then
-     * starts to fetch the missing entries.
+     * Responds to the notice as if it were a heartbeat, so that the leader learns that this node is alive and how far
+     * its log extends. Then starts to fetch the missing entries.
      */
     private void onBehind(NodeId from, InboundMessage.Behind behind) {
         long commitIndex = node.state().commitIndex();
@@ -458,7 +458,8 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         long stallNanos = transport.thread().nanoTime()
                 - writeStartNanos
                 - settings.heartbeat().toNanos();
-        if (stallNanos > 0) { // Messages received during the stall are still unread, so it must not count as silence.
+        if (stallNanos > 0) {
+            // Messages received during the stall are still unread, so the stall must not count toward timeouts.
             clock.rewind(Duration.ofNanos(stallNanos));
         }
         if (node.state().leaderState() != null) {
@@ -594,7 +595,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         try {
             listener.onFatal(cause);
         } catch (RuntimeException | Error e) {
-            log.error("the listener of {} failed too", settings.self(), e);
+            log.error("the listener of {} threw an exception in onFatal", settings.self(), e);
         }
     }
 

@@ -47,7 +47,7 @@ class EpochWriterTest {
 
         @Override
         public void onWritable() {
-            notifications.add("room");
+            notifications.add("writable");
         }
 
         @Override
@@ -167,10 +167,10 @@ class EpochWriterTest {
         assertThat(writer.add(middleFragment("x".repeat(400)), null)).isFalse();
         assertThat(writer.add(lastFragment("x"), "t1")).isFalse();
         node.log.commit(1);
-        assertThat(notifications).containsExactly("room");
+        assertThat(notifications).containsExactly("writable");
         assertThat(writer.add(singleFragment("0-1-2"), "t2")).isTrue();
         node.log.autoCommit(true);
-        assertThat(notifications).containsExactly("room", "committed t1", "committed t2");
+        assertThat(notifications).containsExactly("writable", "committed t1", "committed t2");
     }
 
     @Test

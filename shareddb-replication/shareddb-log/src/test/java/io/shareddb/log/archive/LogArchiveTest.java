@@ -268,7 +268,7 @@ class LogArchiveTest {
                 ArchiveFixture restarted = node.restarted(files);
                 steps(restarted).subList(crashAfter, steps.size()).forEach(Runnable::run);
                 assertThat(restarted.readHistory(1))
-                        .as("crash after %s, marker after %s", crashAfter, snapshotAfter)
+                        .as("crash after %s, snapshot after %s", crashAfter, snapshotAfter)
                         .containsExactly("1:0-1-1=events of 0-1-1", "2:0-1-2=large", "3:0-2-3=events of 0-2-3");
                 assertThat(restarted.archive.committed())
                         .isEqualTo(new CommitPoint(3, 2, "fake", position("0-2-3"), 5000, 6));
@@ -364,25 +364,25 @@ class LogArchiveTest {
         ArchiveFixture node = new ArchiveFixture(directory);
         node.log.elect(1);
         node.openEpoch(1, "");
-        CompletionStage<Boolean> one = node.archive.whenCommitted(gtid("0-1-1"));
-        CompletionStage<Boolean> two = node.archive.whenCommitted(gtid("0-1-2"));
-        CompletionStage<Void> second = node.archive.whenSeq(2);
-        CompletionStage<Void> third = node.archive.whenApplied(3);
-        assertThat(one.toCompletableFuture()).isNotDone();
+        CompletionStage<Boolean> firstCommitted = node.archive.whenCommitted(gtid("0-1-1"));
+        CompletionStage<Boolean> secondCommitted = node.archive.whenCommitted(gtid("0-1-2"));
+        CompletionStage<Void> seq2Reached = node.archive.whenSeq(2);
+        CompletionStage<Void> entry3Applied = node.archive.whenApplied(3);
+        assertThat(firstCommitted.toCompletableFuture()).isNotDone();
         node.appendBatch(1, 1, singleFragment("0-1-1"));
-        assertThat(one.toCompletableFuture()).isCompletedWithValue(true);
+        assertThat(firstCommitted.toCompletableFuture()).isCompletedWithValue(true);
         assertThat(node.archive.isCommitted(gtid("0-1-1"))).isTrue();
         assertThat(node.archive.isCommitted(gtid("0-5-1"))).isFalse();
-        assertThat(two.toCompletableFuture()).isNotDone();
-        assertThat(second.toCompletableFuture()).isNotDone();
+        assertThat(secondCommitted.toCompletableFuture()).isNotDone();
+        assertThat(seq2Reached.toCompletableFuture()).isNotDone();
         node.log.depose(false);
-        assertThat(two.toCompletableFuture()).isCompletedWithValue(false);
+        assertThat(secondCommitted.toCompletableFuture()).isCompletedWithValue(false);
         assertThat(node.archive.whenCommitted(gtid("0-1-9")).toCompletableFuture())
                 .isCompletedWithValue(false);
         node.openEpoch(2, "0-1-1");
         node.appendBatch(2, 1, singleFragment("0-2-2"));
-        assertThat(second.toCompletableFuture()).isDone();
-        assertThat(third.toCompletableFuture()).isDone();
+        assertThat(seq2Reached.toCompletableFuture()).isDone();
+        assertThat(entry3Applied.toCompletableFuture()).isDone();
         assertThat(node.events).containsExactly("leader 1", "not leader 1");
     }
 

@@ -65,9 +65,9 @@ public final class LogBenchmark implements LogListener {
         int entryBytes = Integer.parseInt(arguments[4]);
         Files.createDirectories(directory);
         if (number > 1) {
-            Thread bare = new Thread(() -> runBaselineFollower(port + NODES + number, directory));
-            bare.setDaemon(true);
-            bare.start();
+            Thread baselineFollower = new Thread(() -> runBaselineFollower(port + NODES + number, directory));
+            baselineFollower.setDaemon(true);
+            baselineFollower.start();
         }
         boolean tls = arguments[5].equals("tls");
         LogBenchmark benchmark = new LogBenchmark(id(number));
@@ -136,8 +136,8 @@ public final class LogBenchmark implements LogListener {
         for (int outstanding : OUTSTANDING) {
             LoadGenerator.run(outstanding, Math.max(2, seconds), append);
         }
-        List<Integer> bare = List.of(port + NODES + 2, port + NODES + 3);
-        QuorumBaseline.runLeader(bare, directory, 16, entryBytes, 2);
+        List<Integer> baselinePorts = List.of(port + NODES + 2, port + NODES + 3);
+        QuorumBaseline.runLeader(baselinePorts, directory, 16, entryBytes, 2);
         out.printf(
                 Locale.ROOT,
                 "%-34s %10s %9s %9s %9s   stages of the log, p50 in us: queue, write, sync, quorum%n",
@@ -147,7 +147,8 @@ public final class LogBenchmark implements LogListener {
                 "p99 ms",
                 "max ms");
         for (int outstanding : OUTSTANDING) {
-            LoadGenerator.Result baseline = QuorumBaseline.runLeader(bare, directory, outstanding, entryBytes, seconds);
+            LoadGenerator.Result baseline =
+                    QuorumBaseline.runLeader(baselinePorts, directory, outstanding, entryBytes, seconds);
             print(out, "bare quorum, " + outstanding + " outstanding", baseline, "");
             LogTimings timings = leader.timings();
             List<Supplier<Histogram>> stages = List.of(timings::queue, timings::write, timings::sync, timings::quorum);
@@ -226,7 +227,7 @@ public final class LogBenchmark implements LogListener {
     }
 
     @Override
-    public void onSnapshot(Position position, ByteBuffer marker, long firstIndex) {
+    public void onSnapshot(Position position, ByteBuffer snapshot, long firstIndex) {
         // The benchmark has no state to restore.
     }
 

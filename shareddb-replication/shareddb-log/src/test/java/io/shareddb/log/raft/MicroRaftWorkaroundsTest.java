@@ -27,7 +27,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Reproduces each fault of MicroRaft that this package works around. The numbers refer to the table in ADR 2. */
+/**
+ * Reproduces each MicroRaft bug that this package works around. The number after each test method refers to the table
+ * in ADR 2.
+ */
 class MicroRaftWorkaroundsTest {
     private static final List<NodeId> VOTERS = List.of(N1, N2, N3);
     private static final Members WITH_N4 = new Members(1, List.of(N1, N2, N3, N4), VOTERS);

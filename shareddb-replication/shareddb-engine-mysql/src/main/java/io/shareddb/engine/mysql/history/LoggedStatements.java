@@ -56,8 +56,8 @@ public final class LoggedStatements implements CommitObserver {
         /**
          * Returns whether the transaction may contain an account statement.
          *
-         * @param events the events of a transaction, starting with its GTID event, or null if it is too large to be a
-         *     single statement
+         * @param events the events of a transaction, starting with its GTID event, or null if the transaction is
+         *     too large to be a single statement
          */
         static boolean mayChangeAccounts(@Nullable ByteBuffer events) {
             if (events == null) {

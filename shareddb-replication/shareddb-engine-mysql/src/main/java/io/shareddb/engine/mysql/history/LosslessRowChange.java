@@ -40,7 +40,7 @@ public record LosslessRowChange(TableMapEvent table, RowsEvent.Change change, bo
         List<LosslessRowChange> changes = new ArrayList<>();
         Map<Long, TableMapEvent> tables = new HashMap<>();
         TransactionDecoder.read(transaction, Long.MAX_VALUE, new TransactionDecoder.Listener() {
-            private boolean checks = true;
+            private boolean foreignKeyChecks = true;
             private long bytes;
 
             @Override
@@ -53,8 +53,8 @@ public record LosslessRowChange(TableMapEvent table, RowsEvent.Change change, bo
             }
 
             @Override
-            public void onForeignKeyChecks(boolean on) {
-                checks = on;
+            public void onForeignKeyChecks(boolean enabled) {
+                foreignKeyChecks = enabled;
             }
 
             @Override
@@ -66,7 +66,7 @@ public record LosslessRowChange(TableMapEvent table, RowsEvent.Change change, bo
                             table,
                             new RowsEvent.Change(
                                     raw.kind(), decodeValues(table, raw.before()), decodeValues(table, raw.after())),
-                            checks));
+                            foreignKeyChecks));
                 }
             }
 
@@ -95,7 +95,10 @@ public record LosslessRowChange(TableMapEvent table, RowsEvent.Change change, bo
         return values;
     }
 
-    /** Returns a column whose texts are decoded as bytes, and whose {@code ENUM} labels are decoded as numbers. */
+    /**
+     * Returns a copy of the column whose strings are decoded as bytes, and whose {@code ENUM} labels are decoded as
+     * numbers.
+     */
     private static RowColumn rawColumn(RowColumn column) {
         return column.type() == ColumnType.ENUM
                 ? new RowColumn(

@@ -37,7 +37,10 @@ final class RowKeys {
         return value instanceof BigDecimal number ? number.toPlainString() : String.valueOf(value);
     }
 
-    /** Returns the texts that a user's {@code key} may stand for. Binlogs hold UUIDs and IP addresses as bytes. */
+    /**
+     * Returns the forms in which a user's {@code key} may appear in the binlog, which stores UUIDs and IP addresses as
+     * bytes.
+     */
     static List<String> representations(String key) {
         String withBinaryUuids = UUID_TEXT
                 .matcher(key)

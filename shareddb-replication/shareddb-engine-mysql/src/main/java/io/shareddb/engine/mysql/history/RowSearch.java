@@ -31,7 +31,7 @@ final class RowSearch {
         private final String tableName;
         private final List<String> keys;
         private long remainingBytes;
-        private boolean eventDecoded;
+        private boolean eventDecoded; // Reset by wantsKeys, which is called once for each rows event.
 
         Collector(String tableName, List<String> keys, long maxBytes) {
             this.tableName = tableName;

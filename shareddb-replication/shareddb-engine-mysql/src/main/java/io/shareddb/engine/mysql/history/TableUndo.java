@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * privilege.
  */
 final class TableUndo {
-    private static final int MAX_SHOWN_LENGTH = 1000;
+    private static final int MAX_DISPLAYED_LENGTH = 1000;
 
     /** Engines log the hidden columns of long unique keys and of indexes on expressions. */
     private static final Pattern HIDDEN_COLUMN = Pattern.compile("DB_ROW_HASH_\\d+|!hidden!.*");
@@ -61,7 +61,7 @@ final class TableUndo {
 
     private final CurrentTable current;
     private final Function<String, RefusedException> cannotUndo;
-    // Counts the rows that the plan adds or removes.
+    // The net number of rows that the plan adds (positive) or removes (negative), by row identity.
     private final Map<List<@Nullable Object>, Integer> plannedRowCounts = new HashMap<>();
 
     private TableUndo(
@@ -102,20 +102,20 @@ final class TableUndo {
         if (table.columns().stream().anyMatch(column -> column.name().isEmpty())) {
             throw cannotUndo.apply("the engine's binlog contains no column names (binlog_row_metadata)");
         }
-        List<String> original = table.columns().stream()
+        List<String> loggedColumns = table.columns().stream()
                 .map(RowColumn::name)
                 .filter(column -> !isHidden(column, current))
                 .toList();
-        boolean same = current.hasTriggers()
-                ? original.equals(current.columns())
-                : Set.copyOf(original).equals(Set.copyOf(current.columns()));
+        boolean sameColumns = current.hasTriggers()
+                ? loggedColumns.equals(current.columns())
+                : Set.copyOf(loggedColumns).equals(Set.copyOf(current.columns()));
         if (current.table().isVersioned()) {
             throw cannotUndo.apply(table.name() + " is system-versioned; read its previous rows with FOR SYSTEM_TIME");
         }
-        if (!same) {
+        if (!sameColumns) {
             throw cannotUndo.apply(table.name() + " no longer exists, or its columns have changed");
         }
-        if (current.generated().containsAll(original)) {
+        if (current.generated().containsAll(loggedColumns)) {
             throw cannotUndo.apply(table.name() + " has only generated columns");
         }
         if (table.columns().stream()
@@ -137,14 +137,14 @@ final class TableUndo {
             TableMapEvent table, CurrentTable current, Function<String, RefusedException> cannotUndo) {
         for (RowColumn column : table.columns()) {
             int position = current.columns().indexOf(column.name());
-            String original = ColumnTypeName.of(column).split(" ", 2)[0];
+            String loggedType = ColumnTypeName.of(column).split(" ", 2)[0];
             String currentType =
-                    position < 0 ? original : current.types().get(position).split(" ", 2)[0];
-            if (ROUNDED_TYPE.matcher(original).lookingAt()
-                    && !original.equals(currentType)
-                    && !(original.matches("float|double") && currentType.startsWith(original))) {
+                    position < 0 ? loggedType : current.types().get(position).split(" ", 2)[0];
+            if (ROUNDED_TYPE.matcher(loggedType).lookingAt()
+                    && !loggedType.equals(currentType)
+                    && !(loggedType.matches("float|double") && currentType.startsWith(loggedType))) {
                 throw cannotUndo.apply(table.name() + " is non-transactional, and its column " + column.name()
-                        + " has changed from " + original + " to " + currentType);
+                        + " has changed from " + loggedType + " to " + currentType);
             }
         }
     }
@@ -170,9 +170,9 @@ final class TableUndo {
         if (after != null) {
             int added = plannedRowCounts.getOrDefault(identity(after), 0);
             if (added <= 0) {
-                Optional<List<Conflict>> present = compare(after, table.key().isEmpty() ? -added : 0);
-                conflicts.addAll(present.orElseGet(() -> List.of(conflict(after, "the row no longer exists"))));
-                if (present.isPresent()) {
+                Optional<List<Conflict>> currentRow = compare(after, table.key().isEmpty() ? -added : 0);
+                conflicts.addAll(currentRow.orElseGet(() -> List.of(conflict(after, "the row no longer exists"))));
+                if (currentRow.isPresent()) {
                     conflicts.addAll(findDependents(after, before, changedTables));
                 }
             }
@@ -222,6 +222,7 @@ final class TableUndo {
                         .equals("enum");
     }
 
+    /** Returns the values that identify a row: its key, or all writable columns if the table has no key. */
     private List<@Nullable Object> identity(List<@Nullable Object> row) {
         List<@Nullable Object> values = new ArrayList<>();
         (table.key().isEmpty() ? writableColumns : table.key()).forEach(column -> values.add(row.get(column)));
@@ -246,44 +247,45 @@ final class TableUndo {
      *
      * @param logged supplies the same change in its binlog form; called only if the table has triggers
      * @param force whether to write the row even if a later transaction changed it
-     * @param unchanged true if neither {@link #plan} nor an earlier step found a conflict
+     * @param conflictFree true if neither {@link #plan} nor an earlier step found a conflict
      * @return the differences between the current row and its state after the change; empty if there are none
      */
-    List<Conflict> undo(LosslessRowChange exact, Supplier<LoggedRow> logged, boolean force, boolean unchanged)
+    List<Conflict> undo(LosslessRowChange lossless, Supplier<LoggedRow> logged, boolean force, boolean conflictFree)
             throws SQLException {
-        Change change = exact.change();
+        Change change = lossless.change();
         List<@Nullable Object> before = change.before();
         List<@Nullable Object> after = change.after();
         List<@Nullable Object> targetRow = Objects.requireNonNull(after == null ? before : after);
-        Optional<List<Conflict>> present;
-        if (unchanged && current.transactional() && !current.hasTriggers()) {
-            present = after == null ? Optional.empty() : Optional.of(List.of());
+        // The differences of the current row, or empty if that row does not exist.
+        Optional<List<Conflict>> currentRow;
+        if (conflictFree && current.transactional() && !current.hasTriggers()) {
+            currentRow = after == null ? Optional.empty() : Optional.of(List.of());
         } else {
-            present = after == null && table.key().isEmpty() ? Optional.empty() : compare(targetRow, 0);
+            currentRow = after == null && table.key().isEmpty() ? Optional.empty() : compare(targetRow, 0);
         }
         List<Conflict> conflicts = new ArrayList<>();
         if (after != null) {
-            conflicts.addAll(present.orElseGet(() -> List.of(conflict(after, "the row no longer exists"))));
-        } else if (present.isPresent()) {
+            conflicts.addAll(currentRow.orElseGet(() -> List.of(conflict(after, "the row no longer exists"))));
+        } else if (currentRow.isPresent()) {
             conflicts.add(conflict(targetRow, "the row was inserted again"));
         }
-        if (after != null && present.isPresent()) {
+        if (after != null && currentRow.isPresent()) {
             conflicts.addAll(findDependents(after, before, Set.of()));
         }
         // Without a key, a deleted row cannot be distinguished from a changed one.
-        boolean cannotLocate = present.isEmpty()
+        boolean cannotLocate = currentRow.isEmpty()
                 && after != null
                 && (before == null || table.key().isEmpty());
         if (cannotLocate || (!conflicts.isEmpty() && !force)) {
             return conflicts;
         }
         if (current.hasTriggers()) {
-            replay(logged.get(), present.isPresent(), exact.foreignKeyChecks());
+            replay(logged.get(), currentRow.isPresent(), lossless.foreignKeyChecks());
             verify(before);
             return conflicts;
         }
         try {
-            write(present.isPresent() ? targetRow : null, before);
+            write(currentRow.isPresent() ? targetRow : null, before);
             verify(before);
         } catch (SQLIntegrityConstraintViolationException e) {
             if (force) {
@@ -330,10 +332,10 @@ final class TableUndo {
      * Undoes a change with a {@code BINLOG} statement. An error aborts the entire undo, because the engine may have
      * rolled back the transaction.
      */
-    private void replay(LoggedRow row, boolean present, boolean foreignKeyChecks) throws SQLException {
+    private void replay(LoggedRow row, boolean rowExists, boolean foreignKeyChecks) throws SQLException {
         RowImage from = row.after() == null ? row.before() : row.after();
         try (Statement statement = connection.createStatement()) {
-            statement.execute(row.statement(present ? from : null, row.before(), foreignKeyChecks));
+            statement.execute(row.statement(rowExists ? from : null, row.before(), foreignKeyChecks));
         }
     }
 
@@ -463,15 +465,15 @@ final class TableUndo {
 
     private Optional<List<Conflict>> compare(List<@Nullable Object> row, List<Integer> columns, int skip)
             throws SQLException {
-        String same = columns.stream()
+        String selectList = columns.stream()
                 .map(column ->
-                        exactMatch(column, row) + ", LEFT(" + quotedColumn(column) + ", " + MAX_SHOWN_LENGTH + ")")
+                        exactMatch(column, row) + ", LEFT(" + quotedColumn(column) + ", " + MAX_DISPLAYED_LENGTH + ")")
                 .collect(Collectors.joining(", "));
         List<@Nullable Object> values = new ArrayList<>();
         columns.forEach(column -> values.add(row.get(column)));
         List<Conflict> conflicts = new ArrayList<>();
-        try (PreparedStatement statement = connection.prepareStatement(
-                "SELECT " + same + " FROM " + sqlName + whereClause(row, values) + " OFFSET " + skip + " FOR UPDATE")) {
+        try (PreparedStatement statement = connection.prepareStatement("SELECT " + selectList + " FROM " + sqlName
+                + whereClause(row, values) + " OFFSET " + skip + " FOR UPDATE")) {
             bind(statement, values);
             try (ResultSet found = statement.executeQuery()) {
                 if (!found.next()) {

@@ -79,10 +79,10 @@ public final class TransactionUndo {
         boolean committed = false;
         try {
             plan();
-            if (isAllowed()) {
+            if (mayProceed()) {
                 undoAll();
             }
-            if (!isAllowed()) {
+            if (!mayProceed()) {
 
                 throw new RefusedException(
                         "the changed rows include " + describeConflicts()
@@ -104,14 +104,14 @@ public final class TransactionUndo {
         }
     }
 
-    private boolean isAllowed() {
+    private boolean mayProceed() {
         return conflicts.isEmpty() || onConflict != OnConflict.REFUSE;
     }
 
     private Result result(@Nullable String seq) {
         List<TableCounts> changed = List.copyOf(counts.values());
         long rows = changed.stream().mapToLong(TableCounts::rows).sum();
-        return new Result(seq, isAllowed(), checks(rows), rows, changed, conflicts, notes());
+        return new Result(seq, mayProceed(), checks(rows), rows, changed, conflicts, notes());
     }
 
     private List<Check> checks(long rows) {
@@ -120,7 +120,7 @@ public final class TransactionUndo {
         checks.add(new Check("ok", subject + " previous values."));
         if (!conflicts.isEmpty()) {
             checks.add(new Check(
-                    isAllowed() ? "warn" : "error",
+                    mayProceed() ? "warn" : "error",
                     switch (onConflict) {
                         case REFUSE ->
                             "Later transactions changed these rows: " + describeConflicts()
@@ -182,20 +182,19 @@ public final class TransactionUndo {
         for (int i = changes.size() - 1; i >= 0; i--) {
             LosslessRowChange change = changes.get(i);
             TableUndo table = table(change.table());
-            if (!table.current()
-                    .table()
-                    .isSequence()) { // A sequence keeps its position, like an AUTO_INCREMENT counter.
+            // A sequence keeps its position, like an AUTO_INCREMENT counter.
+            if (!table.current().table().isSequence()) {
                 recordOutcome(change, table.plan(change.change(), changedTables));
             }
         }
     }
 
     private void undoAll() throws SQLException {
-        boolean planned = conflicts.isEmpty();
+        boolean planHadNoConflicts = conflicts.isEmpty();
         boolean foreignKeyChecks = true;
         conflicts.clear();
         counts.clear();
-        for (int i = changes.size() - 1; i >= 0 && isAllowed(); i--) {
+        for (int i = changes.size() - 1; i >= 0 && mayProceed(); i--) {
             LosslessRowChange change = changes.get(i);
             TableUndo table = table(change.table());
             if (table.current().table().isSequence()) {
@@ -206,9 +205,10 @@ public final class TransactionUndo {
                 executeSql("SET foreign_key_checks=" + (foreignKeyChecks ? 1 : 0));
             }
             int position = i;
-            boolean unchanged = planned && conflicts.isEmpty(); // After a conflict, the plan is no longer valid.
-            List<Conflict> found =
-                    table.undo(change, () -> loggedRows.get(position), onConflict == OnConflict.OVERWRITE, unchanged);
+            // After a conflict, the plan is no longer valid.
+            boolean conflictFree = planHadNoConflicts && conflicts.isEmpty();
+            List<Conflict> found = table.undo(
+                    change, () -> loggedRows.get(position), onConflict == OnConflict.OVERWRITE, conflictFree);
             irreversibleRows += recordOutcome(change, found) && !table.current().transactional() ? 1 : 0;
         }
     }

@@ -8,18 +8,18 @@ import java.io.IOException;
 final class EngineFiles {
     private EngineFiles() {}
 
-    interface Action<T> {
+    interface IoSupplier<T> {
         T run() throws IOException;
     }
 
-    interface Step {
+    interface IoRunnable {
         void run() throws IOException;
     }
 
     /**
      * Runs {@code step}. An I/O failure becomes an {@link EngineException} whose message starts with {@code message}.
      */
-    static void run(String message, Step step) {
+    static void run(String message, IoRunnable step) {
         call(message, () -> {
             step.run();
             return true;
@@ -27,7 +27,7 @@ final class EngineFiles {
     }
 
     /** Returns the result of {@code action}, and converts failures like {@link #run}. */
-    static <T> T call(String message, Action<T> action) {
+    static <T> T call(String message, IoSupplier<T> action) {
         try {
             return action.run();
         } catch (IOException e) {

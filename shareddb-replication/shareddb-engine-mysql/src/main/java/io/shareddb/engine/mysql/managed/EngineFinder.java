@@ -62,7 +62,7 @@ record EngineFinder(String system, String architecture, boolean glibc, List<Path
      * Returns the engine to run.
      *
      * @param packaged unpacks the packaged engine, if there is one. Its exceptions reach the caller, because a full
-     * disk     is no reason to run a different engine.
+     *     disk does not justify running a different engine.
      * @throws NoEngineException if neither the packaged engine nor an installed one is usable
      */
     EngineBinaries choose(Supplier<Optional<EngineBinaries>> packaged) {

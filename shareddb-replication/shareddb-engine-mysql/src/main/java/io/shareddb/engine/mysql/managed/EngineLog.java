@@ -19,7 +19,8 @@ final class EngineLog {
     private EngineLog() {}
 
     /**
-     * Renames a log that has grown too large to {@code .1}, replacing the previous {@code .1}. Called before a start.
+     * Appends {@code .1} to the name of a log that has grown too large, replacing any file of that name. Called before
+     * the engine starts.
      */
     static void rotate(Path file) throws IOException {
         if (Files.isRegularFile(file) && Files.size(file) > MAX_BYTES) {

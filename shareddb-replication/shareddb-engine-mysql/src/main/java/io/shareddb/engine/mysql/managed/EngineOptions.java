@@ -28,7 +28,7 @@ final class EngineOptions {
                 dataOption(data),
                 "--init-file=" + initFile,
                 "--pid-file=" + data.resolve("engine.pid"),
-                // a starting engine deletes the temporary tables that it finds
+                // Not shared with other engines, because a starting engine deletes all temporary tables there.
                 "--tmpdir=" + tempDirectory(config.directory()),
                 "--socket=" + socketPath(config.directory()),
                 "--bind-address=127.0.0.1",
@@ -49,7 +49,7 @@ final class EngineOptions {
                 "--binlog-row-event-max-size=65536", // each event is sent separately to a semi-synchronous replica
                 "--max-binlog-size="
                         + binlogMebibytes(config.directory().toFile().getTotalSpace()) + "M",
-                "--binlog-expire-logs-seconds=3600", // the capture reads it once; the Raft log keeps the history
+                "--binlog-expire-logs-seconds=3600", // the Raft log keeps the history, not the binlog
                 "--log-bin-trust-function-creators=1",
                 "--event-scheduler=OFF",
                 "--read-only=1",

@@ -8,8 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Records the configured options of the engine's last successful start. A start that fails with different options is no
- * evidence of damaged data, and must not lead to a reseed, which deletes the data. Not thread-safe.
+ * Records the configured options of the engine's last successful start. A start that fails with different options does
+ * not indicate damaged data, and must not lead to a reseed, which deletes the data. Not thread-safe.
  */
 final class LastGoodOptions {
     private final Path file;
@@ -27,11 +27,11 @@ final class LastGoodOptions {
         }
     }
 
-    /** Returns {@code failure} itself, unless the options may have caused it. */
+    /** Returns {@code failure} if the options are unchanged, or else an exception that blames the new options. */
     EngineException explain(BrokenEngineException failure) {
         return isRecorded()
                 ? failure
-                : new EngineException("it has not started with the current ENGINE_OPTIONS and ENGINE_MEMORY before."
+                : new EngineException("the engine has never started with the current ENGINE_OPTIONS and ENGINE_MEMORY."
                         + " Correct them, or run shareddb node reseed if the data is damaged. The cause: "
                         + failure.getMessage());
     }

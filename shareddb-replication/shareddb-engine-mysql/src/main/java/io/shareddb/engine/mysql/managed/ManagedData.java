@@ -64,7 +64,10 @@ final class ManagedData {
         return Files.exists(path.resolve(ACCOUNTS_MARKER));
     }
 
-    /** Returns a watch that detects when the current files are deleted or replaced. The accounts must exist. */
+    /**
+     * Returns a detector that reports when the current files are deleted or replaced. Call it only after the accounts
+     * have been created.
+     */
     FileIdentity identity() {
         FileIdentity identity = new FileIdentity(path.resolve(ACCOUNTS_MARKER));
         identity.isLost(); // the first call records the file's identity

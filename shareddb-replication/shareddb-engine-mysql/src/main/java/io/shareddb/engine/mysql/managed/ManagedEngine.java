@@ -74,9 +74,9 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
     private final ManagedFileSnapshots snapshots;
     private final PowerLossCheck powerLoss; // guarded by this
     private final LastGoodOptions lastGoodOptions; // guarded by this
-    private volatile Optional<String> distrusted = Optional.empty();
-    private volatile @Nullable Started lastStarted; // the last process that completed its start
-    private volatile Supplier<EnginePosition> committed;
+    private volatile Optional<String> distrustReason = Optional.empty();
+    private volatile @Nullable StartedProcess lastStarted; // the last process that completed its start
+    private volatile Supplier<EnginePosition> committedPosition;
 
     private volatile @Nullable Process process;
     private volatile CompletableFuture<Integer> exited = CompletableFuture.completedFuture(0);
@@ -86,13 +86,13 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
     private @Nullable FileChannel lock; // guarded by this
 
     /** A process and the data directory on which it started. */
-    private record Started(Process process, FileIdentity data) {}
+    private record StartedProcess(Process process, FileIdentity data) {}
 
     public ManagedEngine(ManagedEngineConfig config) {
         this.config = config;
         this.program = EngineProgram.of(config.binaries().product());
         this.flavor = program.flavor();
-        this.committed = () -> flavor.parsePosition("");
+        this.committedPosition = () -> flavor.parsePosition("");
         this.data = new ManagedData(config.directory().resolve("data"), config.cache(), config.binaries());
         this.powerLoss = new PowerLossCheck(config.directory().resolve("engine.boot"), data.path(), MachineBoot.id());
         this.lastGoodOptions = new LastGoodOptions(config);
@@ -114,7 +114,7 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
 
     @Override
     public void setCommittedPositionSource(Supplier<EnginePosition> position) {
-        committed = position;
+        committedPosition = position;
     }
 
     @Override
@@ -128,11 +128,11 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
         boolean initialized =
                 EngineFiles.call("cannot initialize the engine's data in " + data.path(), data::createIfMissing);
         boolean needsAccounts = !data.hasAccounts();
-        distrusted = EngineFiles.call("cannot examine " + data.path(), powerLoss::beforeStart);
+        distrustReason = EngineFiles.call("cannot examine " + data.path(), powerLoss::beforeStart);
         EngineFiles.run("cannot delete the relay log in " + data.path(), data::deleteReplicaFiles);
         if (!initialized) {
             EngineFiles.run("cannot truncate the binlog in " + data.path(), () -> {
-                program.truncateUncommitted(data.path(), committed);
+                program.truncateUncommitted(data.path(), committedPosition);
             });
         }
         launch(needsAccounts);
@@ -145,7 +145,7 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
             }
             EngineFiles.run("cannot write to " + config.directory(), lastGoodOptions::record);
             startOperatorGuard();
-            lastStarted = new Started(Objects.requireNonNull(process), data.identity());
+            lastStarted = new StartedProcess(Objects.requireNonNull(process), data.identity());
         } catch (BrokenEngineException e) {
             kill();
             throw lastGoodOptions.explain(e);
@@ -338,7 +338,7 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
             }
             deletePidFile();
         }
-        if (distrusted.isEmpty()) {
+        if (distrustReason.isEmpty()) {
             try {
                 powerLoss.afterStop();
             } catch (IOException e) {
@@ -351,19 +351,19 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
 
     @Override
     public Optional<String> distrustReason() {
-        return distrusted;
+        return distrustReason;
     }
 
     @Override
     public synchronized void trustData() {
         sync();
         EngineFiles.run("cannot write to " + config.directory(), powerLoss::trust);
-        distrusted = Optional.empty();
+        distrustReason = Optional.empty();
     }
 
     @Override
     public void killIfDataIsLost() {
-        Started started = lastStarted;
+        StartedProcess started = lastStarted;
         if (started != null && started.data().isLost() && started.process().isAlive()) {
             log.warn(
                     "{} was deleted or replaced; killing its engine: pid={}",
@@ -468,7 +468,7 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
         try {
             return Files.getFileStore(config.directory()).getUsableSpace() >= MIN_FREE_BYTES;
         } catch (IOException e) {
-            return false; // the disk cannot even report its free space
+            return false; // a disk that cannot report its free space counts as full
         }
     }
 

@@ -50,7 +50,7 @@ final class MariaDbProgram implements EngineProgram {
                 "--rpl-semi-sync-master-wait-no-slave=1",
                 "--rpl-semi-sync-master-timeout=18446744073709551615",
                 "--slave-parallel-mode=optimistic",
-                // A REVOKE ALL that fails for one of its accounts is logged as a success.
+                // A REVOKE ALL that fails for one of its accounts is logged as a success, so appliers get error 1269.
                 "--slave-skip-errors=1269",
                 "--slave-transaction-retries=1000",
                 "--slave-net-timeout=10");

@@ -43,7 +43,7 @@ final class MySqlProgram implements EngineProgram {
                 "--mysqlx=OFF",
                 // With SQL-layer foreign keys (9.6 and later), REPLACE cascades on a replica but not on its source.
                 "--loose-innodb-native-foreign-keys=ON",
-                "--secure-file-priv=", // as on MariaDB
+                "--secure-file-priv=", // allows any directory, as on MariaDB
                 "--replica-max-allowed-packet=1G",
                 "--gtid-mode=ON",
                 "--enforce-gtid-consistency=ON",
@@ -53,7 +53,7 @@ final class MySqlProgram implements EngineProgram {
                 "--replica-preserve-commit-order=ON",
                 "--replica-transaction-retries=1000",
                 "--replica-net-timeout=10",
-                "--innodb-status-output-locks=ON", // shows lock waits, only in the status report on request
+                "--innodb-status-output-locks=ON", // adds lock waits to SHOW ENGINE INNODB STATUS
                 "--plugin-load-add=semisync_source.so",
                 "--plugin-load-add=mysql_clone.so", // required for sending file snapshots
                 "--loose-rpl-semi-sync-source-wait-point=AFTER_SYNC",

@@ -55,7 +55,7 @@ final class PowerLossCheck {
 
     /**
      * Records that the applier may execute DDL from now on. MariaDB commits DDL and the applier's position separately,
-     * so until {@link #syncDdl} a power loss may preserve one without the other.
+     * so a power loss before {@link #syncDdl} may preserve one without the other.
      */
     void beforeDdl() throws IOException {
         if (Files.notExists(ddlMarker)) {
@@ -67,7 +67,7 @@ final class PowerLossCheck {
         return Files.exists(ddlMarker);
     }
 
-    /** Makes the DDL that the applier has finished durable, together with the position in InnoDB's redo log. */
+    /** Syncs the DDL that the applier has finished, and the applier's position in InnoDB's redo log. */
     void syncDdl() throws IOException {
         if (Files.notExists(ddlMarker)) {
             return;
@@ -90,7 +90,7 @@ final class PowerLossCheck {
                 Folders.force(path);
             }
         } catch (NoSuchFileException e) {
-            // MySQL has neither of the two files.
+            // MySQL has neither db.opt nor ib_logfile0.
         }
     }
 

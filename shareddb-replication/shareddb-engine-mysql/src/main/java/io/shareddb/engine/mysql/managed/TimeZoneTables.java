@@ -69,7 +69,7 @@ final class TimeZoneTables {
             transitions.add("(" + id + "," + transition.toEpochSecond() + "," + (number == null ? next : number) + ")");
         }
         assigned.forEach((type, number) -> types.add("(" + id + "," + number + "," + type.offsetSeconds() + ","
-                // abbreviations are never displayed, and limited to 50 bytes per zone
+                // The abbreviation is left empty: it is never displayed, and each zone is limited to 50 bytes.
                 + (type.daylightSaving() ? 1 : 0) + ",'')"));
     }
 

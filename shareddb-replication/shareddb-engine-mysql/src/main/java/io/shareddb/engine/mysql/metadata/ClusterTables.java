@@ -66,11 +66,11 @@ final class ClusterTables implements AutoCloseable {
     private final ThreadPoolExecutor backgroundWriter;
 
     /**
-     * A unit of work that runs on one connection. A write runs as one transaction and is repeated after a retryable
+     * An operation that runs on one connection. A write runs as one transaction and is repeated after a retryable
      * error.
      */
     @FunctionalInterface
-    interface Work<T> {
+    interface SqlAction<T> {
         T run(Connection connection) throws SQLException;
     }
 
@@ -91,10 +91,10 @@ final class ClusterTables implements AutoCloseable {
      * Runs {@link #write} in the background and returns immediately. The write is lost if it fails or the queue is
      * full.
      */
-    void writeAsync(Work<?> work) {
+    void writeAsync(SqlAction<?> action) {
         backgroundWriter.execute(() -> {
             try {
-                write(work);
+                write(action);
             } catch (ProblemException e) {
                 log.debug("a background write to the cluster tables failed: {}", e.getMessage());
             }
@@ -112,15 +112,15 @@ final class ClusterTables implements AutoCloseable {
      * @param defaultValue the result if the tables do not exist yet
      * @throws ProblemException if the database is unavailable
      */
-    <T> T read(T defaultValue, Work<T> work) {
+    <T> T read(T defaultValue, SqlAction<T> action) {
         try {
-            return read(READ_OPTIONS, defaultValue, work);
+            return read(READ_OPTIONS, defaultValue, action);
         } catch (SQLException e) {
             if (e.getErrorCode() != EngineErrors.OPTION_PREVENTS_STATEMENT) {
                 throw unavailable(e);
             }
         }
-        return readLocally(defaultValue, work); // There is no leader, so accept possibly stale data.
+        return readLocally(defaultValue, action); // There is no leader, so accept possibly stale data.
     }
 
     /**
@@ -128,17 +128,17 @@ final class ClusterTables implements AutoCloseable {
      *
      * @param defaultValue the result if the tables do not exist yet
      */
-    <T> T readLocally(T defaultValue, Work<T> work) {
+    <T> T readLocally(T defaultValue, SqlAction<T> action) {
         try {
-            return read(LOCAL_READ_OPTIONS, defaultValue, work);
+            return read(LOCAL_READ_OPTIONS, defaultValue, action);
         } catch (SQLException e) {
             throw unavailable(e);
         }
     }
 
-    private <T> T read(SqlConnections.Options options, T defaultValue, Work<T> work) throws SQLException {
+    private <T> T read(SqlConnections.Options options, T defaultValue, SqlAction<T> action) throws SQLException {
         try (SqlSession session = connections.open(Caller.CLUSTER, options)) {
-            return work.run(session.connection());
+            return action.run(session.connection());
         } catch (SQLException e) {
             if (EngineErrors.MISSING_TABLE.contains(e.getErrorCode())) {
                 return defaultValue;
@@ -148,19 +148,19 @@ final class ClusterTables implements AutoCloseable {
     }
 
     /**
-     * Runs {@code work} in one transaction and returns once a quorum has stored it. Creates missing tables, and retries
-     * after a deadlock or a lock wait timeout.
+     * Runs {@code action} in one transaction and returns once a quorum has stored it. Creates missing tables, and
+     * retries after a deadlock or a lock wait timeout.
      *
-     * @throws ProblemException if the database rejects the write, or if {@code work} throws one; in the latter case the
-     *     transaction is rolled back
+     * @throws ProblemException if the database rejects the write, or if {@code action} throws one; in the latter case
+     *     the transaction is rolled back
      */
-    <T> T write(Work<T> work) {
+    <T> T write(SqlAction<T> action) {
         for (int attempt = 1; ; attempt++) {
             try (SqlSession session = connections.open(Caller.CLUSTER, WRITE_OPTIONS)) {
                 Connection connection = session.connection();
                 connection.setAutoCommit(false);
                 try {
-                    T result = work.run(connection);
+                    T result = action.run(connection);
                     connection.commit();
                     return result;
                 } catch (SQLException | RuntimeException e) {

@@ -213,13 +213,13 @@ public final class MySqlDialect implements SqlDialect {
 
         @Override
         public String displayedValue() {
-            // A FLOAT is displayed with six digits.
-            return type.startsWith("float") ? format("CAST(CAST(%s AS CHAR) AS DOUBLE)") : quotedName();
+            // The engine displays a FLOAT with only six digits, so the value is rounded the same way.
+            return type.startsWith("float") ? withName("CAST(CAST(%s AS CHAR) AS DOUBLE)") : quotedName();
         }
 
         @Override
         public String contains() {
-            return format("LOCATE(?, %s) > 0");
+            return withName("LOCATE(?, %s) > 0");
         }
 
         @Override
@@ -229,12 +229,12 @@ public final class MySqlDialect implements SqlDialect {
 
         @Override
         public String prefix(int length) {
-            return format("LEFT(%s, " + length + ")");
+            return withName("LEFT(%s, " + length + ")");
         }
 
         @Override
         public String valueAndLength(int maxBytes, int prefixLength) {
-            return format(
+            return withName(
                     "LEFT(%s, IF(LENGTH(%s) > " + maxBytes + ", " + prefixLength + ", " + maxBytes + ")), LENGTH(%s)");
         }
 
@@ -245,12 +245,12 @@ public final class MySqlDialect implements SqlDialect {
 
         @Override
         public String exactText() {
-            return format("CAST(CONVERT(%s USING utf8mb4) AS BINARY)");
+            return withName("CAST(CONVERT(%s USING utf8mb4) AS BINARY)");
         }
 
         @Override
         public String roundTripCondition() {
-            return format(
+            return withName(
                     "CAST(CONVERT(CONVERT(%s USING utf8mb4) USING " + charset + ") AS BINARY) <=> CAST(%s AS BINARY)");
         }
 
@@ -268,7 +268,7 @@ public final class MySqlDialect implements SqlDialect {
         @Override
         public Optional<String> epochSeconds() {
             return type.startsWith("timestamp")
-                    ? Optional.of(format("IF(%s IS NULL, NULL, IFNULL(UNIX_TIMESTAMP(%s), 0))"))
+                    ? Optional.of(withName("IF(%s IS NULL, NULL, IFNULL(UNIX_TIMESTAMP(%s), 0))"))
                     : Optional.empty();
         }
 
@@ -279,7 +279,7 @@ public final class MySqlDialect implements SqlDialect {
                 return Optional.empty();
             }
             String time = "FROM_UNIXTIME(" + bound + ")";
-            return Optional.of(format(descending ? "(%s <= " + time + " OR %s IS NULL)" : "%s >= " + time));
+            return Optional.of(withName(descending ? "(%s <= " + time + " OR %s IS NULL)" : "%s >= " + time));
         }
 
         private String baseType() {
@@ -287,7 +287,7 @@ public final class MySqlDialect implements SqlDialect {
         }
 
         /** Replaces each {@code %s} in {@code template} with the quoted name. */
-        private String format(String template) {
+        private String withName(String template) {
             return template.replace("%s", quotedName());
         }
     }

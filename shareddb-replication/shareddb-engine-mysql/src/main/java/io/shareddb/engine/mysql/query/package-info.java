@@ -1,4 +1,4 @@
-/** The MySQL half of the query console and the data browser. Start at {@link MySqlDialect}. */
+/** The MySQL-specific part of the query console and the data browser. Start at {@link MySqlDialect}. */
 @NullMarked
 package io.shareddb.engine.mysql.query;
 

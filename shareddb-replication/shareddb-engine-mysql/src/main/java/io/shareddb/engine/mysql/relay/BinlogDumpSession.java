@@ -47,7 +47,7 @@ final class BinlogDumpSession implements Runnable {
 
     private EnginePosition sentPosition;
     private @Nullable EnginePosition unsyncedDdlPosition; // null when all DDL that was sent is durable
-    private long variablesVersion; // the latest change of global variables that the appliers use
+    private long variablesVersion; // the version of the global variables that the appliers use
     private long lastWriteNanos = System.nanoTime();
     private long epoch;
     private boolean started;
@@ -126,12 +126,13 @@ final class BinlogDumpSession implements Runnable {
         while (isOpen()) {
             CommitPoint committed = archive.committed();
             PositionResolution resolution = archive.resolve(startPosition);
-            boolean maybeAhead = resolution.diverged() && resolution.nextSeq() > committed.seq();
+            boolean mayBeAhead = resolution.diverged() && resolution.nextSeq() > committed.seq();
             if (!resolution.diverged() && !resolution.dropped()) {
                 return resolution;
             }
-            boolean hasEpoch = committed.epoch() != 0; // until then, the engine's data may become the initial state
-            if (!maybeAhead || (hasEpoch && System.nanoTime() > deadline)) {
+            boolean hasEpoch = committed.epoch()
+                    != 0; // Before the first epoch, the engine's data may still become the initial state.
+            if (!mayBeAhead || (hasEpoch && System.nanoTime() > deadline)) {
                 reject(resolution, committed);
                 return null;
             }
@@ -206,7 +207,7 @@ final class BinlogDumpSession implements Runnable {
                 unsyncedDdlPosition = null;
             }
         } catch (EngineException e) {
-            log.debug("cannot make the applied definitions durable: {}", e.toString());
+            log.debug("cannot sync the applied DDL: {}", e.toString());
         }
     }
 
@@ -246,7 +247,7 @@ final class BinlogDumpSession implements Runnable {
             variablesVersion = progress.prepareForDdl(variablesVersion);
             return true;
         } catch (EngineException e) {
-            log.debug("cannot ask the engine what it has applied: {}", e.toString());
+            log.debug("cannot query the engine's applied position: {}", e.toString());
             boolean unused = closed.await(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
             return false;
         }

@@ -68,7 +68,7 @@ public final class BinlogServer implements AutoCloseable {
     private final ReplicaProgress progress;
     private final SecureRandom random;
     private final Credentials account;
-    private final AuthWorker authWorker = new AuthWorker(Runnable::run); // only methods without a key are used
+    private final AuthWorker authWorker = new AuthWorker(Runnable::run); // no method here needs an RSA key
     private final ChannelGroup channels = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
     private final Channel server;
     private final AtomicLong connectionIds = new AtomicLong();
@@ -229,7 +229,7 @@ public final class BinlogServer implements AutoCloseable {
         private final DumpStarter starter;
         private boolean streaming;
 
-        /** Starts the stream. */
+        /** Starts the binlog stream for a dump request. */
         interface DumpStarter {
             void start(ChannelHandlerContext ctx, EnginePosition from, Duration heartbeat);
         }
@@ -274,7 +274,7 @@ public final class BinlogServer implements AutoCloseable {
                 return;
             }
             streaming = true;
-            sequence.reset(); // for a final COM_QUIT
+            sequence.reset(); // a final COM_QUIT starts a new packet sequence
             ctx.pipeline().remove(PayloadEncoder.class);
             starter.start(ctx, from, session.heartbeat());
         }

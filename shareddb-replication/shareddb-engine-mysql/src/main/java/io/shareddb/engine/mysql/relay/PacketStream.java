@@ -16,7 +16,7 @@ final class PacketStream implements AutoCloseable {
     private final WriteWindow window;
     private final ByteBufAllocator allocator;
     private ByteBuf chunk;
-    private int sequence = 1; // the stream is the response to a command
+    private int sequence = 1; // the command that requested the stream had sequence number 0
     private long payloadRemaining;
     private int packetRemaining;
     private boolean maxLengthPacket; // a packet of maximum length needs a successor, even an empty one
@@ -43,7 +43,7 @@ final class PacketStream implements AutoCloseable {
         Packets.writeHeader(chunk, packetRemaining, sequence++ & 0xff);
     }
 
-    /** Appends {@code bytes} to the current payload. The buffer is consumed, but the caller keeps its ownership. */
+    /** Appends {@code bytes} to the current payload. The buffer is consumed, but the caller keeps ownership of it. */
     void write(ByteBuf bytes) throws IOException {
         while (bytes.isReadable()) {
             int length = writableLength(bytes.readableBytes());

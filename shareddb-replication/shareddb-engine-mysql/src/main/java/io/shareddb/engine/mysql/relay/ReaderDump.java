@@ -51,15 +51,15 @@ public final class ReaderDump implements Runnable {
     @Override
     public void run() {
         try (PacketStream out = new PacketStream(new WriteWindow(channel, MAX_UNSENT_BYTES), channel.alloc())) {
-            ByteBuf last = Unpooled.buffer();
-            respond(out).write(last);
-            out.beginPayload(last.readableBytes());
-            out.write(last);
+            ByteBuf finalPayload = Unpooled.buffer();
+            respond(out).write(finalPayload);
+            out.beginPayload(finalPayload.readableBytes());
+            out.write(finalPayload);
             out.flush();
         } catch (IOException | InterruptedException e) {
-            log.debug("binlog reader {} is gone", channel.remoteAddress(), e);
-            // For example, retention has deleted the next transaction. The reader gets the reason when it reconnects.
+            log.debug("binlog reader {} disconnected", channel.remoteAddress(), e);
         } catch (RuntimeException e) {
+            // For example, retention has deleted the next transaction. The reader gets the reason when it reconnects.
             log.warn("disconnecting binlog reader {}: {}", channel.remoteAddress(), FailureText.of(e));
         } finally {
             channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
@@ -81,13 +81,13 @@ public final class ReaderDump implements Runnable {
 
     private void stream(ReaderStart start, PacketStream out) throws IOException, InterruptedException {
         ReaderEventWriter events = new ReaderEventWriter(out, archive, dialect, request, start, includeAccounts);
-        long last = request.follow() ? Long.MAX_VALUE : archive.committed().seq();
+        long lastSeq = request.follow() ? Long.MAX_VALUE : archive.committed().seq();
         long seq = start.seq() - 1;
         long startNanos = System.nanoTime();
         long lastSentNanos = startNanos;
         try (ArchiveTail tail = new ArchiveTail(archive, start.seq())) {
             events.open();
-            while (channel.isActive() && (seq < last || events.isSeeking())) {
+            while (channel.isActive() && (seq < lastSeq || events.isSeeking())) {
                 TransactionRecord next = tail.next(out::flush);
                 long now = System.nanoTime();
                 if (next != null) {

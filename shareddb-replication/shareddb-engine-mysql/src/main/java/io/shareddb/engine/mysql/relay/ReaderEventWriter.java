@@ -44,7 +44,7 @@ final class ReaderEventWriter {
     private long fileStartMillis;
     private long epoch; // the epoch of the last format description
     private long logicalClock;
-    private boolean skipped;
+    private boolean skippedTransactions;
 
     /**
      * Creates a writer.
@@ -98,7 +98,7 @@ final class ReaderEventWriter {
         if (start.executed()
                 .filter(executed -> executed.contains(transaction.gtid()))
                 .isPresent()) {
-            skipped = true;
+            skippedTransactions = true;
             return;
         }
         if (position + transaction.eventBytes() <= resumePosition) {
@@ -109,18 +109,18 @@ final class ReaderEventWriter {
         event.next();
         checkServerId(event);
         boolean mySql = event.type() != EventType.MARIADB_GTID;
-        if ((mySql && restartsClock(event)) || skipped || transaction.epoch() != epoch) {
+        if ((mySql && restartsClock(event)) || skippedTransactions || transaction.epoch() != epoch) {
             if (!isSeeking()) {
                 beginFile(transaction.seq());
             }
             writeFileHeader(transaction.epoch(), Checksum.CRC32);
         }
-        boolean complete = writeEvents(event, new EventFilter(transaction, includeAccounts));
+        boolean allAdmitted = writeEvents(event, new EventFilter(transaction, includeAccounts));
         position += transaction.eventBytes();
         boolean expired = transaction.timestampMillis() - fileStartMillis > MAX_FILE_AGE.toMillis();
         // A MySQL replica computes its position from the bytes that it receives, so it needs a rotate event after a
         // gap.
-        if (position >= MAX_FILE_BYTES || expired || (mySql && !complete)) {
+        if (position >= MAX_FILE_BYTES || expired || (mySql && !allAdmitted)) {
             beginFile(transaction.seq() + 1);
             writeFileHeader(epoch, Checksum.CRC32);
         }
@@ -149,12 +149,12 @@ final class ReaderEventWriter {
     }
 
     private void beginFile(long seq) {
-        if (position > BinlogFile.START_POSITION || skipped) {
+        if (position > BinlogFile.START_POSITION || skippedTransactions) {
             file = BinlogFile.name(seq);
         }
         position = BinlogFile.START_POSITION;
         resumePosition = BinlogFile.START_POSITION;
-        skipped = false;
+        skippedTransactions = false;
     }
 
     private void writeFileHeader(long formatEpoch, Checksum rotateChecksum) throws IOException {
@@ -166,10 +166,10 @@ final class ReaderEventWriter {
 
     /** Writes the current and all remaining events, and returns whether the filter admitted all of them. */
     private boolean writeEvents(EventCursor event, EventFilter filter) throws IOException {
-        boolean complete = true;
+        boolean allAdmitted = true;
         do {
             boolean admitted = filter.accept(event);
-            complete &= admitted;
+            allAdmitted &= admitted;
             if (position + event.end() <= resumePosition) {
                 continue;
             }
@@ -184,7 +184,7 @@ final class ReaderEventWriter {
                 replace(event, dialect.placeholderStatements());
             }
         } while (event.next());
-        return complete;
+        return allAdmitted;
     }
 
     private void replace(EventCursor event, List<String> statements) throws IOException {

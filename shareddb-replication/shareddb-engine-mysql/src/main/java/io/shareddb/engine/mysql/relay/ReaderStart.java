@@ -89,7 +89,7 @@ record ReaderStart(String file, long seq, long position, Optional<EnginePosition
                         + archive.committed().seq() + "; try again, or use another node"));
     }
 
-    /** Returns an error after which replicas stop. */
+    /** Returns an error that makes replicas stop instead of retrying. */
     static SqlException fatalError(String message) {
         return new SqlException(new ErrPacket(EngineErrors.BINLOG_READ_FAILED, "HY000", message));
     }

@@ -31,7 +31,7 @@ public final class RelayGate {
      * @return false if the gate has opened since {@link #hold}, in which case it stays open
      */
     public synchronized boolean advance(long seq, Duration lease) {
-        if (admits(OPEN)) {
+        if (admits(OPEN)) { // The gate is open, or its lease has expired.
             return false;
         }
         hold(lease);

@@ -38,9 +38,9 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the inverse of a range of transactions by collecting the first image of each changed row. A before image is
- * the row's original value, and an after image means that the row did not exist. Throws {@link NotInvertibleException}
- * whenever the inverse is uncertain. Not thread-safe.
+ * Computes the inverse of a range of transactions by collecting the first image of each changed row. If that is a
+ * before image, it holds the row's original value. If it is an after image, the row did not exist. Throws {@link
+ * NotInvertibleException} whenever the inverse is uncertain. Not thread-safe.
  */
 final class LogInverse implements TransactionDecoder.Listener, AutoCloseable {
     /** Statements that do not affect anything that a restore changes. */
@@ -51,7 +51,7 @@ final class LogInverse implements TransactionDecoder.Listener, AutoCloseable {
     private final RestoreDiff diff;
     private final TaskContext taskContext;
     private final CascadeDetector cascades;
-    private final Spool images; // i32 slot | i32 length | values
+    private final Spool images; // the first image of each row: i32 slot | i32 length | values
     private final ChangedKeys keys = new ChangedKeys();
     private final Map<List<String>, LoggedTable> loggedTables = new LinkedHashMap<>();
     private final MessageDigest digest;
@@ -206,10 +206,11 @@ final class LogInverse implements TransactionDecoder.Listener, AutoCloseable {
 
         private final long[] high = new long[SLOTS];
         private final long[] low = new long[SLOTS];
-        private final long[] balance = new long[SLOTS]; // sum of after-image hashes minus sum of before-image hashes
+        private final long[] hashBalance =
+                new long[SLOTS]; // sum of after-image hashes minus sum of before-image hashes
         private final BitSet used = new BitSet();
-        private final BitSet existed = new BitSet();
-        private final BitSet exists = new BitSet();
+        private final BitSet existedAtStart = new BitSet();
+        private final BitSet existsNow = new BitSet();
         private int count;
 
         /**
@@ -232,17 +233,18 @@ final class LogInverse implements TransactionDecoder.Listener, AutoCloseable {
                 used.set(slot);
                 high[slot] = keyHigh;
                 low[slot] = keyLow;
-                existed.set(slot, before);
-            } else if (exists.get(slot) != before) {
+                existedAtStart.set(slot, before);
+            } else if (existsNow.get(slot) != before) {
                 throw new NotInvertibleException("a row change is missing from the transaction history");
             }
-            exists.set(slot, !before);
-            balance[slot] += before ? -rowHash : rowHash;
+            existsNow.set(slot, !before);
+            hashBalance[slot] += before ? -rowHash : rowHash;
             return first ? slot : -1;
         }
 
+        /** Returns whether the row's current value differs from its original value. */
         boolean differs(int slot) {
-            return balance[slot] != 0;
+            return hashBalance[slot] != 0;
         }
 
         /**
@@ -250,7 +252,7 @@ final class LogInverse implements TransactionDecoder.Listener, AutoCloseable {
          * must be updated.
          */
         int direction(int slot) {
-            return Boolean.compare(existed.get(slot), exists.get(slot));
+            return Boolean.compare(existedAtStart.get(slot), existsNow.get(slot));
         }
     }
 
@@ -291,7 +293,8 @@ final class LogInverse implements TransactionDecoder.Listener, AutoCloseable {
                 if (before == null || after == null) {
                     return after == null && onDelete.contains(name);
                 }
-                return referenced.stream().anyMatch(at -> !Objects.equals(before.get(at), after.get(at)));
+                return referenced.stream()
+                        .anyMatch(position -> !Objects.equals(before.get(position), after.get(position)));
             };
         }
 

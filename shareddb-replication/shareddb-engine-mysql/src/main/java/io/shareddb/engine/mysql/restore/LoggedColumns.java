@@ -40,7 +40,7 @@ record LoggedColumns(Columns columns, List<Integer> positions) {
         if (unsupported
                 || positions.contains(-1)
                 || !columns.types().stream().allMatch(EXACT_TYPES.asMatchPredicate())) {
-            throw new NotInvertibleException("the " + table.label() + " has columns of a special type");
+            throw new NotInvertibleException("the " + table.label() + " has columns of an unsupported type");
         }
         return new LoggedColumns(columns, positions);
     }
@@ -90,7 +90,7 @@ record LoggedColumns(Columns columns, List<Integer> positions) {
 
     private static byte[] toBytes(Object value, String type) {
         if (value.equals(RowValue.ABSENT)) {
-            throw new NotInvertibleException("the transaction history has only part of a row");
+            throw new NotInvertibleException("the transaction history contains an incomplete row image");
         }
         if (value instanceof Bytes bytes) {
             return bytes.toByteArray();

@@ -97,6 +97,10 @@ final class Restore implements RestoreEngine.Plan {
         return RestoreChecks.of(diff, diff.created().stream().map(this::adapt).toList(), accounts, target.policy());
     }
 
+    /**
+     * Returns the object as it is created on the cluster: with a substitute for a missing definer, and disabled if its
+     * state is unknown.
+     */
     private SchemaObject adapt(SchemaObject object) {
         SchemaObject owned = Account.definerOf(object.sql())
                 .filter(definer -> !scope.exact() && !accounts.contains(definer))

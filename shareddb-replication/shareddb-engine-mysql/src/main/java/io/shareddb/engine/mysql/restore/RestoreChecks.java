@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
  * @param warnings the problems that do not prevent it
  */
 record RestoreChecks(List<String> obstacles, List<String> warnings) {
-    private static final Pattern ROW_COLUMN = Pattern.compile(
+    private static final Pattern TRIGGER_COLUMN_REFERENCE = Pattern.compile(
             "(?iU)(?<![\\w.])(?<!FROM |INTO |JOIN |UPDATE |CALL )(?:NEW|OLD)\\.(?:`([^`]+)`|([\\w$]+))");
 
     /** Engines display a four-byte character in an ENUM or SET label or in a default as a question mark. */
@@ -108,7 +108,7 @@ record RestoreChecks(List<String> obstacles, List<String> warnings) {
         SchemaObject table = new SchemaObject(Kind.TABLE, trigger.database(), trigger.table(), "", "", "");
         String columns =
                 diff.source().find(table).orElse(table).sql().toLowerCase(Locale.ROOT) + "`row_start``row_end`";
-        ROW_COLUMN
+        TRIGGER_COLUMN_REFERENCE
                 .matcher(withoutStringsAndComments(
                         trigger.sql(), !trigger.settings().contains("NO_BACKSLASH_ESCAPES")))
                 .results()
@@ -153,14 +153,14 @@ record RestoreChecks(List<String> obstacles, List<String> warnings) {
     }
 
     private void checkForeignKeys(RestoreDiff diff, Map<SchemaObject, List<ForeignKey>> liveKeys) {
-        Set<SchemaObject> inside = new LinkedHashSet<>(diff.affectedTables());
-        Map<SchemaObject, List<ForeignKey>> outside = new LinkedHashMap<>(liveKeys);
-        outside.keySet().removeAll(inside);
-        for (SchemaObject table : inside) {
+        Set<SchemaObject> restored = new LinkedHashSet<>(diff.affectedTables());
+        Map<SchemaObject, List<ForeignKey>> untouched = new LinkedHashMap<>(liveKeys);
+        untouched.keySet().removeAll(restored);
+        for (SchemaObject table : restored) {
             boolean redefined =
                     diff.source().find(table).filter(table::hasSameDdl).isEmpty();
             List<ForeignKey> keys = table.definition().foreignKeys();
-            outside.forEach((other, otherKeys) -> {
+            untouched.forEach((other, otherKeys) -> {
                 if (redefined && references(otherKeys, table)) {
                     obstacles.add("The definition of the " + table.label() + " changes, and the " + other.label()
                             + " refers to it. Restore both, or drop that foreign key.");

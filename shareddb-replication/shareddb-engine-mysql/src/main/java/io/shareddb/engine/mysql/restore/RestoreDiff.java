@@ -116,8 +116,8 @@ final class RestoreDiff {
     }
 
     /**
-     * Returns the affected tables and the sequences that their defaults use, because the engine opens those for every
-     * insert.
+     * Returns the affected tables and the sequences that their defaults use, because the engine opens those sequences
+     * for every insert.
      */
     List<String> namesToLock() {
         List<SchemaObject> affected = affectedTables();

@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stores the steps that lead from a partial restore to a consistent state. The steps are rows of a replicated table, so
- * they survive a failover. Each step is deleted after its execution, so only the first one can be executed twice. Not
- * thread-safe.
+ * they survive a failover. Each step is deleted after its execution, so only the first remaining step can be executed
+ * twice. Not thread-safe.
  *
  * @param session a session on the cluster, with autocommit off
  * @param engine the leader's engine
@@ -86,7 +86,7 @@ record RestoreJournal(BulkConnection session, EngineAccess engine) {
      */
     List<String> execute(boolean resumed) throws IOException {
         List<String> failures = new ArrayList<>();
-        boolean repeated = resumed;
+        boolean mayHaveRun = resumed;
         session.execute("SET lock_wait_timeout=" + LOCK_WAIT_SECONDS);
         for (List<@Nullable String> row : session.rows("SELECT * FROM " + TABLE + " ORDER BY number FOR UPDATE")) {
             String sql = String.valueOf(row.get(3));
@@ -101,15 +101,15 @@ record RestoreJournal(BulkConnection session, EngineAccess engine) {
                 if (isTransient(e)) {
                     throw e;
                 }
-                log.warn("skipping a restore step: repeated={} error={}", repeated, EngineErrors.code(e));
-                if (!repeated || !EngineErrors.ALREADY_APPLIED.contains(EngineErrors.code(e))) {
+                log.warn("skipping a restore step: repeated={} error={}", mayHaveRun, EngineErrors.code(e));
+                if (!mayHaveRun || !EngineErrors.ALREADY_APPLIED.contains(EngineErrors.code(e))) {
                     failures.add(String.valueOf(e.getMessage()));
                     // A staged table may be the only copy now, so no leader may drop it.
                     session.execute("DELETE FROM " + TABLE + " WHERE LOCATE('" + RestoreDatabases.DROP_STAGING
                             + "', statement) = 1");
                 }
             }
-            repeated = false;
+            mayHaveRun = false;
             session.execute("DELETE FROM " + TABLE + " WHERE number=" + row.get(0));
             session.execute("COMMIT");
         }

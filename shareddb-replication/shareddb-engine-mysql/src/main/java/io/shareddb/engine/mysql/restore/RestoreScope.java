@@ -7,7 +7,8 @@ import java.util.List;
  * The objects that a restore may change. The cluster's internal databases are always excluded.
  *
  * @param only names of the form {@code database} or {@code database.table}; empty for all objects
- * @param exact whether objects that the source lacks are dropped; a third-party dump may contain just a single table
+ * @param exact whether objects that the source lacks are dropped; false for a third-party dump, which may contain just
+ *     a single table
  */
 record RestoreScope(List<String> only, boolean exact) {
     boolean includesDatabase(String database) {

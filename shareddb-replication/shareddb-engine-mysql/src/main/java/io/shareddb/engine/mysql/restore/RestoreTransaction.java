@@ -77,6 +77,7 @@ final class RestoreTransaction {
         return new RestoreJournal(session(), target.engine());
     }
 
+    /** Blocks the writes of clients until the restore ends. */
     void closeFence() {
         target.fence().setApplying(true);
     }

@@ -105,7 +105,8 @@ final class RowPatch implements AutoCloseable {
             throws IOException {
         TableChecksum actual = RowScan.checksum(live, table, taskContext);
         if (!actual.matches(expected)) {
-            throw new EngineException("the restored rows are not exact: " + actual + " (expected: " + expected + ")");
+            throw new EngineException(
+                    "the restored rows differ from the source: " + actual + " (expected: " + expected + ")");
         }
     }
 

@@ -103,8 +103,8 @@ public final class DumpLoader {
                             || !statement.head(HEAD_BYTES).matches("(?is)CREATE.* TRIGGER .*")) {
                         throw toLoadException(e, script.line());
                     }
-                    recordSkipped(
-                            script.line()); // The trigger uses a dropped column, so it was broken in the cluster too.
+                    // The trigger uses a dropped column, so it was broken in the cluster too.
+                    recordSkipped(script.line());
                 }
             }
             if (isInTransaction(connection)) {
@@ -159,6 +159,12 @@ public final class DumpLoader {
         return BulkConnection.open(new InetSocketAddress(access.host(), access.port()), account, Map.of());
     }
 
+    /**
+     * Checks a statement and prepares its definer.
+     *
+     * @return false if the statement must be skipped
+     * @throws DumpException if the statement is not allowed in an untrusted dump
+     */
     private boolean screenStatement(BulkConnection connection, Spool statement, long line) throws IOException {
         String head = statement.head(HEAD_BYTES);
         if (DumpRules.addsRows(head) && !inSystemDatabase) {

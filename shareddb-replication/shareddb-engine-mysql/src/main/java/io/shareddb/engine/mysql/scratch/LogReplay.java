@@ -116,8 +116,8 @@ record LogReplay(HistoryRange range) {
         }
 
         @Override
-        public synchronized long prepareForDdl(long lastChange) {
-            return engine.prepareForDdl(lastChange);
+        public synchronized long prepareForDdl(long variablesVersion) {
+            return engine.prepareForDdl(variablesVersion);
         }
 
         /**

@@ -154,7 +154,7 @@ public final class ScratchEngine implements AutoCloseable {
 
     /**
      * Grants {@code privileges} on all non-system databases. A grant on a specific database overrides a grant on a
-     * pattern, so a harmless grant on each system database protects it.
+     * pattern, so a harmless grant on each system database keeps the pattern from applying there.
      */
     private void grant(Account account, String privileges) {
         execute(

@@ -31,7 +31,7 @@ public record AlterTable(
             Pattern.compile("(?i)(INDEX|KEY|CONSTRAINT|PRIMARY|UNIQUE|FULLTEXT|SPATIAL"
                     + "|FOREIGN|CHECK|PARTITION|VECTOR (INDEX|KEY|[(])|PERIOD (FOR|IF)|SYSTEM VERSIONING)( .*)?");
 
-    /** A table has at most 8,192 partitions, and fewer columns. */
+    /** Large enough for any valid statement, because a table has at most 8,192 partitions and even fewer columns. */
     private static final int MAX_ITEMS = 8_200;
 
     public AlterTable {

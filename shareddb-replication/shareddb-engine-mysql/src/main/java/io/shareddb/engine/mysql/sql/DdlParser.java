@@ -104,12 +104,12 @@ public final class DdlParser {
      * Returns the DDL statements in order, including those in routine bodies. Omits statements that create or alter
      * temporary tables.
      *
-     * @param settings whether session settings that affect values differ from those of other engines
+     * @param settingsMayDiffer whether session settings that affect values may differ from those of other engines
      * @param isTemporary tests whether the session has a temporary table, given its unquoted {@code NAME} or
      *     {@code DATABASE.NAME}
      */
     public static List<DdlStatement> parse(
-            String sql, boolean backslashEscapes, boolean settings, Predicate<String> isTemporary) {
+            String sql, boolean backslashEscapes, boolean settingsMayDiffer, Predicate<String> isTemporary) {
         StatementTokens tokens = new StatementTokens(sql, backslashEscapes);
         TemporaryTables temporary = new TemporaryTables(tokens, isTemporary);
         List<DdlStatement> statements = new ArrayList<>();
@@ -126,7 +126,7 @@ public final class DdlParser {
             if (head >= 0 && !temporary.recordDdl(head)) {
                 Placement placement =
                         index < bodyEnd ? Placement.NESTED : index == 0 ? Placement.FIRST : Placement.LATER;
-                statements.add(parseStatement(tokens, index, head, placement, settings, temporary));
+                statements.add(parseStatement(tokens, index, head, placement, settingsMayDiffer, temporary));
             }
         }
         return statements;
@@ -137,14 +137,14 @@ public final class DdlParser {
             int index,
             int head,
             Placement placement,
-            boolean settings,
+            boolean settingsMayDiffer,
             TemporaryTables temporary) {
         int first = IntStream.range(index, head)
                 .filter(i -> tokens.is(i, "SET") && tokens.is(i + 1, "STATEMENT"))
                 .findFirst()
                 .orElse(head);
         int end = tokens.endOfStatement(head);
-        boolean mayDiffer = settings || first < head || placement != Placement.FIRST;
+        boolean mayDiffer = settingsMayDiffer || first < head || placement != Placement.FIRST;
         return new DdlStatement(
                 tokens.get(first).begin(),
                 tokens.endOffset(first, end),
@@ -180,11 +180,14 @@ public final class DdlParser {
      * no such statement begins there.
      */
     private static String objectKind(StatementTokens tokens, int verb) {
-        boolean defines = tokens.is(verb, "CREATE")
+        boolean isDdlVerb = tokens.is(verb, "CREATE")
                 || tokens.is(verb, "ALTER")
                 || (tokens.is(verb, "RENAME") && !tokens.is(verb + 1, "TO"));
         for (int index = verb + 1;
-                defines && !tokens.isSymbol(verb - 1, '.') && !tokens.isEnd(index) && index < verb + MAX_HEADER_TOKENS;
+                isDdlVerb
+                        && !tokens.isSymbol(verb - 1, '.')
+                        && !tokens.isEnd(index)
+                        && index < verb + MAX_HEADER_TOKENS;
                 index++) {
             String word = tokens.get(index).upper();
             if (tokens.is(index, word)
@@ -240,13 +243,13 @@ public final class DdlParser {
         for (int i = 1; i < tokens.size(); i++) {
             String name = tokens.get(i).upper();
             int before = tokens.isSymbol(i - 1, '=') ? i - 2 : i - 1;
-            boolean named = tokens.is(before, "CHARSET")
+            boolean namesCharset = tokens.is(before, "CHARSET")
                     || tokens.is(before, "COLLATE")
                     || tokens.is(before, "USING")
                     || (tokens.is(before, "SET")
                             && (tokens.is(before - 1, "CHARACTER") || tokens.is(before - 1, "CHAR")));
             boolean introducer = tokens.is(i, "_UTF8") && tokens.get(i + 1).kind() == SqlTokens.Kind.STRING;
-            if (introducer || (named && (name.equals("UTF8") || name.startsWith("UTF8_")))) {
+            if (introducer || (namesCharset && (name.equals("UTF8") || name.startsWith("UTF8_")))) {
                 int index =
                         tokens.get(i).begin() + (tokens.get(i).kind() == SqlTokens.Kind.WORD && !introducer ? 0 : 1);
                 out.append(sql, from, index).append(charset);

@@ -54,7 +54,7 @@ public final class DdlScopeParser {
         boolean renames = verb.equals("RENAME");
         List<String> tables = IntStream.range(from, tokens.size())
                 .filter(index -> isOneOf(tokens, index, BEFORE_TABLE) || (renames && tokens.isSymbol(index, ',')))
-                .mapToObj(at -> tableKey(tokens, at + 1, database))
+                .mapToObj(index -> tableKey(tokens, index + 1, database))
                 .toList();
         if (renames) {
             return new DdlScope(Kind.NAMES, tables);

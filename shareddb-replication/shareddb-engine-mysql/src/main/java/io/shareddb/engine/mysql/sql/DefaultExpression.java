@@ -36,6 +36,7 @@ public record DefaultExpression(List<Part> parts) {
         RANDOM,
         /** A per-row value that only the leader's session can compute. */
         ROW,
+        /** A value from a sequence. */
         SEQUENCE
     }
 
@@ -136,7 +137,7 @@ public record DefaultExpression(List<Part> parts) {
         return word.chars().allMatch(Character::isDigit);
     }
 
-    /** As in {@code INTERVAL 1 DAY} and {@code AS DATE}. */
+    /** Returns whether the token is a unit, as in {@code INTERVAL 1 DAY}, or a type, as in {@code AS DATE}. */
     private static boolean isUnitOrType(StatementTokens tokens, int index) {
         return tokens.is(index - 1, "AS")
                 || (tokens.is(index - 2, "INTERVAL")

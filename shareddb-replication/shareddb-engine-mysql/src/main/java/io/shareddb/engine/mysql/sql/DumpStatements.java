@@ -72,7 +72,8 @@ final class DumpStatements {
             return Optional.empty();
         }
         StringBuilder result = new StringBuilder(sql);
-        for (Replacement replacement : replacements) { // Replace from last to first, so that the offsets stay valid.
+        // Replace from last to first, so that the offsets stay valid.
+        for (Replacement replacement : replacements) {
             result.replace(replacement.from(), replacement.from() + replacement.length(), replacement.newText());
         }
         return Optional.of(result.toString());

@@ -4,8 +4,8 @@ import java.util.List;
 
 /** Checks quickly whether a text contains any of a fixed set of words, ignoring case. Immutable. */
 public final class HintScanner {
-    private final boolean[] prefixes =
-            new boolean[1 << 14]; // Indexed by the first two characters of a word, 7 bits each.
+    // Indexed by the first two characters of a word, 7 bits each.
+    private final boolean[] prefixes = new boolean[1 << 14];
     private final List<String> words;
 
     /**

@@ -41,10 +41,10 @@ public final class MemoryTables {
             if (values.stream()
                     .anyMatch(index ->
                             MEMORY_ENGINE_NAMES.contains(tokens.get(index).upper()))) {
-                for (int at : values) {
-                    out.append(sql, copied, tokens.get(at).begin())
-                            .append(tokens.is(at, "FIXED") ? "DYNAMIC" : "`InnoDB`");
-                    copied = tokens.get(at).end();
+                for (int valueIndex : values) {
+                    out.append(sql, copied, tokens.get(valueIndex).begin())
+                            .append(tokens.is(valueIndex, "FIXED") ? "DYNAMIC" : "`InnoDB`");
+                    copied = tokens.get(valueIndex).end();
                 }
             }
         }

@@ -11,7 +11,8 @@ import java.util.Set;
  * @param ifNotExists whether the statement has {@code IF NOT EXISTS}
  * @param definition all text after the name
  * @param type the data type at the start of {@code definition}, including the character set
- * @param after the unquoted column name in the {@code AFTER} clause, or the empty string for {@code FIRST}
+ * @param after the unquoted column name in the {@code AFTER} clause, or the empty string for {@code FIRST}; absent if
+ *     the column is added last
  */
 public record NewColumn(
         String name,

@@ -98,7 +98,7 @@ public final class RefusalTableBuilder {
         return this;
     }
 
-    /** Refuses assignments to a variable, except for those of {@code allowedValues}. */
+    /** Refuses assignments to a variable, unless the value is one of {@code allowedValues}. */
     public RefusalTableBuilder variableExcept(String name, String allowedValues, String reason) {
         variables.add(new Variable(name, Set.copyOf(split(allowedValues)), reason));
         return this;

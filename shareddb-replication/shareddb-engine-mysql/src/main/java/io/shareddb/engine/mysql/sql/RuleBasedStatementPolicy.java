@@ -19,7 +19,7 @@ import java.util.Set;
  */
 public final class RuleBasedStatementPolicy implements StatementPolicy {
     private static final String OPERATOR = EngineAccess.OPERATOR.toUpperCase(Locale.ROOT);
-    private static final int MAX_REREADS = 8;
+    private static final int MAX_REREADS = 8; // Limits lookahead to this multiple of the text's length.
     private static final int MAX_LOCALS = 4096;
     private static final int MAX_DYNAMIC_CHARS = 2 << 20;
     private static final int MAX_NESTING = 4; // Limits EXECUTE IMMEDIATE within EXECUTE IMMEDIATE.
@@ -98,10 +98,10 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
 
     @Override
     public Optional<Refusal> findRefusal(CharSequence sql, boolean backslashEscapes) {
-        return hints.occursIn(sql) ? refuse(sql, backslashEscapes, 0) : Optional.empty();
+        return hints.occursIn(sql) ? inspect(sql, backslashEscapes, 0) : Optional.empty();
     }
 
-    private Optional<Refusal> refuse(CharSequence sql, boolean backslashEscapes, int nesting) {
+    private Optional<Refusal> inspect(CharSequence sql, boolean backslashEscapes, int nesting) {
         return new TextInspection(new SqlTokens(sql, backslashEscapes), backslashEscapes, nesting).run();
     }
 
@@ -397,7 +397,7 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
                         "PREPARE or EXECUTE IMMEDIATE nested more than " + MAX_NESTING + " levels deep",
                         "the text is too deeply nested to be checked; send it as a separate statement"));
             }
-            return refuse(text.toString(), backslashEscapes, nesting + 1);
+            return inspect(text.toString(), backslashEscapes, nesting + 1);
         }
 
         /**

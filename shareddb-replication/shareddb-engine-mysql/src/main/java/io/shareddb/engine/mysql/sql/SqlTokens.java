@@ -42,9 +42,9 @@ public final class SqlTokens {
     private final boolean ansiQuotes;
     // The offsets that close executable comments; null until the first such comment.
     private @Nullable BitSet commentEnds;
-    private boolean inExecutableComment; // The state at the offset "scanned".
+    private boolean inExecutableComment; // The state at scannedOffset.
     private boolean openedInExecutableComment; // The value of inExecutableComment before the latest opening marker.
-    private int scanned; // Comments before this offset have been recorded, even after returnTo.
+    private int scannedOffset; // Comments before this offset have been recorded, even after returnTo.
     private int numberBegin; // The start of the last literal with a fraction or an exponent.
     private int numberEnd;
     private int position;
@@ -179,7 +179,7 @@ public final class SqlTokens {
             case '@' -> readVariable();
             default -> {
                 contentStart = position;
-                // This is the short form of NULL, which a keyword may follow directly.
+                // \N is the short form of NULL, and a keyword may follow it directly.
                 position += c == '\\' && peek(1) == 'N' ? 2 : 1;
                 contentEnd = position;
                 yield Kind.SYMBOL;
@@ -287,9 +287,9 @@ public final class SqlTokens {
 
     private boolean endsExecutableComment() {
         BitSet ends = commentEnds;
-        if (ends != null && inExecutableComment && position >= scanned) {
+        if (ends != null && inExecutableComment && position >= scannedOffset) {
             inExecutableComment = false;
-            scanned = position + 1;
+            scannedOffset = position + 1;
             ends.set(position);
         }
         return ends != null && ends.get(position);
@@ -299,11 +299,11 @@ public final class SqlTokens {
         position += 2;
         boolean executable = peek(0) == '!' || (peek(0) == 'M' && peek(1) == '!');
         if (executable) {
-            if (position >= scanned) {
+            if (position >= scannedOffset) {
                 commentEnds = commentEnds == null ? new BitSet() : commentEnds;
                 openedInExecutableComment = inExecutableComment;
                 inExecutableComment = true;
-                scanned = position + 1;
+                scannedOffset = position + 1;
             }
             position += peek(0) == '!' ? 1 : 2;
             while (Character.isDigit(peek(0))) {
@@ -400,7 +400,7 @@ public final class SqlTokens {
             char c = sql.charAt(i);
             if (kind == Kind.STRING && allowsEscapes(quote) && c == '\\' && i + 1 < contentEnd) {
                 i++;
-                // These two keep their backslash for LIKE.
+                // The escapes \% and \_ keep their backslash, for use in LIKE patterns.
                 text.append(sql.charAt(i) == '%' || sql.charAt(i) == '_' ? "\\" : "");
                 text.append(unescaped(sql.charAt(i)));
             } else {

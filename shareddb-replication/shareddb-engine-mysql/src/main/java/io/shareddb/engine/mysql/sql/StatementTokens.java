@@ -52,7 +52,8 @@ final class StatementTokens {
     }
 
     /**
-     * Limits the token accesses. Valid SQL needs far fewer, but other text could take quadratic time on an event loop.
+     * Limits the number of token accesses. Valid SQL needs far fewer, but malformed text could take quadratic time on
+     * an event loop.
      */
     private static final int MAX_STEPS_PER_TOKEN = 200;
 

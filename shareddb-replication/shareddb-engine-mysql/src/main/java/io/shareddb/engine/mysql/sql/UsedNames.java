@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 /**
  * The names through which a text may invoke stored programs. Statements that only define an object are ignored.
  *
- * @param keys the names as {@link NameKey} keys; includes keywords
+ * @param keys the names in the form of {@link NameKey}, including any keywords
  * @param dynamic whether some of the names are in a string that may be executed later
  */
 public record UsedNames(Set<String> keys, boolean dynamic) {

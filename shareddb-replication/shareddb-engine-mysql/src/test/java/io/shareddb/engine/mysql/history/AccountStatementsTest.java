@@ -12,7 +12,7 @@ class AccountStatementsTest {
     private static final int HEADER_BYTES = 19;
 
     @Test
-    void findsARevokeBehindACommentOfAnyLength() {
+    void findsRevokeAfterCommentOfAnyLength() {
         for (int length = 4_000; length < 8_300; length++) {
             String comment = "/*" + "x".repeat(length) + "*/ ";
             assertThat(AccountStatements.mayChangeAccounts(transaction(comment + "REVOKE ALL ON a.* FROM b")))
@@ -23,7 +23,7 @@ class AccountStatementsTest {
     }
 
     @Test
-    void observerKeepsTheLastChangeOfAccounts() {
+    void observerRecordsSeqOfLastAccountChange() {
         LoggedStatements statements = new LoggedStatements();
         statements.onCommitted(1, transaction("GRANT ALL ON a.* TO b"));
         statements.onCommitted(2, transaction("DROP TABLE a"));

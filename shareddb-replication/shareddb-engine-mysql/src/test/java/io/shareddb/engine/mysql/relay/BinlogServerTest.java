@@ -108,8 +108,8 @@ class BinlogServerTest {
         Credentials valid = relay.address().account();
         for (Credentials wrong :
                 List.of(new Credentials(valid.user(), "guess"), new Credentials("root", valid.password()))) {
-            try (TestReplica stranger = new TestReplica(fixture.group, relay.address(), wrong)) {
-                assertThatThrownBy(() -> stranger.session().get(10, TimeUnit.SECONDS))
+            try (TestReplica unauthorized = new TestReplica(fixture.group, relay.address(), wrong)) {
+                assertThatThrownBy(() -> unauthorized.session().get(10, TimeUnit.SECONDS))
                         .hasCauseInstanceOf(SqlException.class)
                         .hasMessageContaining("1045");
             }
@@ -136,7 +136,7 @@ class BinlogServerTest {
         replica.session().get(10, TimeUnit.SECONDS);
         replica.query("SET @master_heartbeat_period= 100000000"); // 100 ms
         replica.dump("");
-        await("feed", relay::isStreaming);
+        await("the stream to start", relay::isStreaming);
         assertThat(replica.hasNoMessages()).isTrue();
         openEpoch();
         assertThat(List.of(replica.next(), replica.next(), replica.next())).containsExactly("rotate", "format", "list");
@@ -234,6 +234,6 @@ class BinlogServerTest {
             files += message.equals("rotate") ? 1 : 0;
         }
         assertThat(files).isGreaterThan(10); // 1 MB per file
-        await("served", () -> relay.lastSentSeq() == 40);
+        await("the last transaction to be sent", () -> relay.lastSentSeq() == 40);
     }
 }

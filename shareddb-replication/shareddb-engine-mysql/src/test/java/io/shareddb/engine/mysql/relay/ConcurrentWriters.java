@@ -9,7 +9,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Runs sessions that insert, update and delete rows by their column {@code n} until it is closed. */
+/** Runs sessions that insert, update and delete rows by their column {@code n}, until {@link #close} is called. */
 final class ConcurrentWriters implements AutoCloseable {
     private static final int WRITERS = 2;
     private static final int DISTINCT_VALUES = 40;

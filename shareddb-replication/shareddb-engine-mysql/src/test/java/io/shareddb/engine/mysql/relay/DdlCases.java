@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** Reads {@code definition-cases.txt}. */
+/** Reads the DDL test cases in {@code definition-cases.txt}, and expands their abbreviations. */
 final class DdlCases {
     private static final String TABLE = "CREATE TABLE t (id INT %s, a INT, s VARCHAR(20))"
             + " | INSERT INTO t VALUES (1, 10, 'x'), (2, 20, 'y'), (3, 20, 'z')";

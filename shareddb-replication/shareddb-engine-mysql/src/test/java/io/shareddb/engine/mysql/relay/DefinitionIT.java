@@ -174,7 +174,7 @@ class DefinitionIT {
                     run(
                             session,
                             replicated
-                                    ? rewrite(fixture.family.ddl(), session, sql)
+                                    ? rewrite(fixture.flavor.ddl(), session, sql)
                                             .sql()
                                     : sql);
                 } catch (SQLException e) {
@@ -373,7 +373,7 @@ class DefinitionIT {
             try {
                 executeDdl(fixture, session, sql);
             } catch (SQLException refused) {
-                assertThat(refused.getMessage()).as(sql).contains("Shared DB cannot"); // and has changed nothing
+                assertThat(refused.getMessage()).as(sql).contains("Shared DB cannot"); // refused before any change
             }
         }
     }
@@ -444,7 +444,7 @@ class DefinitionIT {
                         "/* a */ ALTER TABLE t ADD w VARCHAR(40) DEFAULT (CONCAT(WEEK(d, 3), MONTHNAME(d)))",
                         "ALTER TABLE t MODIFY d TIMESTAMP NULL",
                         "CREATE TABLE c (n INT, FOREIGN KEY (n) REFERENCES t (n))")) {
-                    assertThat(rewrite(fixture.family.ddl(), session, sql).refusal())
+                    assertThat(rewrite(fixture.flavor.ddl(), session, sql).refusal())
                             .as(sql)
                             .isEmpty();
                     run(session, sql);
@@ -458,7 +458,7 @@ class DefinitionIT {
                         "ALTER TABLE t ADD x TEXT DEFAULT (n / 3)",
                         "ALTER TABLE t ADD x BLOB AS (AES_ENCRYPT(n, 'k')) STORED",
                         "CREATE FULLTEXT INDEX f ON t (s)")) {
-                    assertThat(rewrite(fixture.family.ddl(), session, sql).refusal())
+                    assertThat(rewrite(fixture.flavor.ddl(), session, sql).refusal())
                             .as(sql)
                             .isPresent();
                 }
@@ -508,7 +508,7 @@ class DefinitionIT {
 
     /** Rewrites and executes a client's statement as the leader does. */
     private static void executeDdl(ReplicationFixture fixture, Connection session, String sql) throws SQLException {
-        run(session, rewrite(fixture.family.ddl(), session, sql).sql());
+        run(session, rewrite(fixture.flavor.ddl(), session, sql).sql());
     }
 
     /**

@@ -22,11 +22,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class EventStreamTest {
-    private static final MariaDbFlavor FAMILY = new MariaDbFlavor();
+    private static final MariaDbFlavor FLAVOR = new MariaDbFlavor();
 
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final PacketStream packets = new PacketStream(new WriteWindow(channel, Integer.MAX_VALUE), channel.alloc());
-    private final EventStream events = new EventStream(packets, FAMILY.relay());
+    private final EventStream events = new EventStream(packets, FLAVOR.relay());
     private final SequenceCounter sequence = new SequenceCounter();
     private final EmbeddedChannel client = new EmbeddedChannel(new PayloadDecoder(sequence, Integer.MAX_VALUE));
 
@@ -70,14 +70,14 @@ class EventStreamTest {
 
     private static TransactionRecord transaction(int chunkBytes, byte[]... events) {
         ByteBuf all = Unpooled.wrappedBuffer(events);
-        List<ByteBuffer> pieces = new ArrayList<>();
+        List<ByteBuffer> chunks = new ArrayList<>();
         while (all.isReadable()) {
-            pieces.add(ByteBuffer.wrap(ByteBufUtil.getBytes(all.readSlice(Math.min(chunkBytes, all.readableBytes())))));
+            chunks.add(ByteBuffer.wrap(ByteBufUtil.getBytes(all.readSlice(Math.min(chunkBytes, all.readableBytes())))));
         }
-        return new FakeTransaction(pieces);
+        return new FakeTransaction(chunks);
     }
 
-    private record FakeTransaction(List<ByteBuffer> pieces) implements TransactionRecord {
+    private record FakeTransaction(List<ByteBuffer> chunks) implements TransactionRecord {
         @Override
         public long seq() {
             return 1;
@@ -90,7 +90,7 @@ class EventStreamTest {
 
         @Override
         public TransactionId gtid() {
-            return FAMILY.parseTransactionId("0-1-1");
+            return FLAVOR.parseTransactionId("0-1-1");
         }
 
         @Override
@@ -100,12 +100,12 @@ class EventStreamTest {
 
         @Override
         public long eventBytes() {
-            return pieces.stream().mapToLong(ByteBuffer::remaining).sum();
+            return chunks.stream().mapToLong(ByteBuffer::remaining).sum();
         }
 
         @Override
         public Iterator<ByteBuffer> events() {
-            return pieces.iterator();
+            return chunks.iterator();
         }
     }
 
@@ -113,7 +113,7 @@ class EventStreamTest {
     void sendsInitialEventsAndTracksPositions() throws Exception {
         ByteBuffer format = ByteBuffer.wrap(event(15, 200));
         events.rotate(format);
-        events.writeStartPosition(FAMILY.parsePosition("0-1-4"));
+        events.writeStartPosition(FLAVOR.parsePosition("0-1-4"));
         events.writeTransaction(transaction(1000, event(0xa2, 19), event(16, 8)));
         events.writeHeartbeat();
         List<byte[]> actual = received();
@@ -159,8 +159,9 @@ class EventStreamTest {
 
     @Test
     void eventsOf16MegabytesAndMoreTakeSeveralPackets() throws Exception {
-        int full = 0xffffff - 1 - EventHeader.BYTES - 4;
-        for (int body : new int[] {full - 1, full, full + 1, 2 * 0xffffff}) {
+        int bodyOfOneFullPacket = 0xffffff - 1 - EventHeader.BYTES - 4;
+        for (int body :
+                new int[] {bodyOfOneFullPacket - 1, bodyOfOneFullPacket, bodyOfOneFullPacket + 1, 2 * 0xffffff}) {
             events.writeTransaction(transaction(1 << 20, event(23, body), event(16, 8)));
             List<byte[]> actual = received();
             assertThat(actual).hasSize(2);

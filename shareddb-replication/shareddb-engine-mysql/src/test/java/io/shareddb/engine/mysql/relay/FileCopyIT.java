@@ -173,7 +173,9 @@ class FileCopyIT {
         assertThatThrownBy(files::install).hasMessageContaining("its engine is running");
         target.process().kill();
         files.install();
-        assertThat(target.process().start()).as("anew").isFalse();
+        assertThat(target.process().start())
+                .as("the data directory was initialized again")
+                .isFalse();
         target.administration().prepare();
         return position;
     }

@@ -42,7 +42,7 @@ final class ReplicationFixture implements AutoCloseable {
 
     private final Path directory;
 
-    final MySqlFlavor family;
+    final MySqlFlavor flavor;
     final ExecutorService logThread = Executors.newSingleThreadExecutor();
     final EventLoopGroup group = EventLoops.start(2, "test");
     final InMemoryReplicatedLog log = new InMemoryReplicatedLog(logThread);
@@ -59,16 +59,16 @@ final class ReplicationFixture implements AutoCloseable {
     }
 
     /** Creates a fixture for tests that start no engine. */
-    ReplicationFixture(Path directory, MySqlFlavor family) {
+    ReplicationFixture(Path directory, MySqlFlavor flavor) {
         this.directory = directory;
-        this.family = family;
+        this.flavor = flavor;
         archive = new LogArchive(directory.resolve("archive"), ManagedEngine.flavors(), log, new NoOpListener());
         log.start(archive);
     }
 
     TestEngine engine(Path directory) throws Exception {
         TestEngine engine = TestEngine.started(directory);
-        engine.process().setCommittedPositionSource(() -> archive.knownPosition(family));
+        engine.process().setCommittedPositionSource(() -> archive.knownPosition(flavor));
         resources.add(engine);
         return engine;
     }
@@ -109,8 +109,8 @@ final class ReplicationFixture implements AutoCloseable {
         return relay;
     }
 
-    BinlogServer relay(RelayConfig config, ReplicaProgress applied) throws Exception {
-        BinlogServer relay = new BinlogServer(config, family, archive, applied, group, new SecureRandom());
+    BinlogServer relay(RelayConfig config, ReplicaProgress progress) throws Exception {
+        BinlogServer relay = new BinlogServer(config, flavor, archive, progress, group, new SecureRandom());
         resources.add(relay);
         return relay;
     }
@@ -126,7 +126,7 @@ final class ReplicationFixture implements AutoCloseable {
         engine.administration().stopFollowing();
         engine.administration().prepareToLead(term);
         Capture next = new Capture(
-                CaptureConfig.of(family, engine.process().access()), group, log, archive, captureFailure::set);
+                CaptureConfig.of(flavor, engine.process().access()), group, log, archive, captureFailure::set);
         capture = next;
         resources.add(next);
         next.connect(archive.committed().position()).toCompletableFuture().get(10, TimeUnit.SECONDS);

@@ -109,7 +109,7 @@ class ReplicationIT {
                 EnginePosition position = fixture.archive.committed().position();
                 assertThat(value(
                                 query,
-                                fixture.family.sessions().awaitAppliedQuery(position, ReplicationFixture.TIMEOUT)))
+                                fixture.flavor.sessions().awaitAppliedQuery(position, ReplicationFixture.TIMEOUT)))
                         .isEqualTo("0");
                 String found = value(query, "SELECT n FROM shop.rows_of WHERE client = " + client);
                 if (!found.equals(String.valueOf(n))) {
@@ -323,7 +323,7 @@ class ReplicationIT {
             fixture.promote(leader, 1);
             BinlogServer relay = fixture.relay();
             fixture.follow(follower, relay);
-            Load load = new Load(leader, 4);
+            InsertLoad load = new InsertLoad(leader, 4);
             for (int round = 1; round <= 3; round++) {
                 load.awaitMore(50);
                 killCaptureConnection(leader); // the capture reconnects
@@ -430,14 +430,14 @@ class ReplicationIT {
             run(leader, "CREATE DATABASE shop", "CREATE DATABASE shop2", "CREATE DATABASE shop3");
             BinlogServer relay =
                     fixture.relay(new RelayConfig("127.0.0.1", 0, 1 << 20, 1 << 20, Duration.ofMillis(300)));
-            if (EngineUnderTest.isMySql()) { // MySQL cannot be given a false position
+            if (EngineUnderTest.isMySql()) { // MySQL needs a real errant transaction
                 follower.execute("SET GLOBAL super_read_only=0", "SET sql_log_bin=1", "CREATE DATABASE errant");
             }
             for (String position : EngineUnderTest.isMySql()
                     ? List.of(follower.administration().state().applied().text())
                     : List.of("0-9-2", "0-9-3", "0-9-70")) {
                 follower.administration().stopFollowing();
-                follower.administration().follow(relay.address(), fixture.family.parsePosition(position));
+                follower.administration().follow(relay.address(), fixture.flavor.parsePosition(position));
                 await("refusal of " + position, () -> follower.administration()
                         .state()
                         .followError()
@@ -448,12 +448,12 @@ class ReplicationIT {
     }
 
     /** Runs sessions that insert rows continuously. */
-    private static final class Load {
+    private static final class InsertLoad {
         private final CompletableFuture<?>[] writers;
         private final AtomicLong written = new AtomicLong();
         private volatile boolean stopped;
 
-        Load(TestEngine leader, int count) throws SQLException {
+        InsertLoad(TestEngine leader, int count) throws SQLException {
             run(
                     leader,
                     "CREATE DATABASE load_test",

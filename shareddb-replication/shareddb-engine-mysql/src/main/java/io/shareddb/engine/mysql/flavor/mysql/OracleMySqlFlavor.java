@@ -38,7 +38,7 @@ public final class OracleMySqlFlavor extends MySqlFlavor {
                     "session_track_gtids",
                     "OWN_GTID"),
             /* gtidVariable= */ "",
-            // A timeout of 0 would wait forever.
+            // The timeout is at least 1 ms, because MySQL treats 0 as no timeout.
             (gtidSet, timeout) -> String.format(
                     Locale.ROOT,
                     "SELECT WAIT_FOR_EXECUTED_GTID_SET(%s, %.3f)",
