@@ -63,8 +63,8 @@ final class ContentComparison {
     private static String describeDifferences(Map<String, ContentDigest> digests) {
         List<String> differences = new ArrayList<>();
         Set<String> uncomparedTables = new TreeSet<>();
-        Set<String> missingDatabases =
-                new TreeSet<>(); // Databases missing on some nodes; their objects are not listed.
+        // Databases missing on some nodes; their objects are not listed.
+        Set<String> missingDatabases = new TreeSet<>();
         for (String name : objectNames(digests)) {
             if (missingDatabases.stream().anyMatch(database -> belongsToDatabase(name, database))) {
                 continue;

@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
 public final class LocalNode {
     private static final String NODE = "node";
     private static final String CLUSTER = "cluster";
-    private static final String DEFAULT_REMOVAL_REASON =
-            "was removed from the cluster"; // Earlier versions stored no reason.
+    // Earlier versions stored no reason.
+    private static final String DEFAULT_REMOVAL_REASON = "was removed from the cluster";
 
     /**
      * The identity that a node had before it discarded its log.

@@ -142,9 +142,8 @@ final class Promotion {
                     throw new IllegalStateException("no binlog capture is running to open epoch " + term);
                 }
                 CompletableFuture<Void> opening = session.openEpoch().toCompletableFuture();
-                epochOpened =
-                        opening; // Keep this future rather than the dependent stage, which is not yet done when the
-                // role wakes.
+                // Keep this future rather than the dependent stage, which is not yet done when the role wakes.
+                epochOpened = opening;
                 var unused = opening.whenComplete((result, failure) -> wake.run());
                 nextStep = Step.AWAIT_EPOCH;
             }

@@ -211,9 +211,10 @@ class NodeRoleContentTest {
                         () -> node.isFollowing() && node.engine.applied.equals("0-1-3"), RoleFixture.LONG_TIMEOUT))
                 .as(node::describe)
                 .isTrue();
+        // The history is not replayed.
         assertThat(node.engine.calls)
                 .containsSubsequence("load", "follow 0-1-3")
-                .doesNotContain("follow "); // The history is not replayed.
+                .doesNotContain("follow ");
     }
 
     @Test

@@ -354,8 +354,8 @@ final class ClusterSimulation {
     private void remove(ModelNode node) {
         leader().ifPresent(leader -> {
             Members members = leader.log().orElseThrow().committedMembers();
-            boolean noVoterLost =
-                    lostNodes.stream().noneMatch(members::isVoter); // Otherwise too few voters may remain.
+            // Otherwise too few voters may remain.
+            boolean noVoterLost = lostNodes.stream().noneMatch(members::isVoter);
             if (noVoterLost && members.isVoter(node.id()) && members.voters().size() > 2) {
                 trace(node.id() + " is being removed");
                 var unused = leader.membership().remove(node.id(), false);
@@ -374,10 +374,8 @@ final class ClusterSimulation {
                     .filter(other -> other != leader) // The leader may still be in promotion.
                     .filter(other -> members.isVoter(other.id()) && other.state() == NodeState.FOLLOWING)
                     .count();
-            boolean noChangePending = leader.log()
-                    .orElseThrow()
-                    .members()
-                    .equals(members); // Otherwise a pending change may leave this node as one of two voters.
+            // Otherwise a pending change may leave this node as one of two voters.
+            boolean noChangePending = leader.log().orElseThrow().members().equals(members);
             if (node != leader
                     && noChangePending
                     && members.isVoter(node.id())

@@ -55,8 +55,8 @@ class ClusterSimulationTest {
     @Test
     void everySchedulePreservesAllInvariants() throws Exception {
         ScheduleTotals totals = runSchedules(SEED, SCHEDULES, seed -> engineFeatures(seed, seed % 3 == 0));
-        assertThat(totals.acknowledged())
-                .isGreaterThan(totals.schedules() * 20); // Guards against schedules that do nothing.
+        // Guards against schedules that do nothing.
+        assertThat(totals.acknowledged()).isGreaterThan(totals.schedules() * 20);
         assertThat(totals.faults()).isGreaterThan(totals.schedules() * 2);
     }
 

@@ -53,8 +53,8 @@ public final class LogCheck implements BeforeAllCallback, AfterEachCallback, Aft
             Thread.setDefaultUncaughtExceptionHandler(
                     (thread, thrown) -> root.error("thread {} has died", thread.getName(), thrown));
             ExtensionContext rootContext = context.getRoot();
-            AutoCloseable lastCheck =
-                    () -> failOnUnexpected(rootContext); // JUnit closes this after the last shared cluster.
+            // JUnit closes this after the last shared cluster.
+            AutoCloseable lastCheck = () -> failOnUnexpected(rootContext);
             rootContext.getStore(ExtensionContext.Namespace.GLOBAL).put(LogCheck.class, lastCheck);
         }
     }

@@ -126,8 +126,8 @@ public final class QueryExecution {
     private static int writeHeader(ResultSetMetaData metadata, ResultWriter writer) throws SQLException, IOException {
         List<Column> columns = new ArrayList<>();
         for (int i = 1; i <= metadata.getColumnCount(); i++) {
-            String name =
-                    Objects.requireNonNullElse(metadata.getColumnLabel(i), ""); // The label is null for SELECT ''.
+            // The label is null for SELECT ''.
+            String name = Objects.requireNonNullElse(metadata.getColumnLabel(i), "");
             columns.add(new Column(name, metadata.getColumnTypeName(i).toLowerCase(Locale.ROOT)));
         }
         writer.begin(columns);

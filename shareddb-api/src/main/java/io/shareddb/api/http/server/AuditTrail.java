@@ -178,8 +178,8 @@ public final class AuditTrail implements RequestListener {
             Matcher first = FIRST_WORD.matcher(fields.path("sql").asText());
             return first.lookingAt() ? action + ": " + first.group(1).toUpperCase(Locale.ROOT) : action.toString();
         }
-        boolean settingsChanged =
-                succeeded && operation.equals(SETTINGS); // No setting that can be changed at run time is secret.
+        // No setting that can be changed at run time is secret.
+        boolean settingsChanged = succeeded && operation.equals(SETTINGS);
         Iterable<String> names = settingsChanged ? fields::fieldNames : RECORDED_FIELDS;
         for (String name : names) {
             JsonNode value = fields.path(name);

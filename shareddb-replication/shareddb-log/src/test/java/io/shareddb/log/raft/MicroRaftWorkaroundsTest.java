@@ -271,8 +271,8 @@ class MicroRaftWorkaroundsTest {
         node.disk().failAfter(0, 0);
 
         node.receiveAppend(N2, 1, 0, 0, entries(1, 1, 1));
-        node.receiveAppend(
-                N2, 1, 0, 0, entries(1, 1, 1)); // MicroRaft has the entry in memory and would acknowledge it.
+        // MicroRaft has the entry in memory and would acknowledge it.
+        node.receiveAppend(N2, 1, 0, 0, entries(1, 1, 1));
 
         assertThat(node.takeSent(N2, AppendEntriesSuccessResponse.class)).isEmpty();
         assertThat(node.listener().events()).anyMatch(event -> event.startsWith("fatal"));

@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class DdlWorkload implements Workload {
     private final History history;
     private final AtomicInteger sequence = new AtomicInteger();
-    private final Map<String, Boolean> expected =
-            new ConcurrentHashMap<>(); // Whether each table must exist. Omits tables with an unknown outcome.
+    // Whether each table must exist. Omits tables with an unknown outcome.
+    private final Map<String, Boolean> expected = new ConcurrentHashMap<>();
 
     DdlWorkload(History history) {
         this.history = history;

@@ -47,8 +47,8 @@ final class Network implements AutoCloseable {
     /** The traffic from one node to another. Event loop only. */
     private static final class Direction {
         final Set<Pipe> pipes = new HashSet<>();
-        final List<Runnable> pendingConnects =
-                new ArrayList<>(); // These connection attempts wait until the cut is healed.
+        // These connection attempts wait until the cut is healed.
+        final List<Runnable> pendingConnects = new ArrayList<>();
         boolean cut;
         long delayMillis;
     }

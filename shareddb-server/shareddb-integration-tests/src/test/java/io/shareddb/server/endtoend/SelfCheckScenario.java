@@ -142,8 +142,8 @@ record SelfCheckScenario(TestCluster cluster) {
                 "CREATE TABLE b LIKE a",
                 "INSERT INTO a VALUES (1)",
                 "INSERT INTO b VALUES (1)");
-        try (Connection direct =
-                        formerLeader.connectEngine(); // As in an adopted database, no proxy rewrites the routine.
+        // As in an adopted database, no proxy rewrites the routine.
+        try (Connection direct = formerLeader.connectEngine();
                 Statement statement = direct.createStatement()) {
             statement.execute("USE checked");
             statement.execute("""

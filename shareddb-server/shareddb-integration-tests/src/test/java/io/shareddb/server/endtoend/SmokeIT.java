@@ -63,8 +63,9 @@ class SmokeIT {
 
     @BeforeAll
     static void start() throws IOException {
+        // Paths may contain spaces.
         cluster =
-                TestCluster.builder().directory(directory.resolve("a cluster")).build(); // Paths may contain spaces.
+                TestCluster.builder().directory(directory.resolve("a cluster")).build();
         up = new UpProcess(cluster);
         // Applications may connect during startup, and the node must not log an error.
         for (TestNode node : cluster.nodes()) {

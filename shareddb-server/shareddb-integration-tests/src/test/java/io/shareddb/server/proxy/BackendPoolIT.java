@@ -161,8 +161,8 @@ class BackendPoolIT {
             }
             awaitNoSessions(leader);
             assertThat(reuseCount(leader)).as(state).isEqualTo(reusesBefore);
-            leader.cluster.becomeLeader(
-                    leader.cluster.role().epoch() + 1); // A new epoch closes the pooled connections.
+            // A new epoch closes the pooled connections.
+            leader.cluster.becomeLeader(leader.cluster.role().epoch() + 1);
             TestProxy.eventually(() -> engine.clientCount() == 0);
         }
     }

@@ -123,8 +123,8 @@ class TlsIT {
                         Statement statement = connection.createStatement()) {
                     assertThat(statement.executeUpdate("INSERT INTO t (a) VALUES ('x')"))
                             .isEqualTo(1);
-                    int length =
-                            mode.equals("REQUIRED") ? 20_000_000 : 100_000; // The modes differ only in the handshake.
+                    // The modes differ only in the handshake.
+                    int length = mode.equals("REQUIRED") ? 20_000_000 : 100_000;
                     assertThat(ProxyEngine.queryValue(connection, "SELECT REPEAT('y', " + length + ")"))
                             .hasSize(length);
                     statement.execute("SHOW SESSION STATUS LIKE 'Ssl_cipher'");

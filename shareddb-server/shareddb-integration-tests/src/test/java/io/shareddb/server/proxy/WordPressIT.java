@@ -93,8 +93,8 @@ class WordPressIT {
             }
         }
         copy(PACKAGE_DIRECTORY.resolve("wp-admin"), site.resolve("wp-admin"));
-        Path theme = Files.createDirectories(
-                site.resolve("wp-content/themes/plain")); // The stock themes are separate packages.
+        // The stock themes are separate packages.
+        Path theme = Files.createDirectories(site.resolve("wp-content/themes/plain"));
         Files.writeString(theme.resolve("style.css"), "/* Theme Name: Plain */");
         Files.writeString(theme.resolve("index.php"), """
                 <?php

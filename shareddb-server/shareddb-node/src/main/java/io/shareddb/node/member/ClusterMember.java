@@ -483,8 +483,8 @@ public final class ClusterMember implements AutoCloseable {
                 .distinct()
                 .sorted()
                 .toList();
-        boolean serving =
-                role.view().readable() && state.members().contains(localId); // A reseed must not be disturbed.
+        // A reseed must not be disturbed.
+        boolean serving = role.view().readable() && state.members().contains(localId);
         boolean recorded = serving && engine().orElseThrow().recordVoters(ids);
         return node -> recorded && state.committedMembers().contains(node);
     }

@@ -26,8 +26,8 @@ import javax.net.ssl.SSLParameters;
  * @param user the user name with which nodes log in to each other
  */
 public record PeerTls(NodeTls tls, String user) {
-    private static final String RESERVED_DOMAIN =
-            ".invalid"; // An SNI name needs a domain, and no real host has this one.
+    // An SNI name needs a domain, and no real host has this one.
+    private static final String RESERVED_DOMAIN = ".invalid";
 
     private SNIServerName serverName() {
         return new SNIHostName(user + RESERVED_DOMAIN);

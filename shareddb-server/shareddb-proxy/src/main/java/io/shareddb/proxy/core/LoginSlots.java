@@ -10,8 +10,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /** Tracks the connections that have not logged in yet, by session id. Thread-safe. */
 public final class LoginSlots {
     private final Set<Long> pending = ConcurrentHashMap.newKeySet();
-    private final Map<Long, InetAddress> unknownAddresses =
-            new ConcurrentHashMap<>(); // A subset of the pending connections.
+    // A subset of the pending connections.
+    private final Map<Long, InetAddress> unknownAddresses = new ConcurrentHashMap<>();
 
     /**
      * Acquires a slot for a connection.

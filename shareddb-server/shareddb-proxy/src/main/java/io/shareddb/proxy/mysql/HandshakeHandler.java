@@ -143,8 +143,8 @@ final class HandshakeHandler implements Authenticator {
         if (peerKey.isPresent()) {
             return CompletableFuture.completedFuture(peerKey.map(Credential.PlainPassword::new));
         }
-        boolean fromApi =
-                auth.api().isApiLogin(attempt.login().attributes()); // The API has already admitted its caller.
+        // The API has already admitted its caller.
+        boolean fromApi = auth.api().isApiLogin(attempt.login().attributes());
         if (!fromApi && !node.config().clients().allows(address)) {
             REFUSALS.warn(
                     "this node",

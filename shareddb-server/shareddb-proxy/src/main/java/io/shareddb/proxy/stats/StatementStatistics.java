@@ -49,8 +49,8 @@ public final class StatementStatistics {
     private final StatementCounter followerCounter = new StatementCounter("follower");
     private final SlowStatements slow;
 
-    private final Deque<Interval> shortIntervals =
-            new ArrayDeque<>(); // This field and the following are guarded by this.
+    // This field and the following are guarded by this.
+    private final Deque<Interval> shortIntervals = new ArrayDeque<>();
     private final Deque<Interval> longIntervals = new ArrayDeque<>();
     private Map<String, Totals> retired = new HashMap<>();
     private Map<String, Totals> currentHour = new HashMap<>();

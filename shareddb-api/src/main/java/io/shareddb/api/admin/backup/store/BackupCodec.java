@@ -67,8 +67,8 @@ public final class BackupCodec {
         in.reset();
         return switch (first) {
             case 0x1f -> COMPRESSED_SUFFIX;
-            case 0x8c, 0xc3 ->
-                ENCRYPTED_SUFFIX; // These bytes start a session key packet in the old and the new format.
+            // These bytes start a session key packet in the old and the new format.
+            case 0x8c, 0xc3 -> ENCRYPTED_SUFFIX;
             default -> "";
         };
     }

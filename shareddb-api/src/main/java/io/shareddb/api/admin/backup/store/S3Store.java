@@ -32,8 +32,8 @@ public final class S3Store implements BackupStore {
 
     private final Bucket bucket;
     private final Client client;
-    private volatile Map<String, Backup> manifestCache =
-            Map.of(); // The key is the backup's id and the object's version.
+    // The key is the backup's id and the object's version.
+    private volatile Map<String, Backup> manifestCache = Map.of();
 
     /**
      * The location and credentials of a bucket.

@@ -78,8 +78,8 @@ public final class SqlScript {
             }
             return false;
         }
-        boolean isUse =
-                isAt("USE ") || isAt("USE\t"); // USE is a client command, which a line break terminates as well.
+        // USE is a client command, which a line break terminates as well.
+        boolean isUse = isAt("USE ") || isAt("USE\t");
         while (!skip(delimiter) && !(isUse && (peek(0) == '\n' || peek(0) == '\r' || peek(0) < 0 || atLineComment()))) {
             int octet = peek(0);
             if (octet < 0 && !expectsTrailer) {

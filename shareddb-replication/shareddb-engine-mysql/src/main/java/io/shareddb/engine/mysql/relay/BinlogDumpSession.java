@@ -130,8 +130,8 @@ final class BinlogDumpSession implements Runnable {
             if (!resolution.diverged() && !resolution.dropped()) {
                 return resolution;
             }
-            boolean hasEpoch = committed.epoch()
-                    != 0; // Before the first epoch, the engine's data may still become the initial state.
+            // Before the first epoch, the engine's data may still become the initial state.
+            boolean hasEpoch = committed.epoch() != 0;
             if (!mayBeAhead || (hasEpoch && System.nanoTime() > deadline)) {
                 reject(resolution, committed);
                 return null;

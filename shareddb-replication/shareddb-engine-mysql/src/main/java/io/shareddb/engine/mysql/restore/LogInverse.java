@@ -206,8 +206,8 @@ final class LogInverse implements TransactionDecoder.Listener, AutoCloseable {
 
         private final long[] high = new long[SLOTS];
         private final long[] low = new long[SLOTS];
-        private final long[] hashBalance =
-                new long[SLOTS]; // sum of after-image hashes minus sum of before-image hashes
+        // sum of after-image hashes minus sum of before-image hashes
+        private final long[] hashBalance = new long[SLOTS];
         private final BitSet used = new BitSet();
         private final BitSet existedAtStart = new BitSet();
         private final BitSet existsNow = new BitSet();

@@ -277,8 +277,8 @@ public final class SqlTokens {
         } else if (c == '/' && peek(1) == '*') {
             skipComment();
         } else if (c == '*' && peek(1) == '/' && (endsExecutableComment() || peek(2) != '*')) {
-            position +=
-                    2; // Outside an executable comment, this star is a multiplication if an ordinary comment follows.
+            // Outside an executable comment, this star is a multiplication if an ordinary comment follows.
+            position += 2;
         } else {
             return false;
         }

@@ -125,8 +125,8 @@ class BinlogServerTest {
         assertThat(replica.query("SET @master_heartbeat_period= 1000000")).isEqualTo("ok");
         assertThat(replica.query("SELECT * FROM mysql.user")).isEqualTo("error 1193");
         assertThat(replica.request(out -> out.writeByte(0x0e))).isEqualTo("ok"); // COM_PING
-        assertThat(replica.request(out -> out.writeByte(0x16).writeByte('x')))
-                .isEqualTo("error 1047"); // COM_STMT_PREPARE
+        // COM_STMT_PREPARE
+        assertThat(replica.request(out -> out.writeByte(0x16).writeByte('x'))).isEqualTo("error 1047");
         assertThat(replica.request(out -> out.writeByte(0x12).writeZero(10))).isEqualTo("error 1236"); // no position
     }
 
@@ -218,8 +218,8 @@ class BinlogServerTest {
         replica.setAutoRead(false);
         long[] lastPoll = {-1, 0};
         await("the relay to stall", () -> {
-            lastPoll[1] =
-                    relay.lastSentSeq() == lastPoll[0] ? lastPoll[1] + 1 : 0; // consecutive polls without progress
+            // consecutive polls without progress
+            lastPoll[1] = relay.lastSentSeq() == lastPoll[0] ? lastPoll[1] + 1 : 0;
             lastPoll[0] = relay.lastSentSeq();
             return lastPoll[1] > 50;
         });

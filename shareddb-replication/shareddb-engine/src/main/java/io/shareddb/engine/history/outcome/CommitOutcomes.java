@@ -91,8 +91,8 @@ public final class CommitOutcomes {
     }
 
     private Optional<EpochGeneration> writableGeneration() {
-        EpochGeneration generation =
-                EpochGeneration.current(archive); // Read first: writes stop before a new generation.
+        // Read first: writes stop before a new generation.
+        EpochGeneration generation = EpochGeneration.current(archive);
         return Optional.of(generation)
                 .filter(current -> current.epoch() > 0
                         && current.epoch() == leader.writableEpoch().getAsLong());

@@ -75,9 +75,8 @@ public final class ClientCapabilities {
         define(Capability.MARIADB_COM_MULTI, NOT_OFFERED); // No engine supports it any more.
         define(Capability.MARIADB_STMT_BULK_OPERATIONS, MARIADB);
         define(Capability.MARIADB_EXTENDED_METADATA, MARIADB);
-        define(
-                Capability.MARIADB_CACHE_METADATA,
-                NOT_OFFERED); // Two engines may execute one statement, and each has its own cache.
+        // Two engines may execute one statement, and each has its own cache.
+        define(Capability.MARIADB_CACHE_METADATA, NOT_OFFERED);
         define(Capability.MARIADB_BULK_UNIT_RESULTS, NOT_OFFERED); // Some engine series lack it.
     }
 

@@ -43,8 +43,8 @@ final class EngineResponseListener extends ResponseListener {
     private final OneShotQueries queries;
     private boolean hasResult;
     private boolean hasCommitted;
-    private boolean
-            mustReplicateGlobals; // True if the current OK is held until the new global settings are replicated.
+    // True if the current OK is held until the new global settings are replicated.
+    private boolean mustReplicateGlobals;
     private @Nullable TransactionId heldGtid;
     private long heldNanos;
     private boolean resolving;

@@ -39,8 +39,8 @@ final class SessionSync {
         boolean writer = backend.route().role() == ConnectionRole.WRITER;
         List<SessionSettings.Entry> missing = settings.entriesAfter(backend.variablesVersion(), writer);
         String database = missingDatabase(backend, execution, settings);
-        boolean refersToLastStatement =
-                request.statement().target() == Target.LAST; // An internal query would become the last statement.
+        // An internal query would become the last statement.
+        boolean refersToLastStatement = request.statement().target() == Target.LAST;
         boolean noTables = request.statement().target() == Target.NO_TABLES
                 || request.statement().kind() == Kind.SET;
         boolean dependsOnData = request.readsRows() || request.statement().kind() == Kind.USE;

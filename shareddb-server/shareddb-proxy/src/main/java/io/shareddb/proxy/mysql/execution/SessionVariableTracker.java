@@ -61,10 +61,8 @@ final class SessionVariableTracker {
         Statement statement = request.statement();
         boolean upToDate = isUpToDate();
         if (response.failed()) {
-            response.reported()
-                    .variables()
-                    .keySet()
-                    .forEach(this::scheduleQuery); // These variables were set before the failure.
+            // These variables were set before the failure.
+            response.reported().variables().keySet().forEach(this::scheduleQuery);
             if (statement.setsComputedValues()) { // An earlier statement in the same query may have set them.
                 scheduleQueries(statement, Set.of());
             }

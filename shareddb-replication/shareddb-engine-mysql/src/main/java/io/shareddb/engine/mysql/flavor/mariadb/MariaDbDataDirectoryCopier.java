@@ -108,8 +108,8 @@ final class MariaDbDataDirectoryCopier implements DataDirectoryCopier {
      */
     private static void awaitDdlPosition(AdminSession session, Consumer<SnapshotProgress> progress) {
         String position = session.value("SELECT @@GLOBAL.gtid_slave_pos");
-        long deadline =
-                System.nanoTime() + TimeUnit.SECONDS.toNanos(LOCK_TIMEOUT_SECONDS); // A longer transaction is DML.
+        // A longer transaction is DML.
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(LOCK_TIMEOUT_SECONDS);
         while (System.nanoTime() - deadline < 0
                 && session.value(APPLIER_BUSY_QUERY).equals("1")
                 && session.value("SELECT @@GLOBAL.gtid_slave_pos").equals(position)) {
