@@ -2,6 +2,7 @@ package io.shareddb.engine.mysql.history;
 
 import io.netty.buffer.ByteBuf;
 import io.shareddb.engine.mysql.changes.EventCursor;
+import io.shareddb.engine.mysql.sql.SqlTokens;
 import io.shareddb.log.archive.TransactionRecord;
 import io.shareddb.protocol.binlog.Checksum;
 import io.shareddb.protocol.binlog.EventHeader;
@@ -15,8 +16,6 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Describes a transaction for troubleshooting. The description names statement types and tables, but contains no data.
@@ -27,10 +26,6 @@ public final class TransactionSummary {
 
     /** The size of the table ID and the flags, which precede the database name in a table map event. */
     private static final int TABLE_MAP_HEADER_BYTES = 8;
-
-    /** Matches the leading keywords of a statement, such as {@code ALTER TABLE}, after any comments. */
-    private static final Pattern LEADING_KEYWORDS =
-            Pattern.compile("(?:\\s|/\\*.*?\\*/)*([A-Za-z]+(?:\\s+[A-Za-z]+)?)", Pattern.DOTALL);
 
     private TransactionSummary() {}
 
@@ -104,10 +99,19 @@ public final class TransactionSummary {
     }
 
     private static void addStatement(QueryEvent query, Set<String> descriptions) {
-        Matcher keywords = LEADING_KEYWORDS.matcher(query.text().toString(StandardCharsets.UTF_8));
-        String kind = keywords.lookingAt() ? keywords.group(1) : "a statement";
+        String kind = leadingKeywords(query.text().toString(StandardCharsets.UTF_8));
         if (!kind.equals("BEGIN") && !kind.equals("COMMIT")) {
             descriptions.add(kind + (query.database().isEmpty() ? "" : " in " + query.database()));
         }
+    }
+
+    /** Returns the first two words of a statement, such as {@code ALTER TABLE}. */
+    private static String leadingKeywords(String sql) {
+        SqlTokens tokens = new SqlTokens(sql, true);
+        if (tokens.advance() != SqlTokens.Kind.WORD) {
+            return "a statement";
+        }
+        String first = tokens.text();
+        return tokens.advance() == SqlTokens.Kind.WORD ? first + " " + tokens.text() : first;
     }
 }

@@ -6,8 +6,11 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.shareddb.log.archive.TransactionRecord;
 import io.shareddb.log.position.TransactionId;
+import io.shareddb.protocol.binlog.Checksum;
 import io.shareddb.protocol.binlog.EventHeader;
 import io.shareddb.protocol.binlog.EventType;
+import io.shareddb.protocol.binlog.QueryEvent;
+import io.shareddb.protocol.wire.Bytes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
@@ -26,6 +29,14 @@ class TransactionSummaryTest {
         addEvent(EventType.WRITE_ROWS_V1, 8, "");
         assertThat(TransactionSummary.contentOf(new FakeTransaction(events.nioBuffer())))
                 .isEqualTo("UPDATE shop.orders, INSERT shop.log");
+    }
+
+    @Test
+    void statementIsNamedAfterManyLeadingComments() {
+        Bytes sql = Bytes.utf8("/* a */ ".repeat(2_000) + "ALTER TABLE orders ADD note TEXT");
+        new QueryEvent(1, 0, "shop", sql).write(events, 1, Checksum.NONE);
+        assertThat(TransactionSummary.contentOf(new FakeTransaction(events.nioBuffer())))
+                .isEqualTo("ALTER TABLE in shop");
     }
 
     private void addEvent(int type, long tableId, String names) {
