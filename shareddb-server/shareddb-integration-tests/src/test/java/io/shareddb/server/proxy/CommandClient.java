@@ -99,6 +99,21 @@ final class CommandClient implements AutoCloseable {
         return readPacket().body().unsignedByteAt(0) == OkPacket.HEADER;
     }
 
+    /**
+     * Sends {@code COM_CHANGE_USER} with a wrong authentication response.
+     *
+     * @param answerChallenge whether to answer the challenge that follows, with the correct password
+     */
+    void changeUserWithWrongResponse(boolean answerChallenge) throws IOException {
+        Bytes wrong = NativePassword.computeResponse("wrong", nonce);
+        if (answerChallenge) {
+            String unused = changeUser(45, NativePassword.NAME, wrong);
+        } else {
+            sendCommand(CommandCode.CHANGE_USER, changeUserBody(45, NativePassword.NAME, wrong));
+            ReceivedPacket unused = readPacket();
+        }
+    }
+
     private String changeUser(int collation, String method, Bytes response) throws IOException {
         sendCommand(CommandCode.CHANGE_USER, changeUserBody(collation, method, response));
         return finishLogin(newExchange(method, Nonce.random(new SecureRandom())));

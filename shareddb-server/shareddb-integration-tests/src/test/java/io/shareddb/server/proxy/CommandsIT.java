@@ -11,9 +11,12 @@ import io.shareddb.protocol.capability.Capabilities;
 import io.shareddb.protocol.capability.Capability;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.wire.CommandCode;
+import io.shareddb.proxy.stats.ProxyCounter;
+import io.shareddb.proxy.stats.ProxyMetrics;
 import io.shareddb.server.proxy.CommandClient.ReceivedPacket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -279,6 +282,30 @@ class CommandsIT {
                 assertThat(client.changeUserWithAuthResponse()).isTrue();
                 assertThat(client.changeUserWithAuthResponse()).isTrue();
             }
+        }
+    }
+
+    @Test
+    void changeUserDelaysPasswordGuessing() throws Exception {
+        ProxyMetrics metrics = nodes.leader.proxy.metrics();
+        long deniedBefore = metrics.count(ProxyCounter.DENIED_LOGINS);
+        int port = nodes.leader.port();
+        try (CommandClient outdatedNonce = connect(port, ClientProfile.DEPRECATE_EOF)) {
+            outdatedNonce.changeUserWithWrongResponse(true); // Must not count as a failure.
+        }
+        try (CommandClient next = connect(port, ClientProfile.DEPRECATE_EOF)) {
+            long startNanos;
+            try (CommandClient first = connect(port, ClientProfile.DEPRECATE_EOF);
+                    CommandClient second = connect(port, ClientProfile.DEPRECATE_EOF)) {
+                first.changeUserWithWrongResponse(false);
+                second.changeUserWithWrongResponse(false);
+                startNanos = System.nanoTime();
+            }
+            TestProxy.eventually(() -> metrics.count(ProxyCounter.DENIED_LOGINS) >= deniedBefore + 2);
+
+            assertThat(next.changeUserWithAuthResponse()).isTrue();
+            assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThanOrEqualTo(Duration.ofMillis(200));
+            assertThat(metrics.count(ProxyCounter.DENIED_LOGINS)).isEqualTo(deniedBefore + 2);
         }
     }
 

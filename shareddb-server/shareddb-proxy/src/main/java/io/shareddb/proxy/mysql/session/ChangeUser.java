@@ -3,6 +3,7 @@ package io.shareddb.proxy.mysql.session;
 import static io.shareddb.protocol.wire.Packets.HEADER_BYTES;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.handler.ssl.SslHandler;
 import io.shareddb.protocol.auth.AuthStep;
 import io.shareddb.protocol.auth.Credential;
@@ -25,14 +26,19 @@ import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Handles {@code COM_CHANGE_USER}, a new login on the same connection. As with the engines, the command carries the
  * response to the nonce of the previous login. If that response is missing or wrong, the client is challenged again
  * with the same nonce, because libmariadb and libmysqlclient do not support a new nonce. Event loop only.
+ *
+ * <p>Password guessing is delayed as in an ordinary login. A wrong first response is not a failed login in itself,
+ * because some drivers compute it from an outdated nonce. It counts as one if the client then disconnects.
  *
  * <pre>
  * int&lt;1&gt; 11 | terminated string: user | int&lt;1&gt; length | authentication data
@@ -55,6 +61,7 @@ final class ChangeUser {
     private Bytes initialResponse; // Sent with the command; empty once it has been verified.
     private Accounts.@Nullable Entry entry;
     private @Nullable ServerExchange exchange;
+    private @Nullable ChannelFutureListener failureOnDisconnect;
 
     private ChangeUser(
             Session session,
@@ -104,13 +111,25 @@ final class ChangeUser {
                 .whenComplete((found, failure) -> session.channel().eventLoop().execute(() -> {
                     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
                     if (cause == null) {
-                        authenticate(found);
+                        authenticateAfterDelay(found);
                     } else if (cause instanceof SqlException refused) {
                         session.client().refuseAndClose(refused.error());
                     } else {
                         session.client().close();
                     }
                 }));
+    }
+
+    private void authenticateAfterDelay(Optional<Accounts.Entry> found) {
+        if (session.isClosed()) {
+            return;
+        }
+        Duration delay = auth.failedLogins().remainingDelay(address(), user);
+        if (delay.isZero()) {
+            authenticate(found);
+        } else {
+            session.channel().eventLoop().schedule(() -> authenticate(found), delay.toNanos(), TimeUnit.NANOSECONDS);
+        }
     }
 
     private void authenticate(Optional<Accounts.Entry> found) {
@@ -133,6 +152,7 @@ final class ChangeUser {
                     .whenComplete(
                             (step, failure) -> session.channel().eventLoop().execute(() -> {
                                 if (step == null || step.verdict() == AuthStep.Verdict.REJECT) {
+                                    countFailureOnDisconnect();
                                     authenticate(found);
                                 } else {
                                     onVerified(step, true);
@@ -144,6 +164,19 @@ final class ChangeUser {
         session.client().write(new AuthSwitchRequest(selected, nonce.bytes().concat(Bytes.of(new byte[1]))), sequence);
         session.client().flush();
         session.client().commands().expectAuthResponse(sequence);
+    }
+
+    /** The second challenge reveals that the first response was wrong, so leaving it unanswered must not be free. */
+    private void countFailureOnDisconnect() {
+        InetAddress address = address();
+        failureOnDisconnect = closed -> starter.countFailedLogin(address, user);
+        session.channel().closeFuture().addListener(failureOnDisconnect);
+    }
+
+    private void cancelFailureOnDisconnect() {
+        if (failureOnDisconnect != null) {
+            session.channel().closeFuture().removeListener(failureOnDisconnect);
+        }
     }
 
     private boolean isEncrypted() {
@@ -172,6 +205,7 @@ final class ChangeUser {
     private void onVerified(@Nullable AuthStep step, boolean usedPassword) {
         Accounts.Entry account = entry;
         if (step == null || step.verdict() == AuthStep.Verdict.REJECT || account == null) {
+            cancelFailureOnDisconnect();
             starter.denyLogin(
                             address(),
                             user,
@@ -192,6 +226,7 @@ final class ChangeUser {
         LoginSecret secret = step.presentedSecret()
                 .orElseThrow(
                         () -> new IllegalStateException("authentication succeeded without a secret for user " + user));
+        cancelFailureOnDisconnect();
         account.onVerified().accept(secret);
         auth.failedLogins().recordSuccess(address(), user);
         int okSequence = sequence;

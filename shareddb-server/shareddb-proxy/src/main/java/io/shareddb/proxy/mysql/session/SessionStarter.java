@@ -62,13 +62,18 @@ public final class SessionStarter {
 
     /** Counts a failed login, and completes with {@code error} after a delay. */
     public CompletionStage<ErrPacket> denyLogin(InetAddress address, String user, Supplier<ErrPacket> error) {
-        session.metrics().increment(ProxyCounter.DENIED_LOGINS);
         CompletableFuture<ErrPacket> result = new CompletableFuture<>();
-        Duration delay = auth.failedLogins().recordFailure(address, user);
+        Duration delay = countFailedLogin(address, user);
         session.channel()
                 .eventLoop()
                 .schedule(() -> result.complete(error.get()), delay.toMillis(), TimeUnit.MILLISECONDS);
         return result;
+    }
+
+    /** Counts a failed login, and returns the delay that it causes. */
+    Duration countFailedLogin(InetAddress address, String user) {
+        session.metrics().increment(ProxyCounter.DENIED_LOGINS);
+        return auth.failedLogins().recordFailure(address, user);
     }
 
     /** Opens the first backend for an authenticated client. The returned stage fails with {@link SqlException}. */
