@@ -54,7 +54,7 @@ final class ParallelTableLoader implements AutoCloseable {
             try {
                 run(table, load);
                 meter.endTable(table.id());
-            } catch (IOException | RuntimeException e) {
+            } catch (IOException | RuntimeException | Error e) { // An unrecorded Error would pass for a loaded table.
                 if (failure == null && !load.cancelled()) {
                     failure = e;
                 }
