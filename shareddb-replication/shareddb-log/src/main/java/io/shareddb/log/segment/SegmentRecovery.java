@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -313,6 +314,9 @@ final class SegmentRecovery {
         try (LogFile file = disk.open(Segment.name(firstIndex))) {
             return file.size();
         } catch (FileSystemException e) {
+            if (!indicatesDamage(e)) {
+                throw e;
+            }
             throw unreadable(Segment.name(firstIndex), 0, e);
         }
     }
@@ -324,8 +328,19 @@ final class SegmentRecovery {
         } catch (ClosedChannelException e) {
             throw e; // The node is shutting down.
         } catch (IOException e) {
+            if (e instanceof FileSystemException openFailure && !indicatesDamage(openFailure)) {
+                throw e;
+            }
             throw unreadable(name, offset, e);
         }
+    }
+
+    /**
+     * Returns whether a file could not be opened because it is missing or the device failed. Other causes, such as "too
+     * many open files" or "permission denied", say nothing about the log and must not cause it to be discarded.
+     */
+    private static boolean indicatesDamage(FileSystemException openFailure) {
+        return openFailure instanceof NoSuchFileException || "Input/output error".equals(openFailure.getReason());
     }
 
     private LogCorruptException unreadable(String name, long offset, IOException cause) {

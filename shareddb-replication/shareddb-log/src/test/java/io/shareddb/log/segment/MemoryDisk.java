@@ -5,7 +5,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 
@@ -45,6 +47,8 @@ public final class MemoryDisk implements Disk {
 
     /** The state of the directory after each change since the last directory sync. */
     private final List<TreeMap<String, Content>> unsyncedNames = new ArrayList<>();
+
+    private final Map<String, IOException> openFailures = new HashMap<>();
 
     private long operations;
     private long failAtOperation = Long.MAX_VALUE;
@@ -213,8 +217,17 @@ public final class MemoryDisk implements Disk {
         return List.copyOf(names.keySet());
     }
 
+    /** Makes the next attempt to open {@code file} throw {@code failure}. */
+    void failNextOpen(String file, IOException failure) {
+        openFailures.put(file, failure);
+    }
+
     @Override
     public LogFile open(String file) throws IOException {
+        IOException failure = openFailures.remove(file);
+        if (failure != null) {
+            throw failure;
+        }
         Content content = names.get(file);
         if (content == null) {
             throw new NoSuchFileException(file);

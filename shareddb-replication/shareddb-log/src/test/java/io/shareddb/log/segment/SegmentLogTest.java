@@ -9,7 +9,10 @@ import io.shareddb.log.Position;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,6 +72,32 @@ class SegmentLogTest {
             for (long index = 1; index <= 100; index++) {
                 assertThat(text(readRecord(log, index).payload())).isEqualTo("entry " + index + " of term 1");
             }
+        }
+    }
+
+    @Test
+    void failureToOpenASegmentIsCorruptionOnlyIfItIndicatesDamage() throws Exception {
+        try (SegmentLog log = open(disk)) {
+            append(log, 1, 100);
+            log.sync();
+        }
+        for (String file : disk.list()) {
+            if (Segment.firstIndex(file).isEmpty()) {
+                continue;
+            }
+            for (IOException harmless : List.of(
+                    new AccessDeniedException(file), new FileSystemException(file, null, "Too many open files"))) {
+                disk.failNextOpen(file, harmless);
+                assertThatThrownBy(() -> open(disk)).isSameAs(harmless);
+            }
+            for (IOException damage :
+                    List.of(new NoSuchFileException(file), new FileSystemException(file, null, "Input/output error"))) {
+                disk.failNextOpen(file, damage);
+                assertThatThrownBy(() -> open(disk)).isInstanceOf(LogCorruptException.class);
+            }
+        }
+        try (SegmentLog log = open(disk)) {
+            assertThat(read(log, 1)).hasSize(100);
         }
     }
 
