@@ -55,17 +55,20 @@ final class OperatorProcess {
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(
                         node.layout().operatorLog().toFile()));
         Map<String, String> environment = builder.environment();
-        for (Setting setting : Setting.values()) {
-            // The child inherits the backup settings, because access keys must not appear on a command line.
-            if (!setting.name().startsWith("BACKUP_")) {
-                environment.remove(setting.name());
-                environment.remove(Setting.PREFIX + setting.name());
-            }
-        }
-        environment.remove("authMasterOnly");
+        environment.keySet().removeIf(variable -> !isInherited(variable));
         settings.forEach((setting, value) -> environment.put(setting.name(), value));
         process = builder.start();
         return process.onExit().thenApply(Process::exitValue);
+    }
+
+    /**
+     * Returns whether the child inherits an environment variable. Of the settings, it inherits only those for backups,
+     * because access keys must not appear on a command line.
+     */
+    static boolean isInherited(String variable) {
+        return Setting.ofVariable(variable)
+                .map(setting -> setting.name().startsWith("BACKUP_"))
+                .orElse(true);
     }
 
     synchronized long pid() {
