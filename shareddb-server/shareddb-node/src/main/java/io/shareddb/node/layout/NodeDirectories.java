@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -20,16 +21,20 @@ public record NodeDirectories(List<Path> roots) {
     }
 
     /**
-     * Returns a locator that searches {@code directory}, or else {@code $DATA_DIR}, or else {@code ./data} and
-     * {@code ./shareddb-data}.
+     * Returns a locator that searches {@code directory}, or else {@code $SHAREDDB_DATA_DIR} or {@code $DATA_DIR}, or
+     * else {@code ./data} and {@code ./shareddb-data}.
      */
     public static NodeDirectories of(@Nullable Path directory) {
-        String setting = System.getenv("DATA_DIR");
-        if (directory != null) {
-            return new NodeDirectories(List.of(directory));
-        }
-        return new NodeDirectories(
-                setting != null ? List.of(Path.of(setting)) : List.of(Path.of("data"), Path.of("shareddb-data")));
+        return directory != null ? new NodeDirectories(List.of(directory)) : fromEnvironment(System.getenv());
+    }
+
+    static NodeDirectories fromEnvironment(Map<String, String> environment) {
+        return new NodeDirectories(Stream.of("SHAREDDB_DATA_DIR", "DATA_DIR")
+                .map(variable -> environment.getOrDefault(variable, "").strip())
+                .filter(value -> !value.isEmpty())
+                .findFirst()
+                .map(value -> List.of(Path.of(value)))
+                .orElse(List.of(Path.of("data"), Path.of("shareddb-data"))));
     }
 
     /** Returns the nodes in these directories, whether or not they are running. */
