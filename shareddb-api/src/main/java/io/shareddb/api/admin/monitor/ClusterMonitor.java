@@ -219,11 +219,12 @@ public final class ClusterMonitor implements AutoCloseable {
                         .isPresent()
                 ? -1
                 : seq; // A starting node catches up on old commits, which are not new writes.
+        Map<String, Double> lags = new LinkedHashMap<>();
         double reads = 0;
         for (NodeView node : cluster.nodes()) {
             reads += node.readsPerSecond() == null ? 0 : node.readsPerSecond();
             if (node.lagTransactions() != null && node.reachable()) {
-                all.put(node.id(), Double.valueOf(node.lagTransactions()));
+                lags.put(node.id(), Double.valueOf(node.lagTransactions()));
             }
         }
         all.put("reads", reads);
@@ -237,6 +238,13 @@ public final class ClusterMonitor implements AutoCloseable {
                 });
         all.putIfAbsent("p50", 0.0);
         all.putIfAbsent("p99", 0.0);
+        return withLags(all, lags);
+    }
+
+    /** Merges the metrics and each node's lag. The lag of a node that has the name of a metric is omitted. */
+    static Map<String, Double> withLags(Map<String, Double> metrics, Map<String, Double> lags) {
+        Map<String, Double> all = new LinkedHashMap<>(metrics);
+        lags.forEach(all::putIfAbsent);
         return all;
     }
 

@@ -62,7 +62,7 @@ function Charts({ cluster, range = '1h' }) {
             'transactions',
             rounded,
             followers
-              .filter(({ id }) => series[id])
+              .filter(({ id }) => series[id] && !['writes', 'reads', 'p50', 'p99'].includes(id))
               .map(({ id }, index) => ({
                 name: id,
                 values: series[id],
