@@ -74,9 +74,9 @@ final class SafetyChecker {
                         + node);
     }
 
-    /** Returns the number of memberships that were observed as committed, including the initial one. */
-    int membershipCount() {
-        return members.size();
+    /** Returns the number of membership changes that were observed as committed. The initial membership has index 0. */
+    long memberChanges() {
+        return members.keySet().stream().filter(index -> index > 0).count();
     }
 
     void recordAcknowledged(String text, Position position) {

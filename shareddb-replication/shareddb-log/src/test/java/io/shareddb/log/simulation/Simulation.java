@@ -91,9 +91,9 @@ final class Simulation {
         return checker.acknowledgedCount();
     }
 
-    /** Returns the number of memberships that were observed as committed, including the initial one. */
-    int memberChanges() {
-        return checker.membershipCount();
+    /** Returns the number of membership changes that were observed as committed. */
+    long memberChanges() {
+        return checker.memberChanges();
     }
 
     private void runUntil(long nanos) {

@@ -62,7 +62,7 @@ class SimulationTest {
                         failures.keySet().stream().findFirst().orElse(SEED))
                 .isEmpty();
         assertThat(acknowledged).hasValueGreaterThan(SCHEDULES); // Verify that the simulations made progress.
-        assertThat(changes).hasValueGreaterThan(SCHEDULES / 2);
+        assertThat(changes).hasValueGreaterThanOrEqualTo(SCHEDULES / 10); // A schedule has about 2.5 on average.
     }
 
     private static void runSchedules(
