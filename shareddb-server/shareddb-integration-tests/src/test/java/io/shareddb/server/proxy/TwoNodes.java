@@ -34,7 +34,6 @@ final class TwoNodes implements AutoCloseable {
     /** Executes {@code statements} on both engines, as the operator, so that both have the same tables. */
     void executeOnBothEngines(String... statements) throws Exception {
         for (ProxyEngine engine : List.of(leaderEngine, followerEngine)) {
-            engine.execute("SET sql_log_bin = 0");
             engine.execute(statements);
         }
     }
