@@ -1017,14 +1017,13 @@ class FollowerProxyIT {
 
     @Test
     void peerLoginRequiresTheClusterKey() throws Exception {
-        try (TestProxy otherProxy = new TestProxy(); ) {
-            assertThatThrownBy(() -> DriverManager.getConnection(
-                            "jdbc:mysql://127.0.0.1:" + leader.port() + "/?sslMode=DISABLED",
-                            PeerCredentials.USER,
-                            "another key"))
-                    .hasMessageContaining("Access denied");
-            assertThat(otherProxy.proxy.sessionCount()).isZero();
-        }
+        assertThatThrownBy(() -> DriverManager.getConnection(
+                        "jdbc:mysql://127.0.0.1:" + leader.port() + "/?sslMode=DISABLED",
+                        PeerCredentials.USER,
+                        "another key"))
+                .hasMessageContaining("Access denied");
+        assertThat(leader.proxy.metrics().count(ProxyCounter.DENIED_LOGINS)).isEqualTo(1);
+        TestProxy.eventually(() -> leader.proxy.sessionCount() == 0);
     }
 
     @Test
