@@ -30,7 +30,8 @@ public interface OperationService {
      * A request to the leader for a switchover.
      *
      * @param to the name or id of the new leader, or null for the best candidate
-     * @param force whether to abort client work if client activity never pauses
+     * @param force whether to abort running transactions if clients write continuously; if false, the leader keeps its
+     *     role in that case
      */
     record TransferRequest(@Nullable String to, boolean force) {}
 
