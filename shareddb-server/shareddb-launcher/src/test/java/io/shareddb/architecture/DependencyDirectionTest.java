@@ -71,14 +71,6 @@ class DependencyDirectionTest {
     }
 
     @Test
-    void theNodeReachesItsEngineOnlyThroughTheProvider() {
-        forbidDependencies("io.shareddb.node.engine..", MYSQL);
-        forbidDependencies("io.shareddb.node.config..", MYSQL);
-        forbidDependencies("io.shareddb.node.layout..", MYSQL);
-        forbidDependencies(LAUNCHER, MYSQL);
-    }
-
-    @Test
     void apiNodeAndLauncherUseNoMySqlPackage() {
         for (String module : List.of(API, NODE, LAUNCHER)) {
             forbidDependencies(module, PROTOCOL, MYSQL, MYSQL_PROXY, "com.mysql..");

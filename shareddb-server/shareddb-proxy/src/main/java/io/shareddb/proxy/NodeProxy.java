@@ -13,11 +13,6 @@ public interface NodeProxy extends AutoCloseable {
     /** Starts to observe the committed transactions. The node calls this method once, before it starts its log. */
     void observe(LogArchive archive);
 
-    /**
-     * Returns the last transaction that may have changed accounts or privileges; 0 if none has since this node started.
-     */
-    long accountsSeq();
-
     /** Returns the reason why clients cannot log in. It is empty if they can, or while that is unknown. */
     Optional<LoginProblem> loginProblem();
 

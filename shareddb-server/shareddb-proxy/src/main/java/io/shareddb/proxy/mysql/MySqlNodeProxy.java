@@ -70,11 +70,6 @@ final class MySqlNodeProxy implements NodeProxy {
     }
 
     @Override
-    public long accountsSeq() {
-        return cluster.accountsSeq();
-    }
-
-    @Override
     public Optional<LoginProblem> loginProblem() {
         return loginCheck.problem();
     }

@@ -140,11 +140,6 @@ public final class Capture implements AutoCloseable {
         return timings;
     }
 
-    /** Returns whether all captured transactions are committed. */
-    public boolean isIdle() {
-        return writer.isIdle();
-    }
-
     private void connectNow(EnginePosition from) {
         if (terminated) {
             return;

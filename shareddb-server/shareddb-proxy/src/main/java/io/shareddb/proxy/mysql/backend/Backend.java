@@ -168,11 +168,6 @@ public final class Backend extends ChannelInboundHandlerAdapter {
         return response != null;
     }
 
-    @Nullable
-    ResponseStream response() {
-        return response;
-    }
-
     public long variablesVersion() {
         return variablesVersion;
     }

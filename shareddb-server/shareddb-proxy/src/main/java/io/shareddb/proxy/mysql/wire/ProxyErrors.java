@@ -97,13 +97,6 @@ public final class ProxyErrors {
                         + " (CLIENT_TLS=require)");
     }
 
-    public static ErrPacket handshakeTimeout() {
-        return new ErrPacket(
-                1159,
-                "08S01",
-                "Got timeout reading communication packets: the login did not finish within HANDSHAKE_TIMEOUT");
-    }
-
     public static ErrPacket unknownCommand(int command) {
         return new ErrPacket(1047, "08S01", "Unknown command 0x" + Integer.toHexString(command));
     }
