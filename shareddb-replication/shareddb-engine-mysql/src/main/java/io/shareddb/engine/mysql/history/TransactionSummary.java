@@ -68,7 +68,7 @@ public final class TransactionSummary {
                     descriptions.add("UPDATE " + tableOf(event, tables));
                 case EventType.DELETE_ROWS, EventType.DELETE_ROWS_V1 ->
                     descriptions.add("DELETE " + tableOf(event, tables));
-                case EventType.QUERY -> addStatement(QueryEvent.read(event, Checksum.NONE), descriptions);
+                case EventType.QUERY -> addStatement(QueryEvent.read(event, Checksum.CRC32), descriptions);
                 default -> {}
             }
         }

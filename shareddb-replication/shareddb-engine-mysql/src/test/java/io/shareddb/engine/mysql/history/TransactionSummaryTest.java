@@ -34,9 +34,18 @@ class TransactionSummaryTest {
     @Test
     void statementIsNamedAfterManyLeadingComments() {
         Bytes sql = Bytes.utf8("/* a */ ".repeat(2_000) + "ALTER TABLE orders ADD note TEXT");
-        new QueryEvent(1, 0, "shop", sql).write(events, 1, Checksum.NONE);
+        new QueryEvent(1, 0, "shop", sql).write(events, 1, Checksum.CRC32);
         assertThat(TransactionSummary.contentOf(new FakeTransaction(events.nioBuffer())))
                 .isEqualTo("ALTER TABLE in shop");
+    }
+
+    @Test
+    void checksumIsNotPartOfTheStatement() {
+        for (int threadId = 1; threadId <= 20; threadId++) {
+            new QueryEvent(threadId, 0, "shop", Bytes.utf8("BEGIN")).write(events, 1, Checksum.CRC32);
+        }
+        assertThat(TransactionSummary.contentOf(new FakeTransaction(events.nioBuffer())))
+                .isEmpty();
     }
 
     private void addEvent(int type, long tableId, String names) {
