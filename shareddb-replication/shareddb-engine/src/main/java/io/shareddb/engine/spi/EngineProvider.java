@@ -1,7 +1,9 @@
 package io.shareddb.engine.spi;
 
+import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineFamily;
 import io.shareddb.engine.EngineProcess;
+import io.shareddb.engine.NoEngineException;
 import io.shareddb.engine.history.changes.ChangeDecoder;
 import io.shareddb.engine.sql.Undo;
 import java.io.IOException;

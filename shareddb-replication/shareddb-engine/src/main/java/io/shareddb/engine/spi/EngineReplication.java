@@ -2,6 +2,7 @@ package io.shareddb.engine.spi;
 
 import io.netty.channel.EventLoopGroup;
 import io.shareddb.engine.CommitTimings;
+import io.shareddb.engine.EngineException;
 import io.shareddb.engine.RelayAddress;
 import io.shareddb.engine.role.CaptureSessionFactory;
 import io.shareddb.log.NodeId;

@@ -2,7 +2,9 @@ package io.shareddb.engine.spi;
 
 import io.shareddb.engine.ContentDigest;
 import io.shareddb.engine.Credentials;
+import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineFamily;
+import io.shareddb.engine.EngineInUseException;
 import io.shareddb.engine.EngineProbeResult;
 import io.shareddb.engine.EngineProcess;
 import java.nio.file.Path;

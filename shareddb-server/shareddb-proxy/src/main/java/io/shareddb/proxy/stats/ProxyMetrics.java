@@ -1,11 +1,13 @@
 package io.shareddb.proxy.stats;
 
+import static java.util.Objects.requireNonNull;
+
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.stream.Stream;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
@@ -15,8 +17,7 @@ public final class ProxyMetrics {
 
     private final ConcurrentHistogram gateNanos = new ConcurrentHistogram(MAX_NANOS, 2);
     private final WriterCount writers = new WriterCount();
-    private final LongAdder[] counters =
-            Stream.generate(LongAdder::new).limit(ProxyCounter.values().length).toArray(LongAdder[]::new);
+    private final Map<ProxyCounter, LongAdder> counters = new EnumMap<>(ProxyCounter.class); // The keys never change.
     private final Map<String, LongAdder> pinCounts = new LinkedHashMap<>(); // The keys never change.
 
     public final LongAdder waitingForLeader = new LongAdder(); // A gauge of the waiting statements.
@@ -28,16 +29,19 @@ public final class ProxyMetrics {
      * @param pinReasons the names of all reasons for which a session can be pinned to the leader
      */
     public ProxyMetrics(List<String> pinReasons) {
+        for (ProxyCounter counter : ProxyCounter.values()) {
+            counters.put(counter, new LongAdder());
+        }
         pinReasons.forEach(reason -> pinCounts.put(reason, new LongAdder()));
     }
 
     public void increment(ProxyCounter counter) {
-        counters[counter.ordinal()].increment();
+        requireNonNull(counters.get(counter)).increment();
     }
 
     /** Returns the value of {@code counter} since the proxy started. */
     public long count(ProxyCounter counter) {
-        return counters[counter.ordinal()].sum();
+        return requireNonNull(counters.get(counter)).sum();
     }
 
     public void recordPin(String reason) {

@@ -99,6 +99,14 @@ public final class EventCursor {
         return true;
     }
 
+    /** Moves a new cursor past the GTID event to the second event, and returns false if there is none. */
+    public boolean moveToSecondEvent() {
+        if (!next()) {
+            return false;
+        }
+        return next();
+    }
+
     private boolean nextInBuffer() {
         if (chunk.remaining() < EventHeader.BYTES) {
             return false;

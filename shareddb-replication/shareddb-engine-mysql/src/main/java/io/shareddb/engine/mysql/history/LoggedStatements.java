@@ -64,8 +64,7 @@ public final class LoggedStatements implements CommitObserver {
                 return false;
             }
             EventCursor cursor = new EventCursor(events);
-            boolean hasSecondEvent = cursor.next() && cursor.next();
-            if (!hasSecondEvent || cursor.type() != EventType.QUERY) {
+            if (!cursor.moveToSecondEvent() || cursor.type() != EventType.QUERY) {
                 return false;
             }
             ByteBuf query = cursor.view();

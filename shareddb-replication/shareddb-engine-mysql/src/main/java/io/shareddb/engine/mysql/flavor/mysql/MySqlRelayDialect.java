@@ -58,8 +58,7 @@ final class MySqlRelayDialect implements RelayDialect {
     @Override
     public boolean isDdl(TransactionRecord transaction) {
         EventCursor events = new EventCursor(transaction);
-        boolean hasSecondEvent = events.next() && events.next();
-        if (!hasSecondEvent || events.type() != EventType.QUERY) {
+        if (!events.moveToSecondEvent() || events.type() != EventType.QUERY) {
             return false;
         }
         return events.isTooLargeToDecode()
