@@ -150,7 +150,7 @@ final class ModelProxy implements Clients {
     }
 
     private void resolve(Write write, TransactionId gtid, int remainingPolls) {
-        long epoch = decidingEpoch(); // Read the epoch first, so that "not committed" below is final.
+        long epoch = decidingEpoch(); // Read first, so that a late commit is not mistaken for a rollback.
         if (archive.isCommitted(gtid)) {
             acknowledge(write, gtid);
         } else if (epoch > write.epoch) {

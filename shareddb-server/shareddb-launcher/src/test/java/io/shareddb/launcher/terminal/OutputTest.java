@@ -18,8 +18,8 @@ class OutputTest {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
 
-    private Output output(OutputFormat format, String descriptors) {
-        return new Output(format, new Terminal(new PrintWriter(out), new PrintWriter(err), descriptors, true));
+    private Output output(OutputFormat format, String ttyDescriptors) {
+        return new Output(format, new Terminal(new PrintWriter(out), new PrintWriter(err), ttyDescriptors, true));
     }
 
     private static JsonNode json(String text) throws Exception {

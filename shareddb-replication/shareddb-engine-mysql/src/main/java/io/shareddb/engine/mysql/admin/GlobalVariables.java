@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Applies {@code SET GLOBAL} to the whole cluster. The leader's engine executes the statement with the client's
  * privileges. The operator then writes the changed values to a table, which is replicated and included in snapshots.
- * Every engine applies the values from that table while it follows and before it leads, and therefore after each start.
+ * Every engine applies the values from that table as a follower and before a promotion, so they also survive a restart.
  * Thread-safe.
  *
  * <p>Changes are detected by comparing values, so it does not matter whether a statement, a routine or an event made

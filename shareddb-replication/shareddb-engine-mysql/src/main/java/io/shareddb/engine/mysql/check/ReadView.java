@@ -43,7 +43,7 @@ final class ReadView implements ConsistentRead {
     private final EngineAccess access;
     private final TransactionArchive archive;
     private final RelayGate gate;
-    private final BulkConnection innodbConnection; // InnoDB tables only: savepoints require that.
+    private final BulkConnection innodbConnection; // Reads only InnoDB tables, which support savepoints.
     private final BulkConnection auxiliaryConnection;
     private final ObjectCatalog catalog;
     private @Nullable ActiveScan activeScan; // Guarded by this, so that a KILL never hits the next statement.
@@ -109,7 +109,7 @@ final class ReadView implements ConsistentRead {
                 TimeUnit.MILLISECONDS.sleep(1);
             } while (archive.committed().seq() < seq || !engine.awaitApplied(archive.positionAt(seq), POLL_INTERVAL));
             innodbConnection.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT");
-            advance(seq); // Proves that no later transaction has passed the gate.
+            advance(seq); // Fails if a later transaction has passed the gate.
         } finally {
             gate.open();
         }

@@ -8,7 +8,7 @@ import java.util.Optional;
  * Stateless.
  *
  * <p>The policy prevents accidents, not attacks: it does not see dynamic SQL such as {@code PREPARE … FROM @variable}.
- * {@link SessionDialect#protectedVariables} catches the most harmful of those cases.
+ * {@link SessionDialect#protectedVariables} lists the most harmful variables, which are checked separately.
  */
 public interface StatementPolicy {
     /**

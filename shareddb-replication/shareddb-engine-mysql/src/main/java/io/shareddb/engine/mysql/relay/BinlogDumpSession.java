@@ -130,7 +130,7 @@ final class BinlogDumpSession implements Runnable {
             if (!resolution.diverged() && !resolution.dropped()) {
                 return resolution;
             }
-            // Before the first epoch, the engine's data may still become the initial state.
+            // Before the first epoch, the engine's data may still seed the cluster, so the wait has no deadline.
             boolean hasEpoch = committed.epoch() != 0;
             if (!mayBeAhead || (hasEpoch && System.nanoTime() > deadline)) {
                 reject(resolution, committed);

@@ -27,7 +27,7 @@ abstract class BackendPath {
         this.events = events;
     }
 
-    /** Begins the next step that must precede {@code request}. Returns false immediately if there is none. */
+    /** Starts the next preparatory step for {@code request}. Returns false immediately if there is none. */
     abstract boolean beginStep(
             Execution execution, ClientCommand request, Backend backend, Execution.StepListener step);
 
@@ -74,7 +74,7 @@ abstract class BackendPath {
     private boolean translateStatementId(ClientCommand request, PreparedStatement prepared, Backend backend) {
         Backend.ServerStatement serverStatement = backend.serverStatement(prepared.id());
         if (serverStatement == null) {
-            return true; // The statement was never prepared on this backend, so it needs no reset.
+            return true; // The statement was never prepared on this backend, so there is no id to translate.
         }
         ByteBuf packet = request.packet();
         if (packet != null) {
