@@ -1,8 +1,7 @@
 package io.shareddb.api.admin.access;
 
-import io.shareddb.engine.admin.DatabaseAccounts;
-
 import io.shareddb.engine.admin.Caller;
+import io.shareddb.engine.admin.DatabaseAccounts;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;

@@ -1,13 +1,12 @@
 package io.shareddb.api.admin.query;
 
-import io.shareddb.engine.sql.ColumnFormat;
-
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.sql.ColumnFormat;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
