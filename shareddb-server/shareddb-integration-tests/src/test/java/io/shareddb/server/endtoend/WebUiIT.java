@@ -122,7 +122,8 @@ class WebUiIT {
     }
 
     @Test
-    void everyPageIsAccessibleInBothThemesAndFitsAPhone() throws IOException {
+    void everyPageIsAccessibleInBothThemesAndFitsAPhone() throws Exception {
+        execute("/* The statements page lists this comment with an empty digest. */");
         List<String> problems = new ArrayList<>();
         for (String view : Browser.VIEWS) {
             browser.open(pageUrl(0, view));

@@ -142,12 +142,12 @@ export function Value({ value, column = {} }) {
 /** A time in the reader's zone; the exact one is its tooltip. */
 export const Time = ({ at }) => html`<time datetime=${at} title=${dateTime(at)}>${shortTime(at)}</time>`;
 
-/** The first line of a statement; a click shows all of it, and `children`. */
+/** The first line of a statement; a click shows all of it, and `children`. A comment has an empty digest. */
 export function SqlText({ text, children }) {
   const [expanded, setExpanded] = useState(false);
   return html`
     <button type="button" class="sql-text" aria-expanded=${expanded} onClick=${() => setExpanded(!expanded)}>
-      ${shortened(text, expanded ? Infinity : SHOWN_CHARACTERS)}
+      ${text.trim() ? shortened(text, expanded ? Infinity : SHOWN_CHARACTERS) : '(empty statement)'}
     </button>
     ${expanded && children}
   `;
