@@ -10,7 +10,7 @@
         print(result.rate, (cpu_seconds(leader.pid) - before) / result.transactions)
 
 All servers listen on loopback, on consecutive ports from BENCH_PORT (default 23300), and accept root with PASSWORD.
-Needs Linux and the mariadb client; sysbench and HAProxy are needed only where they are used.
+Needs Linux and the mariadb client; sysbench, HAProxy and a C compiler are needed only where they are used.
 """
 import base64
 import contextlib
@@ -33,6 +33,7 @@ BENCH = pathlib.Path(__file__).resolve().parent
 CHECKOUT = BENCH.parent
 HOST = "127.0.0.1"
 PASSWORD = "bench"
+TABLE_ROWS = 20_000
 AUTHORIZATION = {"Authorization": "Basic " + base64.b64encode(f"root:{PASSWORD}".encode()).decode()}
 
 
@@ -113,6 +114,26 @@ class Testbed(contextlib.ExitStack):
             process.wait()
 
 
+class Network:
+    """Simulates latency between servers, with one relay process (delay.c) for each port that they connect to."""
+
+    def __init__(self, testbed):
+        self._testbed, self._program, self._relays = testbed, testbed.directory / "delay", []
+        run("cc", "-O2", "-pthread", "-o", self._program, BENCH / "delay.c")
+
+    def route(self, port):
+        """Returns a port that leads to the given one through a relay."""
+        relay_port = self._testbed.next_port()
+        self._relays.append(self._testbed.spawn(
+            "delay", [self._program, relay_port, port], stdin=subprocess.PIPE, bufsize=0))
+        self._testbed.wait_for("a relay", lambda: is_listening(relay_port), interval=0.01)
+        return relay_port
+
+    def set_round_trip(self, milliseconds):
+        for relay in self._relays:
+            relay.stdin.write(b"%d\n" % round(milliseconds * 1000))
+
+
 class Node:
     """An operator and its engine. Clients connect to `port`. Changes to `environment` apply at the next start."""
 
@@ -175,12 +196,18 @@ class Cluster:
     """A Shared DB cluster that runs from a checkout."""
 
     def __init__(self, testbed, name="cluster", checkout=CHECKOUT, size=3, engine_binary=None, environment=None,
-                 start=True):
-        """`environment` contains settings and other variables for all operators."""
+                 start=True, network=None):
+        """`environment` contains settings and other variables for all operators. With a `network`, the nodes reach
+        each other through its relays.
+        """
         self._testbed, checkout = testbed, pathlib.Path(checkout).resolve()
         run(checkout / "shareddb", "prepare")  # builds once, instead of in each node
         self.nodes = [Node(testbed, name, f"node{number + 1}", checkout) for number in range(size)]
-        common = {"CLUSTER_SIZE": size, "PEERS": ",".join(f"{HOST}:{node.cluster_port}" for node in self.nodes)}
+        for node in self.nodes if network else ():
+            node.environment |= {"ADVERTISE_CLIENT_PORT": network.route(node.port),
+                                 "ADVERTISE_CLUSTER_PORT": network.route(node.cluster_port)}
+        peers = (node.environment.get("ADVERTISE_CLUSTER_PORT", node.cluster_port) for node in self.nodes)
+        common = {"CLUSTER_SIZE": size, "PEERS": ",".join(f"{HOST}:{port}" for port in peers)}
         if engine_binary:
             common["ENGINE_BINARY"] = engine_binary
         for node in self.nodes:
@@ -202,6 +229,9 @@ class Cluster:
     def leader(self):
         return self._testbed.wait_for("a leader", lambda: self._nodes_in("LEADING"))[0]
 
+    def follower(self):
+        return self._testbed.wait_for("a follower", self.followers)[0]
+
     def followers(self):
         return self._nodes_in("FOLLOWING")
 
@@ -213,6 +243,7 @@ class Cluster:
 
     def processes(self):
         """Returns the pids of all operators and engines by a name that contains their current role."""
+        self.wait_until_ready()
         roles = {"leader": self.leader()} | {f"follower {n + 1}": node for n, node in enumerate(self.followers())}
         return {f"{role} {program}": pid for role, node in roles.items()
                 for program, pid in (("operator", node.pid), ("engine", node.engine_pid))}
@@ -310,13 +341,14 @@ class SemiSync:
     REPLICA = ["--rpl-semi-sync-slave-enabled=1", "--sync-binlog=0", "--innodb-flush-log-at-trx-commit=2",
                "--log-slave-updates", "--slave-parallel-threads=4", "--slave-parallel-mode=optimistic"]
 
-    def __init__(self, testbed, binary):
+    def __init__(self, testbed, binary, network=None):
         if "MariaDB" not in run(binary, "--version"):
             raise RuntimeError("the semi-synchronous setup needs MariaDB")
         self.source = Engine(testbed, binary, "source", self.SOURCE)
         self.replicas = [Engine(testbed, binary, f"replica{number}", self.REPLICA) for number in (1, 2)]
+        source_port = network.route(self.source.port) if network else self.source.port
         for replica in self.replicas:
-            sql(replica.port, f"CHANGE MASTER TO master_host='{HOST}', master_port={self.source.port},"
+            sql(replica.port, f"CHANGE MASTER TO master_host='{HOST}', master_port={source_port},"
                               f" master_user='root', master_password='{PASSWORD}', master_use_gtid=slave_pos,"
                               " master_ssl=0; START SLAVE")
         testbed.wait_for("the replicas", lambda: sql(
@@ -346,24 +378,25 @@ class Throughput(typing.NamedTuple):
     median_ms: float
 
 
-def _sysbench(port, workload, *arguments):
+def _sysbench(port, database, workload, *arguments, rows=TABLE_ROWS):
     """A workload is the name of a Lua script in this directory, or of one of sysbench's oltp_* scripts."""
     script = BENCH / f"{workload}.lua"
-    test = [script] if script.exists() else [f"oltp_{workload}", "--tables=4", "--table-size=20000"]
+    test = [script] if script.exists() else [f"oltp_{workload}", "--tables=4", f"--table-size={rows}"]
     return run("sysbench", *test, "--db-driver=mysql", f"--mysql-host={HOST}", f"--mysql-port={port}",
-               "--mysql-user=root", f"--mysql-password={PASSWORD}", "--mysql-db=sbtest", "--db-ps-mode=disable",
+               "--mysql-user=root", f"--mysql-password={PASSWORD}", f"--mysql-db={database}", "--db-ps-mode=disable",
                "--rand-type=uniform", *arguments)
 
 
-def load_tables(port):
-    """Creates and fills sysbench's tables."""
-    sql(port, "DROP DATABASE IF EXISTS sbtest; CREATE DATABASE sbtest")
-    _sysbench(port, "read_write", "prepare")
+def load_tables(port, database="sbtest", rows=TABLE_ROWS):
+    """Replaces the database by one with sysbench's four tables."""
+    sql(port, f"DROP DATABASE IF EXISTS {database}; CREATE DATABASE {database}")
+    _sysbench(port, database, "read_write", "prepare", rows=rows)
 
 
-def sysbench(port, workload, threads, seconds, *options):
+def sysbench(port, workload, threads, seconds, *options, database="sbtest"):
     """Runs a workload such as insert, write_only, read_write or point_select for a whole number of seconds."""
-    output = _sysbench(port, workload, f"--threads={threads}", f"--time={seconds}", "--percentile=50", *options, "run")
+    output = _sysbench(port, database, workload, f"--threads={threads}", f"--time={seconds}", "--percentile=50",
+                       *options, "run")
     figures = re.search(r"transactions: +(\d+) +\((\S+) per sec.*avg: +(\S+).*percentile: +(\S+)", output, re.DOTALL)
     return Throughput(int(figures[1]), *map(float, figures.groups()[1:]))
 
