@@ -52,7 +52,7 @@ public final class BackupFeature implements AutoCloseable {
         instances = new PointInTimeInstances(host, resolver);
         cache = new PointInTimeCache(instances);
         backups = new Backups(host, catalog, resolver, instances, monitor);
-        restores = new Restores(host, resolver, cache, backups, monitor);
+        restores = new Restores(host, resolver, instances, cache, backups, monitor);
         branches = new Branches(instances, directory.name());
         starter = new BackupStarter(backups, jobs, monitor, nodes, operations);
         BackupScheduler scheduler = new BackupScheduler(host, catalog, monitor, starter);

@@ -41,6 +41,11 @@ final class PointInTimeCache {
         this.instances = instances;
     }
 
+    /** Returns whether an instance for {@code point} exists or is being built. */
+    synchronized boolean contains(RestorePoint point) {
+        return entries.containsKey(point.label());
+    }
+
     /** Leases the instance for {@code point}. Blocks while this thread or another one builds the instance. */
     Lease lease(RestorePoint point, BackupJob job) throws IOException, InterruptedException {
         Entry entry = retain(point.label());

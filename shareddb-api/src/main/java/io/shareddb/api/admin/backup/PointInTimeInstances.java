@@ -45,7 +45,7 @@ final class PointInTimeInstances implements AutoCloseable {
     /** Builds a writable instance that the caller owns. Falls back to an older backup if a backup cannot be loaded. */
     PointInTimeInstance build(RestorePoint point, BackupJob job) throws IOException, InterruptedException {
         try {
-            return buildOnce(point, job);
+            return buildOnce(point, Optional.empty(), job);
         } catch (DumpException e) {
             RestorePoint olderPoint = resolver.withOlderBase(point).orElseThrow(() -> e);
             log.warn("skipping a backup that cannot be loaded for {}: {}", point.label(), e.getMessage());
@@ -53,7 +53,18 @@ final class PointInTimeInstances implements AutoCloseable {
         }
     }
 
-    private PointInTimeInstance buildOnce(RestorePoint point, BackupJob job) throws IOException, InterruptedException {
+    /**
+     * Builds an instance that serves only one restore of {@code selection}, which is faster than {@link #build}.
+     *
+     * @param point must be {@linkplain RestorePoint#isClusterBackup a cluster's backup}
+     */
+    PointInTimeInstance buildRestoreSource(RestorePoint point, List<String> selection, BackupJob job)
+            throws IOException, InterruptedException {
+        return buildOnce(point, Optional.of(selection), job);
+    }
+
+    private PointInTimeInstance buildOnce(RestorePoint point, Optional<List<String>> restoreSelection, BackupJob job)
+            throws IOException, InterruptedException {
         if (!point.canBeBuilt()) {
             throw RestorePointResolver.notCovered("no backup and transaction history cover " + point.label());
         }
@@ -64,7 +75,7 @@ final class PointInTimeInstances implements AutoCloseable {
                 throw new InterruptedIOException("this node is shutting down");
             }
             PointInTimeInstance instance = point.base().isPresent()
-                    ? load(point.base().get(), engine, job)
+                    ? load(point.base().get(), engine, restoreSelection, job)
                     : new PointInTimeInstance(engine, List.of(), Optional.empty(), () -> stop(engine));
             if (point.replay().isPresent()) {
                 ScratchInstance.HistoryRange replay = point.replay().get();
@@ -83,14 +94,22 @@ final class PointInTimeInstances implements AutoCloseable {
         }
     }
 
-    private PointInTimeInstance load(StoredBackup stored, ScratchInstance engine, BackupJob job) throws IOException {
+    private PointInTimeInstance load(
+            StoredBackup stored, ScratchInstance engine, Optional<List<String>> restoreSelection, BackupJob job)
+            throws IOException {
         Backup backup = stored.manifest();
         boolean createdByCluster = backup.kind() != Backup.Kind.uploaded;
         MessageDigest digest = Sha256.newDigest();
         InputStream file = stored.open(0, backup.bytes(), offset -> job.percent(100.0 * offset / backup.bytes()));
-        Optional<String> warning;
+        Optional<String> warning = Optional.empty();
+        List<TableChecksum> expected = backup.tables();
         try (InputStream dump = host.settings().codec().decode(new DigestInputStream(file, digest))) {
-            warning = engine.load(dump, createdByCluster, backup.database(), job.taskContext());
+            if (restoreSelection.isPresent()) {
+                expected = host.restoreEngine()
+                        .loadSource(engine, dump, expected, restoreSelection.get(), job.taskContext());
+            } else {
+                warning = engine.load(dump, createdByCluster, backup.database(), job.taskContext());
+            }
         } catch (DumpException e) {
             throw new DumpException((createdByCluster ? backup.file() : backup.name()) + ": " + e.getMessage(), e);
         }
@@ -100,7 +119,7 @@ final class PointInTimeInstances implements AutoCloseable {
         List<TableChecksum> tables = engine.checksums(job.taskContext());
         Map<List<String>, TableChecksum> loadedTables = tables.stream()
                 .collect(Collectors.toMap(table -> List.of(table.database(), table.name()), table -> table));
-        for (TableChecksum table : backup.tables()) {
+        for (TableChecksum table : expected) {
             TableChecksum loaded = loadedTables.get(List.of(table.database(), table.name()));
             if (createdByCluster && (loaded == null || !table.isConfirmedBy(loaded))) {
                 throw new DumpException(backup.file() + ": the rows of " + table.database() + "." + table.name()

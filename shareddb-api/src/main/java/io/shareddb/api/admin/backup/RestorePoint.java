@@ -29,6 +29,11 @@ public record RestorePoint(Optional<StoredBackup> base, Optional<HistoryRange> r
         return replay.isPresent() || base.isEmpty();
     }
 
+    /** Returns whether this state is exactly that of a backup that a cluster has written. */
+    boolean isClusterBackup() {
+        return base.isPresent() && replay.isEmpty() && coversAllDatabases();
+    }
+
     boolean canBeBuilt() {
         return replay.isPresent() || base.isPresent();
     }

@@ -1,6 +1,7 @@
 package io.shareddb.api.admin.backup;
 
 import io.shareddb.api.admin.Preview;
+import io.shareddb.api.admin.backup.PointInTimeInstances.PointInTimeInstance;
 import io.shareddb.api.admin.backup.store.Backup;
 import io.shareddb.api.admin.monitor.ClusterMonitor;
 import io.shareddb.engine.admin.ProblemException;
@@ -34,6 +35,7 @@ public final class Restores {
 
     private final BackupHost host;
     private final RestorePointResolver resolver;
+    private final PointInTimeInstances instances;
     private final PointInTimeCache cache;
     private final Backups backups;
     private final ClusterMonitor monitor;
@@ -71,11 +73,13 @@ public final class Restores {
     Restores(
             BackupHost host,
             RestorePointResolver resolver,
+            PointInTimeInstances instances,
             PointInTimeCache cache,
             Backups backups,
             ClusterMonitor monitor) {
         this.host = host;
         this.resolver = resolver;
+        this.instances = instances;
         this.cache = cache;
         this.backups = backups;
         this.monitor = monitor;
@@ -100,15 +104,23 @@ public final class Restores {
                 return recordCompletion(point, rolledBack.get(), requestedBy);
             }
             recover(); // The attempted rollback may have made changes that must be undone.
-            RestoreResult result;
-            try (PointInTimeCache.Lease source = cache.lease(point, job)) { // Builds the earlier state.
-                RestoreEngine.Plan plan = planRestore(point, source, selection, job);
-                result = plan.apply(job::beginUncancellable);
-            }
-            return recordCompletion(point, result, requestedBy);
+            return recordCompletion(point, restoreFromScratchEngine(point, selection, job), requestedBy);
         } finally {
             restoreLock.unlock();
             cache.evictIdle(0);
+        }
+    }
+
+    private RestoreResult restoreFromScratchEngine(RestorePoint point, List<String> selection, BackupJob job)
+            throws IOException, InterruptedException {
+        if (point.isClusterBackup() && !cache.contains(point)) {
+            cache.evictIdle(0); // Frees disk space, as a lease does.
+            try (PointInTimeInstance source = instances.buildRestoreSource(point, selection, job)) {
+                return planRestore(point, source, selection, job).apply(job::beginUncancellable);
+            }
+        }
+        try (PointInTimeCache.Lease source = cache.lease(point, job)) {
+            return planRestore(point, source.instance(), selection, job).apply(job::beginUncancellable);
         }
     }
 
@@ -124,9 +136,9 @@ public final class Restores {
     }
 
     private RestoreEngine.Plan planRestore(
-            RestorePoint point, PointInTimeCache.Lease source, List<String> selection, BackupJob job) {
+            RestorePoint point, PointInTimeInstance source, List<String> selection, BackupJob job) {
         return host.restoreEngine()
-                .planRestore(source.instance().engine(), selection, point.coversAllDatabases(), job.taskContext());
+                .planRestore(source.engine(), selection, point.coversAllDatabases(), job.taskContext());
     }
 
     /** Records a completed restore as a cluster event, and returns its summary. */
@@ -162,7 +174,8 @@ public final class Restores {
             long builtNanos = System.nanoTime();
             Preview.Builder checks = new Preview.Builder();
             lease.instance().warning().ifPresent(checks::warn);
-            return savePreview(point, planRestore(point, lease, selection, job).preview(), checks, builtNanos);
+            return savePreview(
+                    point, planRestore(point, lease.instance(), selection, job).preview(), checks, builtNanos);
         }
     }
 

@@ -4,6 +4,7 @@ import io.shareddb.engine.Credentials;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.log.archive.TransactionArchive;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +53,25 @@ public interface RestoreEngine {
          * @throws RestoreException if the restore failed; its outcome describes the state of the data
          */
         RestoreResult apply(TaskContext.Listener beforeCommit) throws IOException;
+    }
+
+    /**
+     * Loads a backup that {@link BackupEngine#dump} wrote into the empty instance {@code source}, and reads {@code
+     * dump} to its end. The instance is then fit only for one {@link #planRestore} with the same {@code only}, because
+     * it may lack the rows that the restore need not compare. The restore verifies those rows if it writes them.
+     *
+     * @param manifest the checksums that were computed with the dump
+     * @return the entries of {@code manifest} that the caller must verify with {@link ScratchInstance#checksums}
+     */
+    default List<TableChecksum> loadSource(
+            ScratchInstance source,
+            InputStream dump,
+            List<TableChecksum> manifest,
+            List<String> only,
+            TaskContext taskContext)
+            throws IOException {
+        var unused = source.load(dump, true, "", taskContext);
+        return manifest;
     }
 
     /**

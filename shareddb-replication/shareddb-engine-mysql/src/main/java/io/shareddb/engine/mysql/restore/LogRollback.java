@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
@@ -49,7 +50,7 @@ final class LogRollback implements RestoreEngine.Plan {
         this.taskContext = taskContext;
         this.readSeq = seq;
         Schema schema = Schema.read(target.engine().administration(), scope::includesDatabase);
-        this.diff = new RestoreDiff(schema, schema, scope);
+        this.diff = new RestoreDiff(schema, schema, scope, table -> Optional.empty());
     }
 
     @Override

@@ -3,12 +3,19 @@ package io.shareddb.engine.mysql.restore;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.backup.RestoreEngine;
 import io.shareddb.engine.backup.ScratchInstance;
+import io.shareddb.engine.backup.TableChecksum;
 import io.shareddb.engine.backup.TaskContext;
+import io.shareddb.engine.mysql.dump.Schema;
+import io.shareddb.engine.mysql.dump.SchemaObject;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
+import io.shareddb.engine.mysql.scratch.DumpLoader;
 import io.shareddb.engine.mysql.scratch.MySqlScratchInstance;
+import io.shareddb.engine.mysql.scratch.ScratchEngine;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Restores earlier states of MariaDB and MySQL. Thread-safe; methods block. */
 public record MySqlRestoreEngine(Cluster cluster) implements RestoreEngine {
@@ -20,6 +27,26 @@ public record MySqlRestoreEngine(Cluster cluster) implements RestoreEngine {
         } catch (EngineException e) {
             return true; // The promotion continues. Recovery retries and reports the error.
         }
+    }
+
+    /** Withholds the rows of the tables that the restore either ignores or replaces as a whole. */
+    @Override
+    public List<TableChecksum> loadSource(
+            ScratchInstance source,
+            InputStream dump,
+            List<TableChecksum> manifest,
+            List<String> only,
+            TaskContext taskContext)
+            throws IOException {
+        ScratchEngine engine = ((MySqlScratchInstance) source).engine();
+        RestoreScope scope = new RestoreScope(only, true);
+        Schema live = Schema.read(target().engine().administration(), scope::includesDatabase);
+        Predicate<SchemaObject> withhold = table -> !scope.includes(table)
+                || live.find(table).filter(table::hasSameDdl).isEmpty();
+        var unused = DumpLoader.withholding(engine, manifest, withhold).load(dump, "", taskContext);
+        return manifest.stream()
+                .filter(table -> !engine.withheldRows().contains(table))
+                .toList();
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.shareddb.engine.mysql.dump.SchemaObject;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.scratch.DumpLoader;
 import io.shareddb.engine.mysql.scratch.ScratchEngine;
+import io.shareddb.engine.mysql.scratch.WithheldRows;
 import java.io.IOException;
 import java.util.List;
 
@@ -23,6 +24,7 @@ import java.util.List;
 final class Restore implements RestoreEngine.Plan {
     private final RestoreTarget target;
     private final EngineAccess source;
+    private final WithheldRows withheld;
     private final RestoreScope scope;
     private final TaskContext taskContext;
     private final Schema sourceSchema;
@@ -31,6 +33,7 @@ final class Restore implements RestoreEngine.Plan {
     Restore(RestoreTarget target, ScratchEngine source, RestoreScope scope, TaskContext taskContext) {
         this.target = target;
         this.source = source.access();
+        this.withheld = source.withheldRows();
         this.scope = scope;
         this.accounts = Account.listAll(target.engine().administration());
         this.taskContext = taskContext;
@@ -70,7 +73,8 @@ final class Restore implements RestoreEngine.Plan {
             RestoreDiff initialPlan, RestoreTransaction transaction, BulkConnection sourceRows, RowPatch patch)
             throws IOException {
         try (BulkConnection stagingSession = target.openStagingSession()) {
-            Staging staging = new Staging(stagingSession, sourceRows, transaction.beginJournal(), taskContext);
+            Staging staging =
+                    new Staging(stagingSession, sourceRows, withheld, transaction.beginJournal(), taskContext);
             staging.stage(initialPlan); // the longest phase, so it runs while clients can still write
             transaction.closeFence();
             RestoreDiff diff = compareSchemas();
@@ -85,7 +89,10 @@ final class Restore implements RestoreEngine.Plan {
 
     private RestoreDiff compareSchemas() {
         return new RestoreDiff(
-                Schema.read(target.engine().administration(), scope::includesDatabase), sourceSchema, scope);
+                Schema.read(target.engine().administration(), scope::includesDatabase),
+                sourceSchema,
+                scope,
+                withheld::find);
     }
 
     private RestoreDiff validate(RestoreDiff diff) {

@@ -1,6 +1,7 @@
 package io.shareddb.engine.mysql.restore;
 
 import io.shareddb.engine.backup.TableChange;
+import io.shareddb.engine.backup.TableChecksum;
 import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.copy.TableCopy;
@@ -15,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -29,6 +31,7 @@ final class RestoreDiff {
     private final Schema live;
     private final Schema source;
     private final RestoreScope scope;
+    private final Function<SchemaObject, Optional<TableChecksum>> withheld;
 
     // These sets hold object ids. A replaced object is in both.
     private final Set<String> dropped = new HashSet<>();
@@ -36,14 +39,23 @@ final class RestoreDiff {
 
     private final List<TableChange> tables = new ArrayList<>();
 
-    RestoreDiff(Schema live, Schema source, RestoreScope scope) {
+    /**
+     * Compares two schemas.
+     *
+     * @param withheld finds the tables whose rows the source's engine lacks. They cannot be compared, so they are
+     *     replaced even if a client has created an identical table in the meantime.
+     */
+    RestoreDiff(
+            Schema live, Schema source, RestoreScope scope, Function<SchemaObject, Optional<TableChecksum>> withheld) {
+        this.withheld = withheld;
         this.live = live;
         this.source = source;
         this.scope = scope;
         for (SchemaObject object : source.objects()) {
             Optional<SchemaObject> existing = live.find(object);
             boolean kept = object.isInvalidView()
-                    || existing.filter(object::hasSameDdl).isPresent()
+                    || (existing.filter(object::hasSameDdl).isPresent()
+                            && withheld.apply(object).isEmpty())
                     || (object.kind() == Kind.DATABASE && existing.isPresent() && !scope.exact());
             if (scope.includes(object) && !kept) {
                 replace(object);
@@ -147,7 +159,7 @@ final class RestoreDiff {
             TableCopy copy = source.tableCopy(table);
             Optional<PrimaryKey> key = PrimaryKey.of(table, copy);
             if (live.find(table).isEmpty()) {
-                tables.add(wholeTableChange(table, "create", countRows(sourceRows, table), 0));
+                tables.add(wholeTableChange(table, "create", countSourceRows(sourceRows, table), 0));
             } else if (!created.contains(table.id()) && key.isPresent()) {
                 TableChange change = patch.add(key.get(), liveRows, sourceRows);
                 if (change.rows() > 0) {
@@ -157,7 +169,8 @@ final class RestoreDiff {
             } else if (created.contains(table.id())
                     || !RowScan.checksum(liveRows, copy, taskContext)
                             .matches(RowScan.checksum(sourceRows, copy, taskContext))) {
-                tables.add(wholeTableChange(table, "reload", countRows(sourceRows, table), countRows(liveRows, table)));
+                tables.add(wholeTableChange(
+                        table, "reload", countSourceRows(sourceRows, table), countRows(liveRows, table)));
                 replace(table);
                 replaceTriggers(table);
             }
@@ -167,6 +180,11 @@ final class RestoreDiff {
                 tables.add(wholeTableChange(table, "drop", 0, countRows(liveRows, table)));
             }
         }
+    }
+
+    private long countSourceRows(BulkConnection sourceRows, SchemaObject table) throws IOException {
+        Optional<TableChecksum> manifest = withheld.apply(table);
+        return manifest.isPresent() ? manifest.get().rows() : countRows(sourceRows, table);
     }
 
     private static long countRows(BulkConnection engine, SchemaObject table) throws IOException {

@@ -1,20 +1,24 @@
 package io.shareddb.engine.mysql.restore;
 
+import io.shareddb.engine.EngineException;
 import io.shareddb.engine.backup.TableChecksum;
 import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.copy.TableCopy;
 import io.shareddb.engine.mysql.dump.Row;
+import io.shareddb.engine.mysql.dump.RowScan;
 import io.shareddb.engine.mysql.dump.SchemaObject;
 import io.shareddb.engine.mysql.dump.SchemaObject.Kind;
 import io.shareddb.engine.mysql.dump.StatementBatch;
+import io.shareddb.engine.mysql.scratch.WithheldRows;
 import io.shareddb.engine.mysql.sql.Quoting;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -30,6 +34,7 @@ final class Staging {
 
     private final BulkConnection session;
     private final BulkConnection source;
+    private final WithheldRows withheld;
     private final RestoreJournal journal;
     private final TaskContext taskContext;
     private final Map<String, String> stagingDatabases = new LinkedHashMap<>();
@@ -40,9 +45,15 @@ final class Staging {
      *
      * @param session a cluster session in autocommit mode; must not be the session that locks the tables
      */
-    Staging(BulkConnection session, BulkConnection source, RestoreJournal journal, TaskContext taskContext) {
+    Staging(
+            BulkConnection session,
+            BulkConnection source,
+            WithheldRows withheld,
+            RestoreJournal journal,
+            TaskContext taskContext) {
         this.session = session;
         this.source = source;
+        this.withheld = withheld;
         this.journal = journal;
         this.taskContext = taskContext;
     }
@@ -85,19 +96,34 @@ final class Staging {
         }
         new RestoreStep(database, table.settings(), table.definition().sqlWithoutForeignKeys()).execute(session);
         session.execute(Row.SETTINGS);
-        TableName copy = new TableName(
+        TableName name = new TableName(
                 database, table.name(), rows.table().type(), rows.table().engine());
+        TableCopy copy = new TableCopy(name, rows.size(), rows.columns(), rows.querySuffix());
+        Optional<TableChecksum> manifest = withheld.find(table);
+        if (manifest.isPresent()) {
+            // The statements fill the copy, because the staging database is the default database.
+            withheld.replay(
+                    table, (sql, length) -> session.execute(sql, length, "rows of " + table.label()), taskContext);
+            verifyDigest(table, copy, manifest.get());
+            return;
+        }
         TableChecksum sourceChecksum = StatementBatch.copy(
                 source,
                 rows,
-                copy.quoted(),
+                name.quoted(),
                 taskContext,
                 statement -> session.execute(statement.read(0), statement.size(), "rows of " + table.label()));
-        RowPatch.verify(
-                session,
-                new TableCopy(copy, rows.size(), rows.columns(), rows.querySuffix()),
-                sourceChecksum,
-                taskContext);
+        RowPatch.verify(session, copy, sourceChecksum, taskContext);
+    }
+
+    /** Compares a copy with the digest that the engine computed of the original table during the backup. */
+    private void verifyDigest(SchemaObject table, TableCopy copy, TableChecksum manifest) throws IOException {
+        taskContext.report("verifying " + table.database() + "." + table.name());
+        TableChecksum.EngineDigest actual = RowScan.engineDigest(session, copy);
+        if (!actual.equals(manifest.engine())) {
+            throw new EngineException("the restored rows of the " + table.label() + " differ from the manifest: "
+                    + actual + " (expected: " + manifest.engine() + ")");
+        }
     }
 
     RestoreStep renameStep(SchemaObject table) {

@@ -3,11 +3,14 @@ package io.shareddb.engine.mysql.scratch;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.backup.DumpException;
+import io.shareddb.engine.backup.TableChecksum;
 import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.dump.Account;
+import io.shareddb.engine.mysql.dump.Schema;
+import io.shareddb.engine.mysql.dump.SchemaObject;
 import io.shareddb.engine.mysql.dump.Spool;
 import io.shareddb.engine.mysql.dump.SqlScript;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
@@ -27,7 +30,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Loads a dump into a scratch engine. Not thread-safe; each instance loads one dump. */
 public final class DumpLoader {
@@ -42,27 +48,60 @@ public final class DumpLoader {
     private final ScratchEngine engine;
     private final boolean trusted;
     private final Optional<ClusterContext> cluster;
+    private final Diverter diverter;
     private final Map<TableName, String> placeholders = new LinkedHashMap<>();
     private final List<Long> skippedLines = new ArrayList<>();
     private long skippedCount;
     private boolean inSystemDatabase;
 
-    private DumpLoader(ScratchEngine engine, Optional<ClusterContext> cluster) {
+    /** Takes over statements of a dump, which the loader then does not execute. */
+    interface Diverter {
+        Diverter NONE = statement -> false;
+
+        /** Receives every statement in order, and returns whether it has taken the statement over. */
+        boolean divert(Spool statement) throws IOException;
+    }
+
+    private DumpLoader(ScratchEngine engine, Optional<ClusterContext> cluster, Diverter diverter) {
         this.engine = engine;
+        this.diverter = diverter;
         this.cluster = cluster;
         this.trusted = cluster.isEmpty();
     }
 
     /** Returns a loader for a dump that this cluster has written. The dump runs with all privileges. */
     public static DumpLoader ofOwnDump(ScratchEngine engine) {
-        return new DumpLoader(engine, Optional.empty());
+        return new DumpLoader(engine, Optional.empty(), Diverter.NONE);
+    }
+
+    /**
+     * Returns a loader like {@link #ofOwnDump} that leaves some tables empty, and stores their rows in
+     * {@link ScratchEngine#withheldRows}.
+     *
+     * @param manifest the checksums of the dump's tables; a table without an engine digest is always loaded
+     * @param withhold selects the tables to leave empty
+     */
+    public static DumpLoader withholding(
+            ScratchEngine engine, List<TableChecksum> manifest, Predicate<SchemaObject> withhold) {
+        return new DumpLoader(
+                engine, Optional.empty(), new RowDiverter(engine.withheldRows(), () -> {
+                    Set<String> names = Schema.read(engine.access().administration(), database -> true)
+                            .objects(SchemaObject.Kind.TABLE)
+                            .stream()
+                            .filter(withhold)
+                            .map(SchemaObject::quoted)
+                            .collect(Collectors.toSet());
+                    return manifest.stream()
+                            .filter(table -> table.engine() != null && names.contains(WithheldRows.quotedName(table)))
+                            .toList();
+                }));
     }
 
     /**
      * Returns a loader for an untrusted file. The file is interpreted as if a client of {@code cluster} had sent it.
      */
     static DumpLoader ofUpload(ScratchEngine engine, ClusterContext cluster) {
-        return new DumpLoader(engine, Optional.of(cluster));
+        return new DumpLoader(engine, Optional.of(cluster), Diverter.NONE);
     }
 
     /** Returns the definer of objects that a dump creates without a {@code DEFINER} clause. */
@@ -88,6 +127,9 @@ public final class DumpLoader {
             }
             while (script.next(statement)) {
                 taskContext.report("loading the dump into a scratch engine");
+                if (diverter.divert(statement)) {
+                    continue;
+                }
                 try {
                     if (screenStatement(connection, statement, script.line())) {
                         execute(connection, statement, database)

@@ -59,11 +59,13 @@ public final class ScratchEngine implements AutoCloseable {
 
     private final Path directory;
     private final ManagedEngine engine;
+    private final WithheldRows withheldRows;
     private final Set<Account> definers = ConcurrentHashMap.newKeySet();
 
     private ScratchEngine(Path directory, ManagedEngine engine) {
         this.directory = directory;
         this.engine = engine;
+        this.withheldRows = new WithheldRows(directory);
     }
 
     /**
@@ -117,6 +119,11 @@ public final class ScratchEngine implements AutoCloseable {
 
     public EngineAccess access() {
         return engine.access();
+    }
+
+    /** Returns the rows that {@link DumpLoader#withholding} has not loaded. Only the loading thread may use them. */
+    public WithheldRows withheldRows() {
+        return withheldRows;
     }
 
     boolean isAlive() {
@@ -187,7 +194,7 @@ public final class ScratchEngine implements AutoCloseable {
     public synchronized void close() {
         // An interrupt would let the files be deleted before the process has exited.
         boolean interrupted = Thread.interrupted();
-        try {
+        try (withheldRows) {
             engine.close();
             Folders.delete(directory);
         } catch (IOException | EngineException e) {
