@@ -14,6 +14,9 @@ import java.util.concurrent.CompletionStage;
  * transport and disk from the caller, so that an entire cluster can run on virtual time in one thread.
  */
 public interface ReplicatedLog extends AutoCloseable {
+    /** The time for which one call of {@link #expedite} is effective. */
+    Duration EXPEDITE_PERIOD = Duration.ofSeconds(1);
+
     /**
      * Recovers the log from disk and starts to participate in the cluster. Blocks during recovery. Must be called only
      * once.
@@ -41,6 +44,13 @@ public interface ReplicatedLog extends AutoCloseable {
      * @return the index that must be applied before reading; fails with {@link AppendException} without a quorum
      */
     CompletionStage<Long> readBarrier();
+
+    /**
+     * Asks for new commits to reach this node without delay during the next {@link #EXPEDITE_PERIOD}. Under load, a
+     * follower otherwise learns of them in batches, up to 10 ms late. This is only a hint, which may be lost. Does not
+     * block.
+     */
+    default void expedite() {}
 
     LogState state();
 

@@ -48,6 +48,7 @@ final class AppendResponseFilter {
             return;
         }
         raftHandler.accept(response);
+        node.tryRunQueries(); // MicroRaft omits this if the response advances the match index but not the commit index.
         FollowerState follower = senderState(response);
         if (follower != null
                 && !follower.isRequestBackoffSet()

@@ -24,6 +24,9 @@ sealed interface InboundMessage {
      */
     record Behind(int term, long committedIndex, long querySequenceNumber) implements InboundMessage {}
 
+    /** A follower's request to receive entries and commit indexes without delay, because a read waits for them. */
+    record Expedite() implements InboundMessage {}
+
     /** A request for committed entries from segment files. */
     record FetchRequest(long requestId, long fromIndex, long toIndex) implements InboundMessage {}
 

@@ -44,6 +44,9 @@ import java.util.List;
  * query, flow: MicroRaft's query and flow control sequence numbers
  * A question mark denotes a request.
  * </pre>
+ *
+ * <p>A success message with last index 0 and flow 2^63 - 1 is an {@link InboundMessage.Expedite}. It has this form
+ * because earlier versions close the connection on an unknown type, whereas they ignore an outdated success.
  */
 final class MessageCodec {
     /** The size after which no more entries are added to a message. The first entry is always included. */
@@ -67,6 +70,9 @@ final class MessageCodec {
     private static final int BEHIND = 9;
     private static final int FETCH_REQUEST = 10;
     private static final int FETCH_RESPONSE = 11;
+
+    private static final int ENTRY_HEADER_BYTES = 9;
+    private static final long EXPEDITE_FLOW = Long.MAX_VALUE;
 
     private final RaftModels models = new RaftModels();
 
@@ -114,6 +120,10 @@ final class MessageCodec {
         }
     }
 
+    void writeExpedite(ByteBuf out, int term) {
+        out.writeByte(APPEND_SUCCESS).writeInt(term).writeLong(0).writeLong(0).writeLong(EXPEDITE_FLOW);
+    }
+
     void writeFetchRequest(ByteBuf out, InboundMessage.FetchRequest fetch) {
         out.writeByte(FETCH_REQUEST)
                 .writeLong(fetch.requestId())
@@ -147,6 +157,14 @@ final class MessageCodec {
         out.setInt(countOffset, count);
     }
 
+    /** Returns the size of an entry in a message, without reading its payload. */
+    static int encodedBytes(LogEntry entry) {
+        return ENTRY_HEADER_BYTES
+                + (entry.getOperation() instanceof EntryData data
+                        ? data.length()
+                        : RaftEntry.bytes(entry).remaining());
+    }
+
     private static void writeEntry(ByteBuf out, int term, int kind, ByteBuffer payload) {
         out.writeInt(term).writeByte(kind).writeInt(payload.remaining()).writeBytes(payload.duplicate());
     }
@@ -171,15 +189,7 @@ final class MessageCodec {
     private InboundMessage read(int type, Endpoint sender, ByteBuf in) {
         return switch (type) {
             case APPEND -> readAppend(sender, in);
-            case APPEND_SUCCESS ->
-                new InboundMessage.Plain(models.createAppendEntriesSuccessResponseBuilder()
-                        .setGroupId(GROUP)
-                        .setSender(sender)
-                        .setTerm(readTerm(in))
-                        .setLastLogIndex(readNonNegativeLong(in))
-                        .setQuerySequenceNumber(readNonNegativeLong(in))
-                        .setFlowControlSequenceNumber(readNonNegativeLong(in))
-                        .build());
+            case APPEND_SUCCESS -> readSuccess(sender, in);
             case APPEND_MISMATCH ->
                 new InboundMessage.Mismatch(
                         models.createAppendEntriesFailureResponseBuilder()
@@ -237,6 +247,20 @@ final class MessageCodec {
             case FETCH_RESPONSE -> readFetchResponse(in);
             default -> throw new IllegalArgumentException("message type " + type + " (expected: 1 to 11)");
         };
+    }
+
+    private InboundMessage readSuccess(Endpoint sender, ByteBuf in) {
+        AppendEntriesSuccessResponse success = models.createAppendEntriesSuccessResponseBuilder()
+                .setGroupId(GROUP)
+                .setSender(sender)
+                .setTerm(readTerm(in))
+                .setLastLogIndex(readNonNegativeLong(in))
+                .setQuerySequenceNumber(readNonNegativeLong(in))
+                .setFlowControlSequenceNumber(readNonNegativeLong(in))
+                .build();
+        return success.getFlowControlSequenceNumber() == EXPEDITE_FLOW
+                ? new InboundMessage.Expedite()
+                : new InboundMessage.Plain(success);
     }
 
     private InboundMessage readAppend(Endpoint sender, ByteBuf in) {
@@ -331,7 +355,7 @@ final class MessageCodec {
         if (count < 0 || count > MAX_ENTRIES) {
             throw new IllegalArgumentException(count + " entries (expected: 0 to " + MAX_ENTRIES + ")");
         }
-        List<RaftEntry> entries = new ArrayList<>(Math.min(count, in.readableBytes() / 9 + 1));
+        List<RaftEntry> entries = new ArrayList<>(Math.min(count, in.readableBytes() / ENTRY_HEADER_BYTES + 1));
         for (int i = 0; i < count; i++) {
             int term = readTerm(in);
             int kind = in.readUnsignedByte();

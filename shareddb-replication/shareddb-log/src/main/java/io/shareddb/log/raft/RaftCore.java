@@ -89,6 +89,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
     private final RaftThread raftThread;
     private final ScaledClock clock;
     private final Outbox outbox;
+    private final Replicator replicator;
     private final ReadBarriers barriers;
     private final FetchServer fetchServer;
     private final RaftNodeImpl node;
@@ -149,7 +150,8 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
                 .setRandom(new Elections.Jitter(dependencies.random()))
                 .setClock(clock)
                 .build();
-        outbox.setNode(node);
+        this.replicator = new Replicator(node, codec, transport.thread(), settings.heartbeat(), this::afterTask);
+        outbox.setReplicator(replicator);
         this.responseFilter = new AppendResponseFilter(node, codec, this::handle);
         this.requestFilter = new AppendRequestFilter(node, codec, outbox, this::handle, this::isStopped, this::fail);
         this.memberChanges = new MemberChanges(node);
@@ -203,6 +205,9 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
             onRaftMessage(plain.message());
         } else if (inbound instanceof InboundMessage.Mismatch mismatch) {
             responseFilter.onMismatch(mismatch.message(), mismatch.lastIndex());
+            replicator.onMismatch(mismatch.message());
+        } else if (inbound instanceof InboundMessage.Expedite) {
+            replicator.onExpedite(new Endpoint(from));
         } else if (inbound instanceof InboundMessage.Behind behind) {
             onBehind(from, behind);
         } else if (inbound instanceof InboundMessage.FetchRequest fetch) {
@@ -232,6 +237,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         if (message instanceof AppendEntriesRequest request) {
             requestFilter.append(request);
         } else if (message instanceof AppendEntriesSuccessResponse response) {
+            replicator.onSuccess(response);
             responseFilter.onSuccess(response);
         } else if (message instanceof VoteRequest request) {
             // A node that knows no leader need not wait for a leader timeout before it votes.
@@ -347,6 +353,17 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         } else {
             barriers.add(barrier);
             outbox.flush();
+        }
+    }
+
+    /** Asks the leader to send entries and commit indexes to this node without delay. */
+    void expedite() {
+        RaftEndpoint leader = node.state().leader();
+        if (!stopped && leader != null && node.state().leaderState() == null) {
+            ByteBuf frame = transport.allocateFrame(32);
+            codec.writeExpedite(frame, term());
+            transport.send(Endpoint.id(leader), frame);
+            transport.flush();
         }
     }
 
@@ -613,6 +630,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         stopped = true;
         raftThread.stop();
         outbox.stop();
+        replicator.stop();
         ready = false;
         publishedState.updateRole(publishedTerm, null, false);
         for (PendingAppend append : pending) {

@@ -303,6 +303,14 @@ public final class RaftReplicatedLog implements ReplicatedLog {
     }
 
     @Override
+    public void expedite() {
+        RaftCore running = core;
+        if (running != null && !closed.get()) {
+            transport.thread().execute(running::expedite);
+        }
+    }
+
+    @Override
     public void compact(long index) {
         RaftCore running = core;
         if (running != null && !closed.get()) {

@@ -58,9 +58,13 @@ final class ScriptedNode {
 
     /** Starts the log with the given initial voters. If they do not include {@code n1}, that node is a learner. */
     ScriptedNode(NodeId... voters) {
+        this(SNAPSHOT_EVERY, voters);
+    }
+
+    ScriptedNode(int snapshotEvery, NodeId... voters) {
         settings = LogSettings.of("scripted", N1, List.of(voters))
                 .withSegmentBytes(1 << 16)
-                .withSnapshotEvery(SNAPSHOT_EVERY);
+                .withSnapshotEvery(snapshotEvery);
         transport = new Transport();
         log = start(transport);
     }
@@ -208,6 +212,10 @@ final class ScriptedNode {
     /** Delivers a leadership transfer request from a leader whose log is empty. */
     void receiveTakeOver(NodeId leader, int term) {
         receive(leader, frame -> frame.writeByte(8).writeInt(term).writeInt(0).writeLong(0));
+    }
+
+    void receiveExpedite(NodeId follower, int term) {
+        receive(follower, frame -> codec.writeExpedite(frame, term));
     }
 
     void receiveBehind(NodeId leader, int term, long committedIndex) {

@@ -37,7 +37,7 @@ public record CaptureConfig(
     static final int MAX_MISSED_HEARTBEATS = 5;
 
     /**
-     * Returns the default configuration: one heartbeat per second, two batches in flight, and the log's default queue
+     * Returns the default configuration: one heartbeat per second, four batches in flight, and the log's default queue
      * size.
      */
     public static CaptureConfig of(MySqlFlavor flavor, EngineAccess engine) {
@@ -46,7 +46,7 @@ public record CaptureConfig(
                 engine.addresses(),
                 engine.account(),
                 Duration.ofSeconds(1),
-                2,
+                4,
                 EpochWriter.DEFAULT_MAX_QUEUED_BYTES,
                 Clock.systemUTC());
     }

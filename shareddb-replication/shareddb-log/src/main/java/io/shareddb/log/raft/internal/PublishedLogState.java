@@ -43,9 +43,11 @@ public final class PublishedLogState {
 
     /** Advances the commit index and the applied index. Neither index ever decreases. */
     public synchronized void advanceIndexes(long committed, long applied) {
-        commitIndex = Math.max(commitIndex, committed);
         appliedIndex = Math.max(appliedIndex, applied);
-        notifyAll();
+        if (committed > commitIndex) {
+            commitIndex = committed;
+            notifyAll();
+        }
     }
 
     public synchronized void close() {
