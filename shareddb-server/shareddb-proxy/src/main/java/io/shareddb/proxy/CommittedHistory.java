@@ -33,6 +33,12 @@ public interface CommittedHistory {
     CompletionStage<Void> whenCommitted(long seq);
 
     /**
+     * Reports that a read waits for this node's log or engine. A follower under load otherwise receives and applies
+     * transactions in batches, some milliseconds late.
+     */
+    default void expedite() {}
+
+    /**
      * Returns a sequence number that covers every transaction committed before this call. The stage fails if this node
      * is not the leader or cannot reach a quorum. It completes on any thread.
      */

@@ -107,6 +107,11 @@ final class RelayLink implements ReplicaProgress, AutoCloseable {
     }
 
     @Override
+    public boolean acceptsMergedTransactions() {
+        return engine.isManaged();
+    }
+
+    @Override
     public boolean hasUnsyncedDdl() {
         return engine.hasUnsyncedDdl();
     }

@@ -14,6 +14,7 @@ import io.shareddb.log.position.PositionCodecs;
 import io.shareddb.log.position.TransactionId;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -44,6 +45,7 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
     private final PositionCodecs codecs;
     private final CheckpointIndex index;
     private final ArchiveLookup lookup;
+    private final Expediter expediter;
     private final CommitWaiters commitWaiters = new CommitWaiters();
     private final ThresholdWaiters seqWaiters = new ThresholdWaiters();
     private final ThresholdWaiters indexWaiters = new ThresholdWaiters();
@@ -94,6 +96,7 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
         this.codecs = new PositionCodecs(codecs);
         this.index = CheckpointIndex.open(directory);
         this.lookup = new ArchiveLookup(log, index, this.codecs);
+        this.expediter = new Expediter(log::expedite);
         this.sequencer = new TransactionSequencer(this.codecs);
         this.committed = sequencer.commitPoint();
     }
@@ -338,6 +341,19 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
     /** Parses a position of the family that wrote the history. Returns empty if no family has written yet. */
     public Optional<EnginePosition> parsePosition(String text) {
         return codecs.find(committed.family()).map(codec -> codec.parsePosition(text));
+    }
+
+    /**
+     * Reports that a client waits for this node to receive or apply a commit. For about a second, the leader and the
+     * readers that call {@link #awaitBatch} then pass on each transaction at once. Does not block.
+     */
+    public void expedite() {
+        expediter.request();
+    }
+
+    @Override
+    public void awaitBatch(Duration delay) throws InterruptedException {
+        expediter.await(delay);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.shareddb.log.NodeId;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.position.TransactionId;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
@@ -51,4 +52,10 @@ public interface TransactionArchive {
      * Opens a cursor that starts at {@code fromSeq}. At the end of the history, the cursor waits for new transactions.
      */
     TransactionCursor read(long fromSeq);
+
+    /**
+     * Lets transactions accumulate for up to {@code delay}, so that a reader can process them as one batch. Returns at
+     * once while clients wait for this node's commits.
+     */
+    default void awaitBatch(Duration delay) throws InterruptedException {}
 }

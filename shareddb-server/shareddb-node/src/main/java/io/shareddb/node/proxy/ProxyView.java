@@ -221,6 +221,11 @@ public final class ProxyView implements ProxyHost {
         }
 
         @Override
+        public void expedite() {
+            member.get().ifPresent(joined -> joined.archive().expedite());
+        }
+
+        @Override
         public CompletionStage<Long> readIndex() {
             return member.call(ClusterMember::readBarrier);
         }

@@ -36,6 +36,18 @@ public interface RelayDialect {
      */
     boolean isDdl(TransactionRecord transaction);
 
+    /**
+     * Returns whether the engine may apply this transaction and its neighbors as one transaction, which carries only
+     * the last GTID. Such a transaction consists of a GTID event, row changes and a commit event. May read the log's
+     * files.
+     */
+    default boolean isMergeable(TransactionRecord transaction) {
+        return false;
+    }
+
+    /** Changes the complete GTID event of the last transaction in place, so that it can start a merged transaction. */
+    default void adaptToMerge(ByteBuf gtidEvent) {}
+
     /** Returns the server id that the relay uses in the events that it generates. */
     long serverId();
 

@@ -11,12 +11,15 @@ import io.shareddb.log.archive.PositionResolution;
 import io.shareddb.log.archive.TransactionArchive;
 import io.shareddb.log.archive.TransactionCursor;
 import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.io.Pacer;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.wire.PayloadEncoder;
 import io.shareddb.protocol.wire.SequenceCounter;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -35,6 +38,17 @@ final class BinlogDumpSession implements Runnable {
     private static final Logger log = LoggerFactory.getLogger(BinlogDumpSession.class);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
+    /** Under load, the engine receives one batch per interval, so that its threads wake up less often. */
+    private static final Duration BATCH_INTERVAL = Duration.ofMillis(10);
+
+    private static final int BURST_BATCHES = 4;
+
+    /** Longer merged transactions save little more, and conflict more often under parallel apply. */
+    private static final int MAX_MERGED_TRANSACTIONS = 32;
+
+    /** The commit of a larger transaction is cheap compared with its row changes. */
+    private static final int MAX_MERGEABLE_BYTES = 16 << 10;
+
     private final TransactionArchive archive;
     private final ReplicaProgress progress;
     private final RelayDialect dialect;
@@ -43,6 +57,8 @@ final class BinlogDumpSession implements Runnable {
     private final EnginePosition startPosition;
     private final Duration heartbeatInterval;
     private final CountDownLatch closed = new CountDownLatch(1);
+    private final Pacer pacer = new Pacer(BATCH_INTERVAL, BURST_BATCHES, System.nanoTime());
+    private final List<TransactionRecord> mergeable = new ArrayList<>(); // admitted, but not written yet
     private volatile long lastSentSeq;
 
     private EnginePosition sentPosition;
@@ -173,26 +189,66 @@ final class BinlogDumpSession implements Runnable {
             TransactionRecord next = cursor.next(Duration.ZERO);
             if (next == null) {
                 startWithoutTransaction(events);
+                writeMergeable(events);
                 out.flush();
                 reportAppliedDdl();
+                archive.awaitBatch(Duration.ofNanos(pacer.delayNanos(System.nanoTime())));
                 next = awaitNext(cursor);
+                pacer.record(System.nanoTime());
             }
             if (next != null) {
-                beforeTransaction(next.epoch(), events);
-                boolean isDdl = dialect.isDdl(next);
-                if (isDdl) {
-                    awaitReadyForDdl(events, out);
-                }
-                awaitAdmission(next.seq(), events, out);
-                events.writeTransaction(next);
-                sentPosition = sentPosition.plus(next.gtid());
-                unsyncedDdlPosition = isDdl ? sentPosition : unsyncedDdlPosition;
-                lastSentSeq = next.seq();
-                lastWriteNanos = System.nanoTime();
+                send(next, events, out);
             } else if (started) {
                 sendHeartbeatIfDue(events);
             }
         }
+    }
+
+    private void send(TransactionRecord transaction, EventStream events, PacketStream out)
+            throws IOException, InterruptedException {
+        boolean merge = transaction.eventBytes() <= MAX_MERGEABLE_BYTES
+                && progress.acceptsMergedTransactions()
+                && dialect.isMergeable(transaction);
+        if (!merge || transaction.epoch() != epoch || mergeable.size() == MAX_MERGED_TRANSACTIONS) {
+            writeMergeable(events);
+        }
+        beforeTransaction(transaction.epoch(), events);
+        boolean isDdl = !merge && dialect.isDdl(transaction);
+        if (isDdl) {
+            awaitReadyForDdl(events, out);
+        }
+        awaitAdmission(transaction.seq(), events, out);
+        sentPosition = sentPosition.plus(transaction.gtid());
+        unsyncedDdlPosition = isDdl ? sentPosition : unsyncedDdlPosition;
+        if (merge) {
+            mergeable.add(transaction);
+        } else {
+            events.writeTransaction(transaction);
+            recordSent(transaction);
+        }
+    }
+
+    /**
+     * Writes the collected transactions as one. A commit costs the applier more than a few row changes do. Readers
+     * still see only states that existed on the leader.
+     */
+    private void writeMergeable(EventStream events) throws IOException {
+        if (mergeable.isEmpty()) {
+            return;
+        }
+        TransactionRecord last = mergeable.get(mergeable.size() - 1);
+        if (mergeable.size() == 1) {
+            events.writeTransaction(last);
+        } else {
+            events.writeMerged(mergeable);
+        }
+        mergeable.clear();
+        recordSent(last);
+    }
+
+    private void recordSent(TransactionRecord transaction) {
+        lastSentSeq = transaction.seq();
+        lastWriteNanos = System.nanoTime();
     }
 
     /**
@@ -234,6 +290,7 @@ final class BinlogDumpSession implements Runnable {
             if (!isOpen()) {
                 throw new IOException("the engine closed the connection");
             }
+            writeMergeable(events);
             sendHeartbeatIfDue(events);
             out.flush();
         }

@@ -13,6 +13,7 @@ import io.shareddb.protocol.binlog.HeartbeatEvent;
 import io.shareddb.protocol.binlog.RotateEvent;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Locale;
 import java.util.zip.CRC32;
 
@@ -104,7 +105,29 @@ final class EventStream {
         }
     }
 
-    /** Writes the current event of {@code cursor}, whose header is in {@link #scratch}. */
+    /**
+     * Writes transactions as one, with the GTID event and the commit event of the last one.
+     *
+     * @param transactions consecutive transactions for which {@link RelayDialect#isMergeable} holds
+     */
+    void writeMerged(List<TransactionRecord> transactions) throws IOException {
+        TransactionRecord last = transactions.get(transactions.size() - 1);
+        EventCursor gtid = new EventCursor(last, scratch);
+        gtid.next();
+        dialect.adaptToMerge(gtid.readFully());
+        scratch.writerIndex(scratch.writerIndex() - CHECKSUM_BYTES);
+        copyEvent(gtid);
+        for (TransactionRecord transaction : transactions) {
+            EventCursor cursor = new EventCursor(transaction, scratch);
+            for (boolean found = cursor.moveToSecondEvent(); found; found = cursor.next()) {
+                if (!cursor.isLast() || transaction.seq() == last.seq()) {
+                    copyEvent(cursor);
+                }
+            }
+        }
+    }
+
+    /** Writes the current event of {@code cursor}, whose first bytes are in {@link #scratch}. */
     private void copyEvent(EventCursor cursor) throws IOException {
         position += cursor.length();
         beginEvent(cursor.length());
@@ -112,10 +135,10 @@ final class EventStream {
         if (dialect.rewritesServerId()) {
             EventHeader.setServerId(scratch, dialect.serverId());
         }
+        long remaining = cursor.length() - scratch.readableBytes() - CHECKSUM_BYTES;
         checksum.reset();
         checksum.update(scratch.nioBuffer());
         out.write(scratch);
-        long remaining = cursor.length() - EventHeader.BYTES - CHECKSUM_BYTES;
         while (remaining > 0) {
             ByteBuffer chunk = cursor.readChunk(remaining);
             remaining -= chunk.remaining();

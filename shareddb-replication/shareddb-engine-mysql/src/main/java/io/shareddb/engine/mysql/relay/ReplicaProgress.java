@@ -32,6 +32,14 @@ public interface ReplicaProgress {
         return variablesVersion;
     }
 
+    /**
+     * Returns whether the engine may apply several transactions as one; see {@link RelayDialect#isMergeable}. That is
+     * only true if nothing reads the applied transactions from the engine's own binlog.
+     */
+    default boolean acceptsMergedTransactions() {
+        return false;
+    }
+
     /** Reports that the engine has applied all DDL that it has received, so that the DDL can be made durable. */
     default void onDdlApplied() {}
 

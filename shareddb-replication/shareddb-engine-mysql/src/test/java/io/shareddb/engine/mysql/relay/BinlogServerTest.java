@@ -13,6 +13,7 @@ import io.shareddb.log.NodeId;
 import io.shareddb.log.archive.EpochWriter;
 import io.shareddb.log.archive.Fragment;
 import io.shareddb.log.archive.OpenEpochRequest;
+import io.shareddb.log.position.EnginePosition;
 import io.shareddb.protocol.binlog.EventHeader;
 import io.shareddb.protocol.binlog.EventType;
 import io.shareddb.protocol.binlog.MariaDbGtidEvent;
@@ -20,6 +21,7 @@ import io.shareddb.protocol.packet.SqlException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -153,6 +155,58 @@ class BinlogServerTest {
 
     private static ByteBuffer gtidEvent(int flags) {
         return event(EventType.MARIADB_GTID, 19).put(EventHeader.BYTES + 12, (byte) flags);
+    }
+
+    private static ByteBuffer transaction(int gtidFlags, int changeType, int changeBytes) {
+        return Unpooled.copiedBuffer(gtidEvent(gtidFlags), event(changeType, changeBytes), event(EventType.XID, 8))
+                .nioBuffer();
+    }
+
+    @Test
+    void mergesRowTransactionsUpToTheNextStatementOrTheGate() throws Exception {
+        int flags = MariaDbGtidEvent.TRANSACTIONAL | MariaDbGtidEvent.ALLOW_PARALLEL;
+        openEpoch();
+        write(1, transaction(flags, EventType.WRITE_ROWS_V1, 11));
+        write(2, transaction(flags | MariaDbGtidEvent.COMMIT_ID, EventType.WRITE_ROWS_V1, 12));
+        write(3, transaction(flags, EventType.QUERY, 13));
+        write(4, transaction(flags, EventType.WRITE_ROWS_V1, 14));
+        write(5, transaction(flags, EventType.WRITE_ROWS_V1, 15));
+        write(6, transaction(flags, EventType.WRITE_ROWS_V1, 16));
+        RelayGate gate = new RelayGate(System::nanoTime);
+        gate.hold(Duration.ofHours(1));
+        assertThat(gate.advance(5, Duration.ofHours(1))).isTrue();
+        relay = fixture.relay(RelayConfig.onLoopback(), new ReplicaProgress() {
+            @Override
+            public boolean awaitApplied(EnginePosition position, Duration timeout) {
+                return true;
+            }
+
+            @Override
+            public boolean awaitAdmission(long seq, Duration timeout) throws InterruptedException {
+                return gate.await(seq, timeout);
+            }
+
+            @Override
+            public boolean acceptsMergedTransactions() {
+                return true;
+            }
+        });
+        TestReplica replica = replica();
+        replica.session().get(10, TimeUnit.SECONDS);
+        replica.dump("");
+        assertThat(List.of(replica.next(), replica.next(), replica.next())).containsExactly("rotate", "format", "list");
+
+        List<Integer> types = new ArrayList<>();
+        while (types.size() < 11) {
+            types.add(Integer.valueOf(replica.next().split(" ", -1)[1]));
+        }
+
+        int gtid = EventType.MARIADB_GTID;
+        int rows = EventType.WRITE_ROWS_V1;
+        int commit = EventType.XID;
+        assertThat(types)
+                .containsExactly(gtid, rows, rows, commit, gtid, EventType.QUERY, commit, gtid, rows, rows, commit);
+        assertThat(relay.lastSentSeq()).isEqualTo(5);
     }
 
     @Test

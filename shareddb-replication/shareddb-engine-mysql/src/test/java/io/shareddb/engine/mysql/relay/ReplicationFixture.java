@@ -93,11 +93,26 @@ final class ReplicationFixture implements AutoCloseable {
 
     /** Starts a relay for the engine that is later passed to {@link #follow}. */
     BinlogServer relay(RelayConfig config) throws Exception {
+        return gatedRelay(config, new RelayGate(System::nanoTime));
+    }
+
+    /** Like {@link #relay(RelayConfig)}, but sends only the transactions that {@code gate} admits. */
+    BinlogServer gatedRelay(RelayConfig config, RelayGate gate) throws Exception {
         AtomicReference<@Nullable TestEngine> follower = new AtomicReference<>();
         BinlogServer relay = relay(config, new ReplicaProgress() {
             @Override
             public boolean awaitApplied(EnginePosition position, Duration timeout) {
                 return Objects.requireNonNull(follower.get()).administration().awaitApplied(position, timeout);
+            }
+
+            @Override
+            public boolean awaitAdmission(long seq, Duration timeout) throws InterruptedException {
+                return gate.await(seq, timeout);
+            }
+
+            @Override
+            public boolean acceptsMergedTransactions() {
+                return true;
             }
 
             @Override

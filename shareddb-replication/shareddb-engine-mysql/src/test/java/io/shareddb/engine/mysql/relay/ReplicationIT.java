@@ -72,7 +72,70 @@ class ReplicationIT {
     }
 
     /**
-     * DDL must not count as applied before the transactions that committed earlier. Rows must be visible once their
+     * A backlog reaches MariaDB as merged transactions, whose parts depend on each other and conflict across groups.
+     */
+    @Test
+    void backlogOfDependentTransactionsIsAppliedSeriallyAndInParallel() throws Exception {
+        try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
+            TestEngine leader = fixture.leader();
+            run(
+                    leader,
+                    "CREATE DATABASE shop",
+                    "CREATE TABLE shop.parents(id INT PRIMARY KEY, name VARCHAR(20) UNIQUE, note TEXT, FULLTEXT(note))",
+                    "CREATE TABLE shop.children(id INT PRIMARY KEY, parent INT,"
+                            + " FOREIGN KEY (parent) REFERENCES shop.parents(id) ON DELETE CASCADE)");
+            leader.administration().expectWriters(4); // Concurrent commits then share a commit id.
+            ExecutorService clients = Executors.newFixedThreadPool(4);
+            List<Future<?>> writers = new ArrayList<>();
+            for (int client = 0; client < 4; client++) {
+                int firstId = client * 1_000;
+                writers.add(clients.submit(() -> writeDependentRows(leader, firstId)));
+            }
+            clients.shutdown();
+            for (Future<?> writer : writers) {
+                writer.get(2, TimeUnit.MINUTES);
+            }
+
+            TestEngine serial = fixture.follower();
+            TestEngine parallel = fixture.engine(directory.resolve("c"));
+            RelayGate gate = new RelayGate(System::nanoTime);
+            gate.hold(Duration.ofHours(1));
+            fixture.follow(parallel, fixture.gatedRelay(RelayConfig.onLoopback(), gate));
+            parallel.administration().applyInParallel(true);
+            gate.open();
+
+            for (TestEngine follower : List.of(serial, parallel)) {
+                fixture.awaitApplied(follower);
+                assertThat(checksums(follower)).isEqualTo(checksums(leader)).hasSize(2);
+                try (Connection connection = follower.connectAsClient();
+                        Statement query = connection.createStatement()) {
+                    assertThat(value(query, "SELECT COUNT(*) FROM shop.parents WHERE MATCH(note) AGAINST('changed')"))
+                            .isEqualTo("80");
+                    assertThat(value(query, "SELECT COUNT(*) FROM shop.parents WHERE MATCH(note) AGAINST('original')"))
+                            .isEqualTo("0");
+                }
+            }
+        }
+    }
+
+    private static int writeDependentRows(TestEngine leader, int firstId) throws SQLException {
+        try (Connection connection = leader.connectAsClient()) {
+            run(
+                    connection,
+                    "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED"); // Gap locks would cause deadlocks.
+            for (int id = firstId; id < firstId + 40; id++) {
+                run(
+                        connection,
+                        "INSERT INTO shop.parents VALUES (" + id + ", 'of " + firstId + "', 'original')",
+                        "INSERT INTO shop.children VALUES (" + id + ", " + id + ")",
+                        "UPDATE shop.parents SET name = id, note = 'changed' WHERE id = " + id,
+                        "DELETE FROM shop.parents WHERE id % 2 = 0 AND id = " + id);
+            }
+        }
+        return firstId;
+    }
+
+    /** DDL must not count as applied before the transactions that committed earlier. Rows must be visible once their
      * position is reported as applied.
      */
     @Test

@@ -197,7 +197,7 @@ final class ReadGate {
 
     /** Joins the wait of another session for the same sequence number. */
     private void joinWait(CompletionStage<AppliedWatermark.Outcome> sharedWait, Execution execution) {
-        session.metrics().increment(ProxyCounter.READ_WAITS);
+        beginWait();
         sharedWait.thenAccept(outcome -> loop.execute(() -> {
             if (outcome == AppliedWatermark.Outcome.TIMED_OUT) {
                 rerouteToLeader(execution);
@@ -208,7 +208,7 @@ final class ReadGate {
 
     private void awaitEngine(
             Backend reader, Execution execution, String sql, Consumer<AppliedWatermark.Outcome> onOutcome) {
-        session.metrics().increment(ProxyCounter.READ_WAITS);
+        beginWait();
         InternalQuery.run(reader, sql).thenAccept(response -> {
             boolean applied = response.value().equals(Optional.of("0"));
             onOutcome.accept(
@@ -225,7 +225,7 @@ final class ReadGate {
     }
 
     private void awaitLog(long seq, Duration waitTimeout, Execution execution) {
-        session.metrics().increment(ProxyCounter.READ_WAITS);
+        beginWait();
         CompletableFuture<Void> logged =
                 session.cluster().history().whenCommitted(seq).toCompletableFuture();
         AtomicBoolean completed = new AtomicBoolean();
@@ -246,6 +246,11 @@ final class ReadGate {
                 onStepDone.run();
             }
         }));
+    }
+
+    private void beginWait() {
+        session.metrics().increment(ProxyCounter.READ_WAITS);
+        session.cluster().history().expedite();
     }
 
     private void rerouteToLeader(Execution execution) {

@@ -34,6 +34,18 @@ final class MariaDbRelayDialect implements RelayDialect {
     /** The offset of the flags in the body of a GTID event, after the sequence number and the domain. */
     private static final int FLAGS_OFFSET = 12;
 
+    /** The GTID flags of a transaction that can be rolled back and retried. */
+    private static final int MERGEABLE_FLAGS = MariaDbGtidEvent.TRANSACTIONAL | MariaDbGtidEvent.ALLOW_PARALLEL;
+
+    /** The GTID flags that describe how a transaction overlapped with others on the leader. */
+    private static final int CONCURRENCY_FLAGS = MariaDbGtidEvent.COMMIT_ID | MariaDbGtidEvent.WAITED;
+
+    /** The offset of the flags in the body of a rows event, after the table id. */
+    private static final int ROWS_FLAGS_OFFSET = 6;
+
+    /** The flags of a rows event that disable foreign key checks and unique checks. */
+    private static final int RELAXED_CHECKS_FLAGS = 0x02 | 0x04;
+
     @Override
     public String greetingVersion() {
         return "11.4.5-MariaDB-log";
@@ -73,6 +85,43 @@ final class MariaDbRelayDialect implements RelayDialect {
         }
         int flags = events.view().getByte(EventHeader.BYTES + FLAGS_OFFSET);
         return (flags & (MariaDbGtidEvent.STANDALONE | MariaDbGtidEvent.DDL)) != 0;
+    }
+
+    /**
+     * {@inheritDoc}
+     *
+     * <p>Row changes with relaxed checks are excluded, because InnoDB may load them in bulk, and a bulk load ends only
+     * with its transaction.
+     */
+    @Override
+    public boolean isMergeable(TransactionRecord transaction) {
+        EventCursor events = new EventCursor(transaction);
+        if (!events.next()
+                || events.type() != EventType.MARIADB_GTID
+                || (events.view().getUnsignedByte(EventHeader.BYTES + FLAGS_OFFSET) & ~CONCURRENCY_FLAGS)
+                        != MERGEABLE_FLAGS) {
+            return false;
+        }
+        while (events.next() && !events.isLast()) {
+            boolean plainChange = events.hasRows()
+                    ? (events.view().getByte(EventHeader.BYTES + ROWS_FLAGS_OFFSET) & RELAXED_CHECKS_FLAGS) == 0
+                    : events.type() == EventType.TABLE_MAP || events.type() == EventType.ANNOTATE_ROWS;
+            if (!plainChange) {
+                return false;
+            }
+        }
+        return events.type() == EventType.XID;
+    }
+
+    /**
+     * Removes the commit id. Parallel appliers assume that transactions with the same commit id do not conflict, which
+     * holds only for the last part of a merged transaction.
+     */
+    @Override
+    public void adaptToMerge(ByteBuf gtidEvent) {
+        int flags = EventHeader.BYTES + FLAGS_OFFSET;
+        gtidEvent.setByte(flags, MERGEABLE_FLAGS);
+        gtidEvent.setZero(flags + 1, gtidEvent.writerIndex() - flags - 1);
     }
 
     @Override
