@@ -9,11 +9,14 @@ import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestDatabase;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
+import io.shareddb.junit.internal.Poll;
 import io.shareddb.testing.Depth;
 import io.shareddb.testing.Seed;
 import io.shareddb.testing.Tags;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -177,6 +180,48 @@ class ExactBackupIT {
 
     private void recreateDatabase() throws SQLException {
         db.execute("DROP DATABASE " + db.name(), "CREATE DATABASE " + db.name(), "USE " + db.name());
+    }
+
+    @Test
+    void restoreVerifiesTablesThatBypassTheScratchEngine() throws Exception {
+        db.execute(
+                "CREATE TABLE dropped (id INT PRIMARY KEY, body TEXT)",
+                "INSERT INTO dropped SELECT seq, REPEAT(MD5(seq), 64) FROM seq_1_to_1000", // four statements
+                "CREATE TRIGGER erase BEFORE INSERT ON dropped FOR EACH ROW SET NEW.body = ''",
+                "CREATE TABLE `al``tered` (id INT PRIMARY KEY) SELECT seq AS id FROM seq_1_to_3",
+                "CREATE TABLE patched (id INT PRIMARY KEY) SELECT seq AS id FROM seq_1_to_3");
+        String original = db.dump();
+        JsonNode backup = db.backups().run("/v1/backups", "{'node':'node1'}");
+        db.execute("DROP TABLE dropped", "ALTER TABLE `al``tered` ADD n INT", "DELETE FROM patched WHERE id = 2");
+        Path manifest =
+                cluster.node(0).layout().dumps().resolve(backup.path("id").asText() + ".json");
+        String intact = Files.readString(manifest);
+
+        Files.writeString(manifest, intact.replace(backup.path("sha256").asText(), "0".repeat(64)));
+        assertRestoreChangesNothing(backup, "does not match its manifest");
+
+        Files.writeString(manifest, intact);
+        db.restore(backup);
+        assertThat(db.dump()).isEqualTo(original);
+
+        db.execute("DROP TABLE dropped");
+        Files.writeString(manifest, intact.replaceFirst("(?s)(\"dropped\".*?\"sum\" : \")", "$1-"));
+        assertRestoreChangesNothing(backup, "dropped differ from the manifest");
+        Files.writeString(manifest, intact); // Other tests may replay the history from this backup.
+    }
+
+    private void assertRestoreChangesNothing(JsonNode backup, String error) throws Exception {
+        String before = db.dump();
+        ApiClient.Response started = db.backups()
+                .api()
+                .send("POST", BackupClient.path(backup) + "/restore", "{'only':['" + db.name() + "']}");
+        assertThat(db.backups().awaitFailure(started)).contains(error);
+        Poll.until("clients write again", BackupClient.TIMEOUT, () -> {
+            db.execute("DELETE FROM patched WHERE id = 0");
+            return true;
+        });
+        assertThat(db.dump()).isEqualTo(before);
+        assertThat(db.column("SHOW DATABASES LIKE 'shareddb_restore%'")).isEmpty();
     }
 
     @Test
