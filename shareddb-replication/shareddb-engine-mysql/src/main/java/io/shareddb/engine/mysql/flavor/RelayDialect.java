@@ -45,8 +45,8 @@ public interface RelayDialect {
         return false;
     }
 
-    /** Changes the complete GTID event of the last transaction in place, so that it can start a merged transaction. */
-    default void adaptToMerge(ByteBuf gtidEvent) {}
+    /** Changes the complete GTID event of the last of {@code parts} in place, so that it describes all of them. */
+    default void adaptToMerge(ByteBuf gtidEvent, List<TransactionRecord> parts) {}
 
     /** Returns the server id that the relay uses in the events that it generates. */
     long serverId();

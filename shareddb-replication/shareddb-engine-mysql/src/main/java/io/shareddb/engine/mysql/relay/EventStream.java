@@ -114,7 +114,7 @@ final class EventStream {
         TransactionRecord last = transactions.get(transactions.size() - 1);
         EventCursor gtid = new EventCursor(last, scratch);
         gtid.next();
-        dialect.adaptToMerge(gtid.readFully());
+        dialect.adaptToMerge(gtid.readFully(), transactions);
         scratch.writerIndex(scratch.writerIndex() - CHECKSUM_BYTES);
         copyEvent(gtid);
         for (TransactionRecord transaction : transactions) {

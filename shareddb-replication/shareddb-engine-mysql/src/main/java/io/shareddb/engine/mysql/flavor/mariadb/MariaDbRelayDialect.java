@@ -79,12 +79,7 @@ final class MariaDbRelayDialect implements RelayDialect {
      */
     @Override
     public boolean isDdl(TransactionRecord transaction) {
-        EventCursor events = new EventCursor(transaction);
-        if (!events.next() || events.type() != EventType.MARIADB_GTID) {
-            return false;
-        }
-        int flags = events.view().getByte(EventHeader.BYTES + FLAGS_OFFSET);
-        return (flags & (MariaDbGtidEvent.STANDALONE | MariaDbGtidEvent.DDL)) != 0;
+        return (gtidFlags(new EventCursor(transaction)) & (MariaDbGtidEvent.STANDALONE | MariaDbGtidEvent.DDL)) != 0;
     }
 
     /**
@@ -96,10 +91,7 @@ final class MariaDbRelayDialect implements RelayDialect {
     @Override
     public boolean isMergeable(TransactionRecord transaction) {
         EventCursor events = new EventCursor(transaction);
-        if (!events.next()
-                || events.type() != EventType.MARIADB_GTID
-                || (events.view().getUnsignedByte(EventHeader.BYTES + FLAGS_OFFSET) & ~CONCURRENCY_FLAGS)
-                        != MERGEABLE_FLAGS) {
+        if ((gtidFlags(events) & ~CONCURRENCY_FLAGS) != MERGEABLE_FLAGS) {
             return false;
         }
         while (events.next() && !events.isLast()) {
@@ -114,14 +106,26 @@ final class MariaDbRelayDialect implements RelayDialect {
     }
 
     /**
-     * Removes the commit id. Parallel appliers assume that transactions with the same commit id do not conflict, which
-     * holds only for the last part of a merged transaction.
+     * Removes the commit id, because parallel appliers assume that transactions with the same commit id do not
+     * conflict. Keeps the hint that a part has waited for a lock, which stops them from applying the transaction
+     * speculatively.
      */
     @Override
-    public void adaptToMerge(ByteBuf gtidEvent) {
-        int flags = EventHeader.BYTES + FLAGS_OFFSET;
-        gtidEvent.setByte(flags, MERGEABLE_FLAGS);
-        gtidEvent.setZero(flags + 1, gtidEvent.writerIndex() - flags - 1);
+    public void adaptToMerge(ByteBuf gtidEvent, List<TransactionRecord> parts) {
+        int flags = MERGEABLE_FLAGS;
+        for (TransactionRecord part : parts) {
+            flags |= gtidFlags(new EventCursor(part)) & MariaDbGtidEvent.WAITED;
+        }
+        int offset = EventHeader.BYTES + FLAGS_OFFSET;
+        gtidEvent.setByte(offset, flags);
+        gtidEvent.setZero(offset + 1, gtidEvent.writerIndex() - offset - 1);
+    }
+
+    /** Moves a new cursor to the GTID event and returns its flags, or 0 if the transaction has no such event. */
+    private static int gtidFlags(EventCursor events) {
+        return events.next() && events.type() == EventType.MARIADB_GTID
+                ? events.view().getUnsignedByte(EventHeader.BYTES + FLAGS_OFFSET)
+                : 0;
     }
 
     @Override
