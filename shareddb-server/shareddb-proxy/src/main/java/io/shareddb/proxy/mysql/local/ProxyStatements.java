@@ -196,6 +196,7 @@ public final class ProxyStatements {
 
     private CompletionStage<Reply> adoptVariables(long seq) {
         ClusterAccess cluster = session.cluster();
+        cluster.history().expedite();
         return cluster.history()
                 .whenCommitted(seq)
                 .toCompletableFuture()
