@@ -52,6 +52,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,6 +75,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
             LogListener listener,
             Executor background,
             Random random,
+            Predicate<NodeId> isWitness,
             Consumer<AppendException> onStopped) {}
 
     private record Transfer(NodeId to, CompletableFuture<Void> future) {}
@@ -150,7 +152,8 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
                 .setRandom(new Elections.Jitter(dependencies.random()))
                 .setClock(clock)
                 .build();
-        this.replicator = new Replicator(node, codec, transport.thread(), settings.heartbeat(), this::afterTask);
+        this.replicator = new Replicator(
+                node, codec, transport.thread(), settings.heartbeat(), dependencies.isWitness(), this::afterTask);
         outbox.setReplicator(replicator);
         this.responseFilter = new AppendResponseFilter(node, codec, this::handle);
         this.requestFilter = new AppendRequestFilter(node, codec, outbox, this::handle, this::isStopped, this::fail);

@@ -44,6 +44,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -73,6 +74,7 @@ public final class RaftReplicatedLog implements ReplicatedLog {
     private volatile @Nullable RaftCore core;
 
     private boolean expectExisting;
+    private Predicate<NodeId> isWitness = member -> false;
 
     /**
      * Opens a log in {@code directory}, which stays locked until the log is closed. The caller must close the log even
@@ -166,6 +168,17 @@ public final class RaftReplicatedLog implements ReplicatedLog {
         expectExisting = true;
     }
 
+    /**
+     * Tells the log which members are witnesses. The leader does not let a witness take the place of another follower
+     * in the quorum that receives entries without delay, so that a suitable successor has the newest entries. Must be
+     * called before {@link #start}.
+     *
+     * @param isWitness called often on the log thread; must not block
+     */
+    public void setWitnesses(Predicate<NodeId> isWitness) {
+        this.isWitness = isWitness;
+    }
+
     @Override
     public void start(LogListener listener) {
         if (core != null || closed.get()) {
@@ -225,7 +238,15 @@ public final class RaftReplicatedLog implements ReplicatedLog {
         });
         core = new RaftCore(
                 new RaftCore.Dependencies(
-                        settings, transport, publishedState, timings, listener, background, random, this::onStopped),
+                        settings,
+                        transport,
+                        publishedState,
+                        timings,
+                        listener,
+                        background,
+                        random,
+                        isWitness,
+                        this::onStopped),
                 recovered);
     }
 

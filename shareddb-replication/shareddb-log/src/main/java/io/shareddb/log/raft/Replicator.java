@@ -11,6 +11,7 @@ import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.AppendEntriesSuccessResponse;
 import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.RaftMessage;
+import io.shareddb.log.NodeId;
 import io.shareddb.log.ReplicatedLog;
 import io.shareddb.log.io.Pacer;
 import io.shareddb.log.transport.LogThread;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,6 +64,7 @@ final class Replicator {
     private final MessageCodec codec;
     private final LogThread thread;
     private final long minHeartbeatGapNanos;
+    private final Predicate<NodeId> isWitness;
     private final Runnable afterTask;
     private final Map<RaftEndpoint, Stream> streams = new LinkedHashMap<>();
     private long acknowledgements;
@@ -100,7 +103,14 @@ final class Replicator {
      *
      * @param afterTask sends the requests that MicroRaft has created outside a batch of messages
      */
-    Replicator(RaftNodeImpl node, MessageCodec codec, LogThread thread, Duration heartbeat, Runnable afterTask) {
+    Replicator(
+            RaftNodeImpl node,
+            MessageCodec codec,
+            LogThread thread,
+            Duration heartbeat,
+            Predicate<NodeId> isWitness,
+            Runnable afterTask) {
+        this.isWitness = isWitness;
         this.node = node;
         this.codec = codec;
         this.thread = thread;
@@ -283,12 +293,15 @@ final class Replicator {
         return bytes >= FULL_BATCH_BYTES;
     }
 
-    /** Returns whether the leader and the voters that are ahead of this follower are fewer than a quorum. */
+    /** Returns whether the leader and the voters ahead of this follower, except witnesses, are fewer than a quorum. */
     private boolean isNeededForQuorum(Stream stream) {
         RaftState state = node.state();
         int ahead = state.isVotingMember(node.getLocalEndpoint()) ? 1 : 0;
         for (Stream other : streams.values()) {
-            if (other.isAheadOf(stream) && isCurrent(other) && state.isVotingMember(other.endpoint)) {
+            if (other.isAheadOf(stream)
+                    && isCurrent(other)
+                    && state.isVotingMember(other.endpoint)
+                    && !isWitness.test(Endpoint.id(other.endpoint))) {
                 ahead++;
             }
         }

@@ -129,6 +129,16 @@ class ReplicatorTest {
     }
 
     @Test
+    void followerIsNotDelayedInFavorOfAWitness() {
+        node.addWitness(N2);
+        commitUntilBatching();
+
+        var unused = append();
+
+        assertThat(indexes(sentTo(N3))).containsExactly(node.state().lastIndex());
+    }
+
+    @Test
     void largeEntryIsNotDelayed() {
         commitUntilBatching();
 

@@ -21,9 +21,11 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
@@ -52,6 +54,7 @@ final class ScriptedNode {
     private final MemoryDisk disk = new MemoryDisk("disk of n1");
     private final RecordingListener listener = new RecordingListener();
     private final List<Sent> sent = new ArrayList<>();
+    private final Set<NodeId> witnesses = new HashSet<>();
     private final LogSettings settings;
     private Transport transport;
     private RaftReplicatedLog log;
@@ -71,6 +74,7 @@ final class ScriptedNode {
 
     private RaftReplicatedLog start(Transport newTransport) {
         RaftReplicatedLog started = new RaftReplicatedLog(settings, disk, newTransport, Runnable::run, new NoJitter());
+        started.setWitnesses(witnesses::contains);
         started.start(listener);
         return started;
     }
@@ -81,6 +85,10 @@ final class ScriptedNode {
         disk.kill();
         transport = new Transport();
         log = start(transport);
+    }
+
+    void addWitness(NodeId member) {
+        witnesses.add(member);
     }
 
     RaftReplicatedLog log() {

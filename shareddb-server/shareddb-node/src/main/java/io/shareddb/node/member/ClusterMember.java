@@ -174,6 +174,10 @@ public final class ClusterMember implements AutoCloseable {
         directory = new MemberDirectory(membership, self, store);
         NettyLogTransport transport = opened.register("transport", transport(port, membership, id, tls));
         RaftReplicatedLog raft = opened.register("log", openLog(config, layout, membership, id, transport));
+        raft.setWitnesses(peer -> directory
+                .member(peer)
+                .filter(known -> known.kind() == NodeKind.WITNESS)
+                .isPresent());
         log = raft;
         replacement = new LogReplacement(local, this::peers, peers::remove, this::stepDown, onFailure::accept);
         retiredLog = new RetiredLog(layout);
