@@ -23,6 +23,12 @@ import java.nio.charset.StandardCharsets;
 record Hello(String cluster, NodeId from, NodeId to) {
     static final int MAX_BYTES = 512;
 
+    /**
+     * The time allowed for the TLS handshake, this message and its response. The first handshake of a JVM takes seconds
+     * on an overloaded machine, and each retry adds to the load.
+     */
+    static final int TIMEOUT_SECONDS = 10;
+
     private static final int MAGIC = 0x5344424c;
     private static final short VERSION = 2;
 

@@ -14,8 +14,6 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel, and the close future reports that.
 final class InboundHandler extends SimpleChannelInboundHandler<ByteBuf> {
-    private static final int HANDSHAKE_TIMEOUT_SECONDS = 3;
-
     /** Observes the life cycle of inbound connections. Called on the event loop. */
     interface Events {
         /** Reports that {@code peer} has sent a valid {@link Hello}. */
@@ -51,7 +49,7 @@ final class InboundHandler extends SimpleChannelInboundHandler<ByteBuf> {
                                 context.close();
                             }
                         },
-                        HANDSHAKE_TIMEOUT_SECONDS,
+                        Hello.TIMEOUT_SECONDS,
                         TimeUnit.SECONDS);
     }
 

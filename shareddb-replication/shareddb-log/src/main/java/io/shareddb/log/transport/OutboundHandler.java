@@ -13,11 +13,6 @@ import java.util.function.Consumer;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel, and the close future reports that.
 final class OutboundHandler extends SimpleChannelInboundHandler<ByteBuf> {
-    /**
-     * Limits the wait for the response. TCP would never notice a peer's machine that dies after it has acknowledged the
-     * {@link Hello}.
-     */
-    private static final int HANDSHAKE_TIMEOUT_SECONDS = 5;
 
     private final Hello hello;
     private final Consumer<Channel> onAccepted;
@@ -40,6 +35,7 @@ final class OutboundHandler extends SimpleChannelInboundHandler<ByteBuf> {
     public void channelActive(ChannelHandlerContext context) {
         // With TLS, the write is buffered until the peer's certificate has been verified.
         context.writeAndFlush(hello.toFrame());
+        // TCP would never notice a peer's machine that dies after it has acknowledged the Hello.
         context.executor()
                 .schedule(
                         () -> {
@@ -47,7 +43,7 @@ final class OutboundHandler extends SimpleChannelInboundHandler<ByteBuf> {
                                 context.close();
                             }
                         },
-                        HANDSHAKE_TIMEOUT_SECONDS,
+                        Hello.TIMEOUT_SECONDS,
                         TimeUnit.SECONDS);
     }
 
