@@ -1,5 +1,6 @@
 package io.shareddb.log.raft;
 
+import static io.microraft.RaftRole.CANDIDATE;
 import static io.microraft.RaftRole.FOLLOWER;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
@@ -7,8 +8,10 @@ import io.microraft.RaftEndpoint;
 import io.microraft.impl.RaftNodeImpl;
 import io.microraft.impl.state.LeaderState;
 import io.microraft.impl.state.RaftState;
+import io.microraft.model.message.VoteResponse;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.transport.LogThread;
+import io.shareddb.log.transport.LogTransport;
 import java.time.Duration;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
@@ -20,37 +23,39 @@ final class Elections {
     private static final Logger log = LoggerFactory.getLogger(Elections.class);
     private static final int MAX_ELECTION_DELAY_MILLIS = 30;
 
-    /**
-     * The number of heartbeat intervals that this node waits for the candidate it voted for to announce its leadership.
-     * After that, MicroRaft may start a pre-vote.
-     */
-    private static final int VOTE_TIMEOUT_HEARTBEATS = 2;
+    /** The election timeout doubles with each election that this node loses in a row, but only this often. */
+    private static final int MAX_TIMEOUT_DOUBLINGS = 3;
 
     private final RaftNodeImpl node;
     private final ScaledClock clock;
-    private final LogSettings settings;
+    private final LogTransport transport;
     private final Random random;
     private final LogThread thread;
     private final BooleanSupplier stopped;
     private final Runnable afterTask;
     private int votedTerm = -1;
-    private long votedNanos;
+    private long votedMillis; // On the scaled clock.
+    private int rejectedTerm = -1; // The last term in which a voter rejected this node.
+    private int lostElections; // Counted since this node last knew a leader.
+    private int contactTerm = -1;
+    private long contactNanos;
+    private Duration lowestTimeout; // The lowest leader timeout since the last log message about it.
 
     Elections(
             RaftNodeImpl node,
             ScaledClock clock,
-            LogSettings settings,
+            LogTransport transport,
             Random random,
-            LogThread thread,
             BooleanSupplier stopped,
             Runnable afterTask) {
         this.node = node;
         this.clock = clock;
-        this.settings = settings;
+        this.transport = transport;
         this.random = random;
-        this.thread = thread;
+        this.thread = transport.thread();
         this.stopped = stopped;
         this.afterTask = afterTask;
+        this.lowestTimeout = clock.leaderTimeout();
     }
 
     /**
@@ -63,7 +68,7 @@ final class Elections {
             return;
         }
         log.info("{} considers the leader {} dead: its host refuses connections", node.getLocalEndpoint(), peer);
-        clock.advance(settings.leaderTimeout());
+        clock.skipLeaderTimeout();
         int term = state.term();
         Duration delay = Duration.ofMillis(random.nextInt(MAX_ELECTION_DELAY_MILLIS));
         thread.schedule(() -> startElection(peer, term), delay);
@@ -87,30 +92,89 @@ final class Elections {
         return node.state().leader() != null || node.state().leaderState() != null;
     }
 
-    /** Records the time of this node's vote. Called after a vote request has been handled. */
+    /** Measures how regularly the leader and its followers hear from each other. Called after each batch of frames. */
+    void recordContact() {
+        if (!hasLeader()) {
+            return;
+        }
+        long now = thread.nanoTime();
+        if (node.state().term() == contactTerm) {
+            clock.recordInterval(contactNanos, now);
+        }
+        contactTerm = node.state().term();
+        contactNanos = now;
+        lostElections = 0;
+    }
+
+    /** Records the time of this node's vote, if it has just voted. */
     void recordVote() {
         RaftState state = node.state();
-        RaftEndpoint votedFor = state.votedEndpoint();
-        if (state.term() != votedTerm && votedFor != null && !votedFor.equals(node.getLocalEndpoint())) {
+        if (state.term() != votedTerm && state.votedEndpoint() != null) {
             votedTerm = state.term();
-            votedNanos = thread.nanoTime();
+            votedMillis = clock.millis();
+        }
+    }
+
+    /** Records a response to this node's vote request. */
+    void recordResponse(VoteResponse response) {
+        if (!response.isGranted()) {
+            rejectedTerm = Math.max(rejectedTerm, response.getTerm());
         }
     }
 
     /**
-     * Returns whether this node has just voted for another node and is still waiting for the result of that election.
+     * Returns whether this node has voted, possibly for itself, in an election that may still succeed. Such a node does
+     * not help to start another election, which would depose a winner that is merely slow.
      */
     boolean isAwaitingElectionResult() {
-        Duration sinceVote = Duration.ofNanos(thread.nanoTime() - votedNanos);
-        return node.state().term() == votedTerm
-                && !hasLeader()
-                && sinceVote.compareTo(settings.heartbeat().multipliedBy(VOTE_TIMEOUT_HEARTBEATS)) < 0;
+        RaftState state = node.state();
+        boolean rejected = state.role() == CANDIDATE && state.term() == rejectedTerm;
+        return state.term() == votedTerm && !hasLeader() && !rejected && !hasTimedOut(votedMillis);
+    }
+
+    private boolean hasTimedOut(long sinceMillis) {
+        return clock.millis() - sinceMillis >= SECONDS.toMillis(node.getConfig().getLeaderHeartbeatTimeoutSecs());
     }
 
     /**
-     * Resets a stalled pre-vote, and makes a leader without a quorum of voters step down. Called once per heartbeat.
+     * Schedules the timeout of the candidacy that has just begun. The short {@code delay} applies to a split vote. A
+     * candidate that no voter has rejected waits for a leader timeout, because its voters may be slow.
+     *
+     * @param nextElection MicroRaft's task that starts an election in the next term
+     */
+    void scheduleTimeout(Runnable nextElection, Duration delay) {
+        int term = node.state().term();
+        log.info("{} starts an election: term={}", node.getLocalEndpoint(), term);
+        recordVote();
+        awaitVotes(term, nextElection, delay.multipliedBy(1L << Math.min(lostElections, MAX_TIMEOUT_DOUBLINGS)));
+    }
+
+    private void awaitVotes(int term, Runnable nextElection, Duration delay) {
+        thread.schedule(() -> onElectionTimeout(term, nextElection, delay), delay);
+    }
+
+    private void onElectionTimeout(int term, Runnable nextElection, Duration delay) {
+        if (stopped.getAsBoolean()
+                || node.state().role() != CANDIDATE
+                || node.state().term() != term) {
+            return; // MicroRaft would apply the timeout to a later candidacy.
+        }
+        if (isAwaitingElectionResult()) {
+            awaitVotes(term, nextElection, delay);
+        } else {
+            lostElections++;
+            nextElection.run();
+            afterTask.run();
+        }
+    }
+
+    /**
+     * Advances the clock, resets a stalled pre-vote, and makes a leader without a quorum of voters step down. Called
+     * once per heartbeat.
      */
     void tick() {
+        clock.tick(isConnectedToAwaitedNodes());
+        logExtendedTimeout();
         RaftState state = node.state();
         if (state.role() == FOLLOWER
                 && state.preCandidateState() != null
@@ -120,6 +184,37 @@ final class Elections {
             node.toFollower(state.term());
         }
         stepDownIfQuorumLost();
+    }
+
+    /** Logs each doubling of the leader timeout. */
+    private void logExtendedTimeout() {
+        Duration timeout = clock.leaderTimeout();
+        if (timeout.compareTo(lowestTimeout) < 0) {
+            lowestTimeout = timeout;
+        } else if (timeout.compareTo(lowestTimeout.multipliedBy(2)) >= 0) {
+            lowestTimeout = timeout;
+            log.info(
+                    "{} extends the leader timeout to {}ms, because heartbeats have been late",
+                    node.getLocalEndpoint(),
+                    timeout.toMillis());
+        }
+    }
+
+    /**
+     * Returns whether the nodes that this node waits for are still connected. Only then can their silence mean that
+     * they are slow. A follower waits for its leader or its candidate, and any other node waits for a quorum.
+     */
+    private boolean isConnectedToAwaitedNodes() {
+        RaftState state = node.state();
+        RaftEndpoint awaited = state.leader() != null ? state.leader() : state.votedEndpoint();
+        if (awaited != null && !awaited.equals(node.getLocalEndpoint())) {
+            return transport.isConnected(Endpoint.id(awaited));
+        }
+        int connected = 1;
+        for (RaftEndpoint voter : state.remoteVotingMembers()) {
+            connected += transport.isConnected(Endpoint.id(voter)) ? 1 : 0;
+        }
+        return connected >= state.leaderElectionQuorumSize();
     }
 
     private void stepDownIfQuorumLost() {
@@ -137,8 +232,7 @@ final class Elections {
         if (requiredFollowers <= 0 || requiredFollowers > responseTimestamps.length) {
             return;
         }
-        long silenceMillis = clock.millis() - responseTimestamps[responseTimestamps.length - requiredFollowers];
-        if (silenceMillis >= SECONDS.toMillis(node.getConfig().getLeaderHeartbeatTimeoutSecs())) {
+        if (hasTimedOut(responseTimestamps[responseTimestamps.length - requiredFollowers])) {
             log.info(
                     "{} lost contact with a quorum of the voters and is no longer the leader", node.getLocalEndpoint());
             node.toFollower(state.term());

@@ -21,7 +21,7 @@ import java.util.List;
  * @param heartbeat the interval between the leader's heartbeats, at least 20 ms
  * @param leaderTimeout the time without a heartbeat after which the leader is considered dead; a whole multiple of
  *     {@code heartbeat}, at least 3. If it is too low, a disk stall causes a failover. If it is too high, a dead leader
- *     is detected late
+ *     is detected late. Recent delays extend it up to eightfold
  */
 public record LogSettings(
         String cluster,

@@ -89,7 +89,6 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
     private final SegmentRaftStore store;
     private final MessageCodec codec = new MessageCodec();
     private final RaftThread raftThread;
-    private final ScaledClock clock;
     private final Outbox outbox;
     private final Replicator replicator;
     private final ReadBarriers barriers;
@@ -112,7 +111,6 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
     private @Nullable RaftGroupMembersState publishedMembers;
     private @Nullable RaftGroupMembersState publishedCommittedMembers;
     private boolean closing;
-    private long writeStartNanos;
     private long writeEndNanos;
 
     RaftCore(Dependencies dependencies, RecoveredLog recovered) {
@@ -123,8 +121,9 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         this.publishedState = dependencies.publishedState();
         this.segments = recovered.segments();
         this.store = new SegmentRaftStore(recovered, settings.cacheBytes(), this, this::fail);
-        this.raftThread = new RaftThread(transport.thread(), settings.heartbeat(), this::term, this::afterTask);
-        this.clock = new ScaledClock(transport.thread(), settings.heartbeat());
+        this.raftThread = new RaftThread(
+                transport.thread(), settings.heartbeat(), this::scheduleElectionTimeout, this::afterTask);
+        ScaledClock clock = new ScaledClock(transport.thread(), settings.heartbeat(), settings.leaderTimeout());
         this.outbox = new Outbox(transport, codec, segments, this::isPrematurePreVote, this::fail);
         this.fetchServer = new FetchServer(
                 segments, publishedState, transport, codec, dependencies.background(), this::onDamaged, this::fail);
@@ -165,8 +164,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
                 settings.maxPendingEntries(),
                 requestFilter::append,
                 listener::onReseedRequired);
-        this.elections = new Elections(
-                node, clock, settings, dependencies.random(), transport.thread(), this::isStopped, this::afterTask);
+        this.elections = new Elections(node, clock, transport, dependencies.random(), this::isStopped, this::afterTask);
         this.barriers = new ReadBarriers(transport.thread(), this::query);
     }
 
@@ -224,6 +222,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
     @Override
     public void onBatchEnd() {
         if (!stopped) {
+            elections.recordContact();
             publishMatchIndexes();
             outbox.flush();
         }
@@ -246,17 +245,27 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
             // A node that knows no leader need not wait for a leader timeout before it votes.
             handle(elections.hasLeader() ? request : codec.withoutStickiness(request));
             elections.recordVote();
-        } else if (isVoter() || !(message instanceof VoteResponse || message instanceof PreVoteResponse)) {
-            handle(message); // A non-voter drops vote responses, because MicroRaft would also count its own vote.
+        } else if (message instanceof VoteResponse response && isVoter()) {
+            elections.recordResponse(response);
+            handle(response);
+        } else if (!isIgnored(message)) {
+            handle(message);
         }
     }
 
-    private int term() {
-        return node.state().term();
+    /** A non-voter ignores vote responses, because MicroRaft would also count its own vote. */
+    private boolean isIgnored(RaftMessage message) {
+        boolean isVote = message instanceof VoteResponse || message instanceof PreVoteResponse;
+        return (isVote && !isVoter()) || isPrematurePreVote(message);
+    }
+
+    private void scheduleElectionTimeout(Runnable nextElection, Duration delay) {
+        elections.scheduleTimeout(nextElection, delay);
     }
 
     private boolean isPrematurePreVote(RaftMessage message) {
-        return message instanceof PreVoteRequest && elections.isAwaitingElectionResult();
+        return (message instanceof PreVoteRequest || message instanceof PreVoteResponse)
+                && elections.isAwaitingElectionResult();
     }
 
     /** Returns whether this node is a voter in the latest membership in its log. */
@@ -364,7 +373,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         RaftEndpoint leader = node.state().leader();
         if (!stopped && leader != null && node.state().leaderState() == null) {
             ByteBuf frame = transport.allocateFrame(32);
-            codec.writeExpedite(frame, term());
+            codec.writeExpedite(frame, node.state().term());
             transport.send(Endpoint.id(leader), frame);
             transport.flush();
         }
@@ -461,7 +470,6 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
     @Override
     public void beforeWrite() {
         outbox.flush();
-        writeStartNanos = transport.thread().nanoTime();
     }
 
     @Override
@@ -475,13 +483,6 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
 
     @Override
     public void afterSync() {
-        long stallNanos = transport.thread().nanoTime()
-                - writeStartNanos
-                - settings.heartbeat().toNanos();
-        if (stallNanos > 0) {
-            // Messages received during the stall are still unread, so the stall must not count toward timeouts.
-            clock.rewind(Duration.ofNanos(stallNanos));
-        }
         if (node.state().leaderState() != null) {
             dependencies.timings().sync.record(transport.thread().nanoTime() - writeEndNanos);
         }

@@ -5,7 +5,7 @@ import io.microraft.impl.task.LeaderElectionTimeoutTask;
 import io.shareddb.log.transport.LogThread;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntSupplier;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -15,14 +15,11 @@ import org.jspecify.annotations.Nullable;
  * <p>MicroRaft submits every message and call to its executor as a task. {@link #runInline} runs that task immediately,
  * so that conditions checked before the call still hold and the queue is bypassed. Any further tasks that the inline
  * task submits are queued as usual, because a leader's flush must run after everything queued before it.
- *
- * <p>An election timeout is ignored if the term has changed since it was scheduled. MicroRaft would otherwise apply it
- * to the current candidacy.
  */
 final class RaftThread implements RaftNodeExecutor {
     private final LogThread thread;
     private final long heartbeatNanos;
-    private final IntSupplier term;
+    private final BiConsumer<Runnable, Duration> electionTimer;
     private final Runnable afterTask;
     private boolean runNextInline;
     private @Nullable Runnable inlineTask;
@@ -31,13 +28,13 @@ final class RaftThread implements RaftNodeExecutor {
     /**
      * Creates the executor.
      *
-     * @param term supplies MicroRaft's current term
+     * @param electionTimer schedules the timeout of a candidacy, after a delay in real time
      * @param afterTask runs after every queued task
      */
-    RaftThread(LogThread thread, Duration heartbeat, IntSupplier term, Runnable afterTask) {
+    RaftThread(LogThread thread, Duration heartbeat, BiConsumer<Runnable, Duration> electionTimer, Runnable afterTask) {
         this.thread = thread;
         this.heartbeatNanos = heartbeat.toNanos();
-        this.term = term;
+        this.electionTimer = electionTimer;
         this.afterTask = afterTask;
     }
 
@@ -80,17 +77,12 @@ final class RaftThread implements RaftNodeExecutor {
 
     @Override
     public void schedule(Runnable task, long delay, TimeUnit unit) {
-        long nanos = (long) (unit.toNanos(delay) / 1e9 * heartbeatNanos);
-        Runnable guarded = task instanceof LeaderElectionTimeoutTask ? onlyInTerm(term.getAsInt(), task) : task;
-        thread.schedule(() -> run(guarded), Duration.ofNanos(nanos));
-    }
-
-    private Runnable onlyInTerm(int scheduledTerm, Runnable task) {
-        return () -> {
-            if (term.getAsInt() == scheduledTerm) {
-                task.run();
-            }
-        };
+        Duration realDelay = Duration.ofNanos((long) (unit.toNanos(delay) / 1e9 * heartbeatNanos));
+        if (task instanceof LeaderElectionTimeoutTask) {
+            electionTimer.accept(task, realDelay);
+        } else {
+            thread.schedule(() -> run(task), realDelay);
+        }
     }
 
     private void run(Runnable task) {

@@ -53,6 +53,9 @@ public interface LogTransport extends AutoCloseable {
     /** Flushes all frames that were sent. Log thread only. */
     void flush();
 
+    /** Returns whether the connection on which {@code peer} sends its frames is open. Log thread only. */
+    boolean isConnected(NodeId peer);
+
     /** Closes all connections and opens no new ones. The thread keeps running. Log thread only. */
     void disconnect();
 

@@ -51,7 +51,6 @@ public final class NettyLogTransport implements LogTransport {
     private static final Logger log = LoggerFactory.getLogger(NettyLogTransport.class);
     private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
     private static final int HIGH_WATER_BYTES = 8 << 20;
-    private static final int TLS_HANDSHAKE_TIMEOUT_MILLIS = 3_000;
     private static final int MAX_TLS_HANDSHAKES = 256;
     private static final int MAX_LOOKUPS = 16;
 
@@ -188,7 +187,7 @@ public final class NettyLogTransport implements LogTransport {
 
     private void addTls(Channel channel, SSLEngine engine) {
         SslHandler handler = new SslHandler(engine, handshakeExecutor);
-        handler.setHandshakeTimeoutMillis(TLS_HANDSHAKE_TIMEOUT_MILLIS);
+        handler.setHandshakeTimeout(Hello.TIMEOUT_SECONDS, TimeUnit.SECONDS);
         channel.pipeline().addLast(handler);
     }
 
@@ -302,6 +301,11 @@ public final class NettyLogTransport implements LogTransport {
         for (Peer peer : peers.values()) {
             peer.flush();
         }
+    }
+
+    @Override
+    public boolean isConnected(NodeId peer) {
+        return inboundChannels.containsKey(peer);
     }
 
     @Override

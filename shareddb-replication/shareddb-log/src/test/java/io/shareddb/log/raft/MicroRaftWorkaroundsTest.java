@@ -82,7 +82,7 @@ class MicroRaftWorkaroundsTest {
         assertThat(node.takeSent(N3, PreVoteRequest.class)).isNotEmpty();
 
         node.receiveHeartbeat(N2, 1);
-        node.advance(700);
+        node.advance(950); // The late heartbeat has extended the timeout by half.
 
         assertThat(node.takeSent(N3, PreVoteRequest.class)).isNotEmpty();
     }
@@ -93,7 +93,7 @@ class MicroRaftWorkaroundsTest {
         node.receiveVoteRequest(N2, 1, false);
         node.forgetSent();
 
-        node.advance(175);
+        node.advance(475);
         assertThat(node.takeSent(N3, PreVoteRequest.class)).isEmpty();
 
         node.advance(200);
@@ -119,6 +119,7 @@ class MicroRaftWorkaroundsTest {
         node.advance(50);
         node.receiveHeartbeat(N2, 1);
         node.receiveTakeOver(N2, 1); // This candidacy times out at 150 ms.
+        node.receiveRejection(N3, 2);
 
         node.advance(75);
         assertThat(node.state().term()).isEqualTo(2);

@@ -213,6 +213,17 @@ final class ScriptedNode {
                 .writeBoolean(sticky));
     }
 
+    void receiveRejection(NodeId voter, int term) {
+        receive(voter, frame -> frame.writeByte(5).writeInt(term).writeBoolean(false));
+    }
+
+    /** Delivers the pre-vote request of a node with an empty log. */
+    void receivePreVoteRequest(NodeId candidate, int term) {
+        receive(
+                candidate,
+                frame -> frame.writeByte(6).writeInt(term).writeInt(0).writeLong(0));
+    }
+
     void receivePreVote(NodeId voter, int term) {
         receive(voter, frame -> frame.writeByte(7).writeInt(term).writeBoolean(true));
     }
@@ -315,6 +326,11 @@ final class ScriptedNode {
 
         @Override
         public void flush() {}
+
+        @Override
+        public boolean isConnected(NodeId peer) {
+            return true;
+        }
 
         @Override
         public void disconnect() {}

@@ -39,6 +39,12 @@ public final class SimulatedNetwork {
         nodes.put(id, transport);
     }
 
+    /** Returns whether a node's process is alive. A cut link does not close its connections. */
+    boolean isListening(NodeId id) {
+        SimulatedTransport transport = nodes.get(id);
+        return transport != null && transport.isListening();
+    }
+
     public void cut(NodeId from, NodeId to) {
         cutLinks.add(new Link(from, to));
     }

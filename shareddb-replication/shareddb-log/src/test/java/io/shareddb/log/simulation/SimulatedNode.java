@@ -15,6 +15,7 @@ import io.shareddb.log.segment.MemoryDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
@@ -132,6 +133,14 @@ final class SimulatedNode implements LogListener {
         log = null;
         leadingTerm = 0;
         failed = false;
+    }
+
+    /** Withholds CPU time from the node, if it is running. */
+    void pause(Duration duration) {
+        SimulatedTransport running = transport;
+        if (running != null) {
+            running.pause(duration);
+        }
     }
 
     /** Returns whether the node has learned that it was removed from the cluster. */

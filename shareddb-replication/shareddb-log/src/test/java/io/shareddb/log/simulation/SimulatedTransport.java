@@ -24,6 +24,7 @@ public final class SimulatedTransport implements LogTransport, LogThread {
     private @Nullable Receiver receiver;
     private boolean connected = true;
     private boolean alive = true;
+    private long resumeNanos;
 
     /**
      * Creates a transport.
@@ -43,6 +44,23 @@ public final class SimulatedTransport implements LogTransport, LogThread {
         connected = false;
     }
 
+    /** Simulates a process that gets no CPU time. Its timers and incoming frames wait until the pause is over. */
+    void pause(Duration duration) {
+        resumeNanos = Math.max(resumeNanos, time.nanos() + duration.toNanos());
+    }
+
+    boolean isListening() {
+        return connected;
+    }
+
+    private void run(Runnable task) {
+        if (time.nanos() < resumeNanos) {
+            time.after(resumeNanos - time.nanos(), () -> run(task));
+        } else if (alive) {
+            taskRunner.accept(task);
+        }
+    }
+
     @Override
     public LogThread thread() {
         return this;
@@ -57,7 +75,7 @@ public final class SimulatedTransport implements LogTransport, LogThread {
     void receive(NodeId from, byte[] bytes) {
         Receiver started = receiver;
         if (alive && connected && started != null) {
-            taskRunner.accept(() -> {
+            run(() -> {
                 started.onFrame(from, Unpooled.wrappedBuffer(bytes));
                 started.onBatchEnd();
             });
@@ -67,7 +85,7 @@ public final class SimulatedTransport implements LogTransport, LogThread {
     void notifyRefused(NodeId peer) {
         Receiver started = receiver;
         if (alive && connected && started != null) {
-            taskRunner.accept(() -> started.onRefused(peer));
+            run(() -> started.onRefused(peer));
         }
     }
 
@@ -94,6 +112,11 @@ public final class SimulatedTransport implements LogTransport, LogThread {
     }
 
     @Override
+    public boolean isConnected(NodeId peer) {
+        return network.isListening(peer);
+    }
+
+    @Override
     public void disconnect() {
         connected = false;
     }
@@ -110,11 +133,7 @@ public final class SimulatedTransport implements LogTransport, LogThread {
 
     @Override
     public void schedule(Runnable task, Duration delay) {
-        time.after(delay.toNanos(), () -> {
-            if (alive) {
-                taskRunner.accept(task);
-            }
-        });
+        time.after(delay.toNanos(), () -> run(task));
     }
 
     @Override

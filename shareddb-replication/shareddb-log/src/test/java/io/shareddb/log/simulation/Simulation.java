@@ -145,7 +145,7 @@ final class Simulation {
             return;
         }
         SimulatedNode node = nodes.get(random.nextInt(nodes.size()));
-        switch (random.nextInt(12)) {
+        switch (random.nextInt(13)) {
             case 0, 1 -> crash(node);
             case 2, 3, 4 -> node.disk().failAfter(random.nextInt(30), random.nextInt(300));
             case 5 -> nodes.forEach(this::crash); // All nodes lose power.
@@ -154,6 +154,7 @@ final class Simulation {
             case 8 -> network.reportRefused(node.id(), 0.5); // The node may in fact be alive.
             case 9 -> compact(node);
             case 10 -> transfer(node);
+            case 11 -> node.pause(Duration.ofMillis(random.nextInt(1_000)));
             default -> network.heal();
         }
         if (random.nextInt(3) == 0) {

@@ -79,6 +79,11 @@ class NettyLogTransportTest {
             });
         }
 
+        boolean isConnected(NodeId peer) {
+            return CompletableFuture.supplyAsync(() -> transport.isConnected(peer), transport.loop())
+                    .join();
+        }
+
         String next() throws InterruptedException {
             return String.valueOf(received.poll(20, TimeUnit.SECONDS));
         }
@@ -201,6 +206,23 @@ class NettyLogTransportTest {
         other.send(a.id(), "wrong door");
         c.send(a.id(), "hello");
         assertThat(a.next()).isEqualTo("c: hello");
+    }
+
+    @Test
+    void peerIsConnectedUntilItStops() throws Exception {
+        Node a = start("a", "test", "secret");
+        Node b = start("b", "test", "secret");
+        assertThat(a.isConnected(b.id())).isFalse();
+
+        b.send(a.id(), "one");
+        assertThat(a.next()).isEqualTo("b: one");
+        assertThat(a.isConnected(b.id())).isTrue();
+
+        a.send(b.id(), "two");
+        assertThat(b.next()).isEqualTo("a: two");
+        b.transport().close();
+        assertThat(a.next()).isEqualTo("refused by b");
+        assertThat(a.isConnected(b.id())).isFalse();
     }
 
     @Test
