@@ -129,7 +129,12 @@ final class FollowerState {
 
     /** Returns whether the engine has been unresponsive for so long that other nodes should take over its work. */
     boolean isUnresponsive() {
-        return health.isUnresponsive(context.settings().failoverTimeout());
+        return health.isInactive(context.settings().failoverTimeout());
+    }
+
+    /** Counts new commits as a response of the engine. Called periodically while this node accepts writes. */
+    void observeCommits() {
+        health.observeCommits();
     }
 
     /** Returns whether the applier has pending work, but has not finished a transaction for a long time. */

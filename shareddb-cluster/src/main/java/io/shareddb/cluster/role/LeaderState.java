@@ -1,5 +1,6 @@
 package io.shareddb.cluster.role;
 
+import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.cluster.role.loop.RoleInputs;
 import io.shareddb.cluster.role.tuning.GroupCommitTuner;
 import io.shareddb.engine.Engine;
@@ -7,6 +8,7 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.log.LogState;
 import io.shareddb.log.io.FailureText;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +23,7 @@ final class LeaderState {
     private static final Duration STEP_DOWN_PERIOD = Duration.ofSeconds(3);
 
     private static final Duration RECHECK_DELAY = Duration.ofMillis(50);
-    private static final int MAX_TIMEOUT_DOUBLINGS = 3;
+    private static final int MAX_TIMEOUT_DOUBLINGS = 2;
 
     /**
      * A promotion or a term as leader that failed while this node remained the Raft leader.
@@ -138,17 +140,12 @@ final class LeaderState {
             return false;
         }
         Promotion.Step step = current.nextStep();
-        if (step
-                == Promotion.Step
-                        .STOP_FOLLOWING) { // The engine has caught up, so the open timeout replaces the catch-up
-            // timeout.
-            openTimeoutStartNanos = context.nanoTime();
-            context.wakeAfter(openTimeout());
-        }
         try {
             boolean hasMoreSteps = current.advance();
             if (current.isDone()) {
                 onPromoted(current);
+            } else if (current.nextStep() != step) {
+                restartOpenTimeout(); // A promotion that advances is slow at worst.
             }
             return hasMoreSteps;
         } catch (RuntimeException e) {
@@ -241,17 +238,32 @@ final class LeaderState {
         if (current.nextStep() == Promotion.Step.AWAIT_CAPTURED
                 && index != lastSeenCommitIndex) { // A large backlog is making progress, so restart the timeout.
             lastSeenCommitIndex = index;
-            openTimeoutStartNanos = context.nanoTime();
-            context.wakeAfter(openTimeout());
+            restartOpenTimeout();
         }
         return hasTimedOut(current)
                 ? "not writable after " + timeout(current).toMillis() + "ms, at " + current.nextStep()
                 : null;
     }
 
+    private void restartOpenTimeout() {
+        openTimeoutStartNanos = context.nanoTime();
+        context.wakeAfter(openTimeout());
+    }
+
     private boolean hasTimedOut(Promotion current) {
-        long sinceNanos = current.stoppedFollowing() ? openTimeoutStartNanos : current.startedNanos();
-        return context.nanoTime() - sinceNanos >= timeout(current).toNanos();
+        if (current.stoppedFollowing()) {
+            return context.nanoTime() - openTimeoutStartNanos >= openTimeout().toNanos();
+        }
+        // An applier that advances may take longer, unless another node could accept writes sooner.
+        return context.nanoTime() - current.startedNanos() >= timeout(current).toNanos()
+                && (follower.isStalled() || hasCaughtUpCandidate());
+    }
+
+    private boolean hasCaughtUpCandidate() {
+        List<PeerStatus> peers = context.dependencies().peers().get();
+        return transfer.candidates().stream()
+                .anyMatch(
+                        other -> SuccessorSelector.isReady(other, peers) && !SuccessorSelector.isLagging(other, peers));
     }
 
     private Duration timeout(Promotion current) {
@@ -259,7 +271,8 @@ final class LeaderState {
     }
 
     /**
-     * Returns the timeout for becoming writable. It doubles after each expiry, so that a slow machine can still lead.
+     * Returns the timeout of each step towards writes. It doubles after each expiry, so that a slow machine can still
+     * lead.
      */
     private Duration openTimeout() {
         return context.settings().openTimeout().multipliedBy(1L << Math.min(openTimeouts, MAX_TIMEOUT_DOUBLINGS));

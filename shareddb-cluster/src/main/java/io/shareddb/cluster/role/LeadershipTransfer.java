@@ -1,6 +1,7 @@
 package io.shareddb.cluster.role;
 
 import io.shareddb.cluster.peer.OperationException;
+import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.cluster.role.loop.BackOff;
 import io.shareddb.cluster.role.loop.RoleExecutor;
 import io.shareddb.cluster.role.loop.RoleInputs;
@@ -220,10 +221,10 @@ final class LeadershipTransfer {
             engineDownSinceNanos = executor.nanoTime();
         }
         boolean acceptAnyCandidate = executor.nanoTime() - engineDownSinceNanos >= LAST_RESORT_DELAY.toNanos();
+        List<PeerStatus> peers = dependencies.peers().get();
         List<NodeId> candidates = candidates().stream()
-                .filter(candidate -> acceptAnyCandidate
-                        || SuccessorSelector.isReady(
-                                candidate, dependencies.peers().get()))
+                .filter(candidate -> SuccessorSelector.isReady(candidate, peers)
+                        || (acceptAnyCandidate && !areBothStarting(candidate, peers)))
                 .toList();
         if (!candidates.isEmpty()) {
             stepDown(inputs, reason, candidates);
@@ -234,6 +235,11 @@ final class LeadershipTransfer {
                 wake.run();
             });
         }
+    }
+
+    /** Returns whether both nodes still wait for the first start of their engines, so that a transfer cannot help. */
+    private boolean areBothStarting(NodeId candidate, List<PeerStatus> peers) {
+        return !supervisor.startAttempted() && !SuccessorSelector.hasStartedEngine(candidate, peers);
     }
 
     /** Transfers leadership immediately. Failed transfers are retried for as long as this node leads. */

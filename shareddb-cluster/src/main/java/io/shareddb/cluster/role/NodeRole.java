@@ -249,8 +249,12 @@ public final class NodeRole implements Role {
             return;
         }
         if (supervisor.isReady() && !reseeding.isPending()) {
+            if (leader.isWritable()) {
+                follower.observeCommits();
+            }
             follower.poll(follower.isReconciled() && !leader.stoppedFollowing(), this::onEngineResponse);
             if (follower.isUnresponsive()
+                    || follower.isHung()
                     || follower.isStalled()
                     || !viewBuilder.isUpToDate()
                     || !follower.isReconciled()) { // The awaited condition may be true by now.

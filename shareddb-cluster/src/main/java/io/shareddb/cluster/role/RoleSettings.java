@@ -7,10 +7,10 @@ import java.time.Duration;
  *
  * @param pollInterval the interval between engine polls; a longer interval delays the detection of lag and of a stopped
  *     applier
- * @param catchUpTimeout the time allowed to apply all committed transactions after an election; if it is too short, the
- *     node gives up leadership while its engine is still catching up
- * @param openTimeout the time allowed to become writable after catching up; if it is too long, clients keep waiting for
- *     a node that cannot become writable
+ * @param catchUpTimeout the time allowed to apply all committed transactions after an election; the node then gives up
+ *     leadership if its applier has stalled or another node has caught up
+ * @param openTimeout the time allowed for each step of a promotion after catching up; if it is too long, clients keep
+ *     waiting for a node that cannot become writable
  * @param fenceTimeout the time allowed to become read-only after losing leadership; the engine is then killed to abort
  *     pending commits
  * @param drainTimeout the time allowed to finish pending client requests during a planned stop
@@ -44,7 +44,7 @@ public record RoleSettings(
         return new RoleSettings(
                 Duration.ofMillis(200),
                 Duration.ofSeconds(30),
-                Duration.ofSeconds(4),
+                Duration.ofSeconds(10),
                 Duration.ofMillis(200),
                 Duration.ofSeconds(5),
                 Duration.ofSeconds(2),

@@ -61,6 +61,11 @@ final class SuccessorSelector {
                 .isPresent();
     }
 
+    /** Returns whether {@code node} has reported an engine, which it does after the engine's first start. */
+    static boolean hasStartedEngine(NodeId node, List<PeerStatus> peers) {
+        return lastStatus(node, peers).map(NodeStatus::engine).isPresent();
+    }
+
     private static Optional<NodeStatus> lastStatus(NodeId node, List<PeerStatus> peers) {
         return peers.stream()
                 .filter(peer -> peer.member().id().equals(node))

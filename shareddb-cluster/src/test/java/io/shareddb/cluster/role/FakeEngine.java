@@ -352,19 +352,29 @@ final class FakeEngine implements EngineProcess, DataDirectory, Engine, CaptureS
         epochOpened = new CompletableFuture<>();
         CompletableFuture<Void> result = epochOpened;
         return new CaptureSession() {
+            private boolean closed;
+
             @Override
             public CompletionStage<Void> openEpoch() {
                 recordCall("openEpoch");
-                executor.simulateBlocking(epochOpenDelay);
-                if (opensEpochImmediately) {
-                    archive.openEpoch(epoch, RoleFixture.LOCAL_ID.value());
-                    result.complete(null);
+                if (!epochOpenDelay.isZero()) {
+                    executor.schedule(epochOpenDelay, this::commitEpoch);
+                } else if (opensEpochImmediately) {
+                    commitEpoch();
                 }
                 return result;
             }
 
+            private void commitEpoch() {
+                if (!closed) {
+                    archive.openEpoch(epoch, RoleFixture.LOCAL_ID.value());
+                    result.complete(null);
+                }
+            }
+
             @Override
             public void close() {
+                closed = true;
                 calls.add("closeCapture");
                 capturing = false;
             }

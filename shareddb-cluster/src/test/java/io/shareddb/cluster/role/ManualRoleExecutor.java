@@ -18,6 +18,9 @@ final class ManualRoleExecutor implements RoleExecutor {
     private long nowNanos = 1_000_000_000L;
     private long nextSequence;
 
+    /** The time that passes before each blocking job runs. */
+    Duration jobDelay = Duration.ZERO;
+
     @Override
     public void execute(Runnable task) {
         tasks.add(new Task(nowNanos, nextSequence++, task));
@@ -30,7 +33,7 @@ final class ManualRoleExecutor implements RoleExecutor {
 
     @Override
     public <T> void runBlocking(Callable<T> job, BiConsumer<@Nullable T, @Nullable Throwable> callback) {
-        execute(() -> {
+        schedule(jobDelay, () -> {
             T result;
             try {
                 result = job.call();

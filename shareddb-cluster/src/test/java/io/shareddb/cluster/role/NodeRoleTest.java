@@ -64,7 +64,9 @@ class NodeRoleTest {
         node.log.onTransfer = to -> node.depose(6);
         node.start();
         node.elect(5);
-        assertThat(node.executor.advanceUntil(() -> !node.log.transfers.isEmpty(), Duration.ofSeconds(6)))
+        assertThat(node.executor.advanceUntil(
+                        () -> !node.log.transfers.isEmpty(),
+                        RoleSettings.defaults().openTimeout().plusSeconds(2)))
                 .isTrue();
         node.awaitFollowing();
     }

@@ -8,7 +8,6 @@ import io.shareddb.log.archive.TransactionArchive;
 import io.shareddb.log.position.TransactionId;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +25,9 @@ public final class EngineHealthMonitor {
     /** An applier is considered stalled if it has pending work and finishes no transaction for this long. */
     public static final Duration STALL_TIMEOUT = Duration.ofSeconds(15);
 
+    /** A longer gap between two polls means that the operator did not run, which must not count against the engine. */
+    private static final Duration MAX_POLL_GAP = Duration.ofSeconds(1);
+
     private record PollResult(EngineState state, Progress progress) {}
 
     private final RoleExecutor executor;
@@ -33,7 +35,11 @@ public final class EngineHealthMonitor {
     private AppliedSeq appliedSeq;
     private volatile Progress progress = Progress.NONE;
     private boolean pollInFlight;
-    private OptionalLong unansweredSinceNanos = OptionalLong.empty();
+    private long lastPollNanos;
+    private boolean unanswered; // The last poll is in flight or has failed.
+    private long unansweredNanos;
+    private long inactiveNanos; // The part of unansweredNanos since the engine last committed as the leader.
+    private long lastCommittedSeq;
     private int applierGeneration; // Incremented on each applier start, to discard stale poll results.
     private int idlePolls;
     private @Nullable String stopReason;
@@ -101,8 +107,37 @@ public final class EngineHealthMonitor {
      * as unanswered.
      */
     public boolean isUnresponsive(Duration timeout) {
-        return unansweredSinceNanos.isPresent()
-                && executor.nanoTime() - unansweredSinceNanos.getAsLong() > timeout.toNanos();
+        return unansweredNanos > timeout.toNanos();
+    }
+
+    /** Returns whether the engine has neither answered a poll nor committed for longer than {@code timeout}. */
+    public boolean isInactive(Duration timeout) {
+        return inactiveNanos > timeout.toNanos();
+    }
+
+    /** Records the leader's new commits, which show that its engine works even if it answers polls slowly. */
+    public void observeCommits() {
+        long seq = archive.committed().seq();
+        if (seq != lastCommittedSeq) {
+            lastCommittedSeq = seq;
+            inactiveNanos = 0;
+        }
+    }
+
+    private void resetSilence() {
+        unanswered = false;
+        unansweredNanos = 0;
+        inactiveNanos = 0;
+    }
+
+    private void measureSilence() {
+        long now = executor.nanoTime();
+        if (unanswered) {
+            long gap = Math.min(now - lastPollNanos, MAX_POLL_GAP.toNanos());
+            unansweredNanos += gap;
+            inactiveNanos += gap;
+        }
+        lastPollNanos = now;
     }
 
     /**
@@ -112,7 +147,7 @@ public final class EngineHealthMonitor {
     public void reset() {
         onFollowStarted();
         pollInFlight = false;
-        unansweredSinceNanos = OptionalLong.empty();
+        resetSilence();
         appliedSeq = new AppliedSeq(archive);
         progress = Progress.NONE;
     }
@@ -125,13 +160,12 @@ public final class EngineHealthMonitor {
      * @param wake runs when the role must take action
      */
     public void poll(Engine engine, boolean following, Runnable onResponse, Runnable wake) {
+        measureSilence();
         if (pollInFlight) {
             return;
         }
         pollInFlight = true;
-        if (unansweredSinceNanos.isEmpty()) {
-            unansweredSinceNanos = OptionalLong.of(executor.nanoTime());
-        }
+        unanswered = true;
         int generation = applierGeneration;
         long nowMillis = executor.currentTimeMillis();
         AppliedSeq applied = appliedSeq;
@@ -148,7 +182,7 @@ public final class EngineHealthMonitor {
                     if (result == null) {
                         log.debug("cannot query the engine's state: {}", String.valueOf(failure));
                     } else {
-                        unansweredSinceNanos = OptionalLong.empty();
+                        resetSilence();
                         stalled = false;
                         if (following) {
                             if (result.progress().seq() != progress.seq()

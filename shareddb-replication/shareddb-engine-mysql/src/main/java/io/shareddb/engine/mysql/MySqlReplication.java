@@ -34,8 +34,6 @@ import org.jspecify.annotations.Nullable;
  * acts as the source of a follower's engine. Thread-safe.
  */
 public final class MySqlReplication implements EngineReplication {
-    private static final long CONNECT_TIMEOUT_SECONDS = 5;
-
     /** Keeps the current file and the previous one, which the capture may still be reading. */
     private static final int BINLOG_FILES_TO_KEEP = 2;
 
@@ -80,8 +78,7 @@ public final class MySqlReplication implements EngineReplication {
                     connected.set(true);
                     timings = capture.timings();
                 })
-                .toCompletableFuture()
-                .orTimeout(CONNECT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+                .toCompletableFuture();
         return new CaptureSession() {
             @Override
             public CompletionStage<Void> openEpoch() {
