@@ -20,6 +20,7 @@ public final class ClientWriter {
     private final Channel channel;
     private @Nullable ByteBuf pending; // Small buffers that have not been written yet.
     private boolean pendingIsBlock; // True if pending was allocated here and has spare capacity.
+    private boolean unflushed; // True if bytes were written since the last flush.
     private boolean closed;
 
     public ClientWriter(Channel channel) {
@@ -32,6 +33,7 @@ public final class ClientWriter {
             bytes.release();
             return;
         }
+        unflushed = true;
         int length = bytes.readableBytes();
         ByteBuf previous = pending;
         if (length > MAX_COALESCED_WRITE_BYTES
@@ -62,9 +64,13 @@ public final class ClientWriter {
         }
     }
 
+    /** Sends the written bytes. Does nothing if there are none, because an empty flush runs the TLS engine. */
     public void flush() {
-        writePending();
-        channel.flush();
+        if (unflushed) {
+            unflushed = false;
+            writePending();
+            channel.flush();
+        }
     }
 
     /** Flushes the pending bytes and then closes the channel. */

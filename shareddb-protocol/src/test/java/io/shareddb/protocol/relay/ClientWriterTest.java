@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -61,6 +64,26 @@ class ClientWriterTest {
         assertThat(sentLengths()).isEmpty();
         writer.flush();
         assertThat(sentLengths()).containsExactly(10);
+    }
+
+    @Test
+    void flushWithoutNewBytesDoesNotReachTheChannel() {
+        AtomicInteger flushes = new AtomicInteger();
+        channel.pipeline().addLast(new ChannelOutboundHandlerAdapter() {
+            @Override
+            public void flush(ChannelHandlerContext ctx) {
+                flushes.incrementAndGet();
+                ctx.flush();
+            }
+        });
+
+        writer.flush();
+        write(9000);
+        writer.flush();
+        writer.flush();
+
+        assertThat(flushes).hasValue(1);
+        assertThat(sentLengths()).containsExactly(9000);
     }
 
     @Test
