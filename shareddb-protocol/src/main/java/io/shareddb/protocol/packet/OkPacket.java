@@ -161,14 +161,10 @@ public record OkPacket(
     }
 
     private void writeChanges(ByteBuf out) {
-        ByteBuf block = out.alloc().buffer();
-        try {
-            for (SessionChange change : changes) {
-                change.write(block);
-            }
-            Fields.writeLengthEncodedBytes(out, block);
-        } finally {
-            block.release();
+        int start = Fields.beginLengthEncoded(out);
+        for (SessionChange change : changes) {
+            change.write(out);
         }
+        Fields.endLengthEncoded(out, start);
     }
 }

@@ -102,14 +102,11 @@ public sealed interface SessionChange {
 
     /** Appends the change as one entry. */
     default void write(ByteBuf out) {
-        ByteBuf data = out.alloc().buffer();
-        try {
-            int type = writeData(this, data);
-            out.writeByte(type);
-            Fields.writeLengthEncodedBytes(out, data);
-        } finally {
-            data.release();
-        }
+        int typeIndex = out.writerIndex();
+        int start = Fields.beginLengthEncoded(out.writeByte(0));
+        int type = writeData(this, out);
+        out.setByte(typeIndex, type);
+        Fields.endLengthEncoded(out, start);
     }
 
     /**

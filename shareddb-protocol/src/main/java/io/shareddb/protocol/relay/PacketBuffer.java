@@ -106,6 +106,20 @@ final class PacketBuffer {
         return current.readRetainedSlice(mark - current.readerIndex());
     }
 
+    /** Returns the number of bytes before the mark. */
+    int ready() {
+        return bytes == null ? 0 : mark - bytes.readerIndex();
+    }
+
+    /** Removes the bytes before the mark and appends them to {@code out}, which stays the caller's. */
+    void moveTo(ByteBuf out) {
+        int count = ready();
+        if (count > 0) {
+            out.writeBytes(requireBytes(), count);
+            releaseIfEmpty();
+        }
+    }
+
     /** Releases all buffered bytes. */
     void clear() {
         ByteBuf current = bytes;

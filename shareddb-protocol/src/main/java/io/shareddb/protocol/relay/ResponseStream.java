@@ -19,12 +19,13 @@ import io.shareddb.protocol.wire.Fields;
 import io.shareddb.protocol.wire.MalformedPacketException;
 import io.shareddb.protocol.wire.Payload;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Forwards one response from an engine to the client. Event loop only.
  *
  * <p>The stream inspects only packet headers and the first byte of each payload. It forwards definitions and rows
- * without a copy, in the chunks in which they arrived.
+ * in the chunks in which they arrived. It copies a chunk only to insert or replace a packet.
  *
  * <p>The engine connection always uses DEPRECATE_EOF and SESSION_TRACK, so that every result ends with an OK packet
  * that reports its GTID. For a client without DEPRECATE_EOF, the stream inserts the expected EOF packets and renumbers
@@ -37,6 +38,8 @@ import java.util.Optional;
  */
 public final class ResponseStream {
     private static final int MAX_CONTROL_BYTES = 1 << 20;
+    private static final int SPARE_BYTES = 64; // Room for inserted packets and session changes.
+    private static final int MAX_LOOKAHEAD_BYTES = 2048; // The rest of a chunk may belong to later results.
 
     /** The type of response that a command produces. */
     public enum ResponseType {
@@ -119,6 +122,7 @@ public final class ResponseStream {
     private final ByteBufAllocator allocator;
     private final PacketBuffer buffer;
 
+    private @Nullable ByteBuf edited; // Owned. Output that precedes the bytes in the buffer; null between chunks.
     private State state;
     private long remainingDefinitions;
     private int preparedColumns;
@@ -211,6 +215,10 @@ public final class ResponseStream {
         if (state != State.DONE) {
             state = State.DONE;
             buffer.clear();
+            if (edited != null) {
+                edited.release();
+                edited = null;
+            }
             listener.onCancelled();
         }
     }
@@ -409,8 +417,7 @@ public final class ResponseStream {
     private void endGroup() {
         groupComplete = false;
         if (!clientDeprecatesEof) {
-            emitForwarded();
-            send(new EofPacket(0, initialStatus), (lastSequence + 1) & 0xff);
+            insert(new EofPacket(0, initialStatus), (lastSequence + 1) & 0xff);
             sequenceOffset++;
         }
         if (state == State.PREPARED_PARAMETERS) {
@@ -447,31 +454,43 @@ public final class ResponseStream {
     private void insertPendingEof() {
         if (eofPending) {
             eofPending = false;
-            emitForwarded();
-            send(new EofPacket(0, initialStatus), (buffer.sequence() + sequenceOffset) & 0xff);
+            insert(new EofPacket(0, initialStatus), (buffer.sequence() + sequenceOffset) & 0xff);
             sequenceOffset++;
         }
     }
 
+    /** Replaces the packet that ends a result, and forwards the result. */
     private void replace(int length, Payload payload) {
-        emitForwarded();
-        send(payload, (buffer.sequence() + sequenceOffset) & 0xff);
+        insert(payload, (buffer.sequence() + sequenceOffset) & 0xff);
         buffer.skip(HEADER_BYTES + length);
+        emitForwarded();
     }
 
-    private void send(Payload payload, int sequence) {
-        ByteBuf packet = allocator.buffer();
-        packet.writeZero(HEADER_BYTES);
-        payload.write(packet);
-        packet.setMediumLE(0, packet.readableBytes() - HEADER_BYTES);
-        packet.setByte(3, sequence);
+    /** Adds a packet after the forwarded bytes. Both go into one buffer, so that a short result needs only one. */
+    private void insert(Payload payload, int sequence) {
+        ByteBuf out = edited;
+        if (out == null) {
+            out = allocator.buffer(buffer.ready() + Math.min(buffer.available(), MAX_LOOKAHEAD_BYTES) + SPARE_BYTES);
+            edited = out;
+        }
+        buffer.moveTo(out);
+        int start = out.writerIndex();
+        out.writeInt(0); // The header.
+        payload.write(out);
+        out.setMediumLE(start, out.writerIndex() - start - HEADER_BYTES);
+        out.setByte(start + 3, sequence);
         lastSequence = sequence;
         nothingForwarded = false;
-        listener.onData(packet);
     }
 
     private void emitForwarded() {
-        ByteBuf bytes = buffer.take();
+        ByteBuf bytes = edited;
+        if (bytes == null) {
+            bytes = buffer.take();
+        } else {
+            buffer.moveTo(bytes);
+            edited = null;
+        }
         if (bytes != null) {
             listener.onData(bytes);
         }

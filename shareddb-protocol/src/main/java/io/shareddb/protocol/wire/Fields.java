@@ -201,6 +201,23 @@ public final class Fields {
         out.writeBytes(value, value.readerIndex(), value.readableBytes());
     }
 
+    /** Begins a length-encoded string of unknown length, and returns the index for {@link #endLengthEncoded}. */
+    public static int beginLengthEncoded(ByteBuf out) {
+        return out.writeByte(0).writerIndex();
+    }
+
+    /** Ends the string that consists of all bytes from {@code start} on, by filling in its length. */
+    public static void endLengthEncoded(ByteBuf out, int start) {
+        int length = out.writerIndex() - start;
+        if (length < NULL) {
+            out.setByte(start - 1, length);
+        } else {
+            byte[] content = ByteBufUtil.getBytes(out, start, length);
+            writeLengthEncodedInt(out.writerIndex(start - 1), length);
+            out.writeBytes(content);
+        }
+    }
+
     /** Writes a length-encoded string in UTF-8. */
     public static void writeLengthEncodedString(ByteBuf out, String value) {
         writeLengthEncodedInt(out, ByteBufUtil.utf8Bytes(value));

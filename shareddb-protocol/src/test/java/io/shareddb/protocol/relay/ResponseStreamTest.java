@@ -3,6 +3,7 @@ package io.shareddb.protocol.relay;
 import static io.shareddb.protocol.capability.Capability.DEPRECATE_EOF;
 import static io.shareddb.protocol.capability.Capability.SESSION_TRACK;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -14,6 +15,7 @@ import io.shareddb.protocol.capability.Capability;
 import io.shareddb.protocol.capability.ServerStatus;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.OkPacket;
+import io.shareddb.protocol.wire.MalformedPacketException;
 import io.shareddb.protocol.wire.Packets;
 import java.util.ArrayList;
 import java.util.List;
@@ -133,6 +135,33 @@ class ResponseStreamTest {
                         + ("05000008" + "fe00000200")
                         + ("05000009" + "fe00000200"));
         assertThat(events).containsExactly("ok", "ok", "done");
+    }
+
+    @Test
+    void resultWithInsertedPacketsIsForwardedAsOneBuffer() {
+        feed(stream(ResponseStream.ResponseType.RESULTS, LEGACY_CLIENT), COUNT_1 + COLUMN_2 + ROW_3 + END_4, 1000);
+
+        assertThat(chunkCount).isEqualTo(1);
+        assertThat(events).containsExactly("ok", "done");
+    }
+
+    @Test
+    void cancelReleasesInsertedPackets() {
+        UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(false);
+        ResponseStream stream = new ResponseStream(
+                ResponseStream.ResponseType.RESULTS,
+                ENGINE,
+                LEGACY_CLIENT,
+                ServerStatus.AUTOCOMMIT,
+                allocator,
+                listener);
+        String truncatedEnd = "01000004" + "fe";
+
+        assertThatThrownBy(() -> feed(stream, COUNT_1 + COLUMN_2 + ROW_3 + truncatedEnd, 1000))
+                .isInstanceOf(MalformedPacketException.class);
+        stream.cancel();
+
+        assertThat(allocator.metric().usedHeapMemory()).isZero();
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.shareddb.protocol.Golden;
+import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -71,5 +72,20 @@ class FieldsTest {
         byte[] copy = bytes.toByteArray();
         copy[0] = 99;
         assertThat(bytes.unsignedByteAt(0)).isEqualTo(10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 250, 251, 65_535, 65_536})
+    void lengthIsFilledInAfterTheContent(int length) {
+        String text = "ab".repeat(length).substring(length);
+        ByteBuf out = Unpooled.buffer().writeByte(7);
+
+        int start = Fields.beginLengthEncoded(out);
+        out.writeCharSequence(text, StandardCharsets.UTF_8);
+        Fields.endLengthEncoded(out, start);
+
+        assertThat(Fields.readInt1(out)).isEqualTo(7);
+        assertThat(Fields.readLengthEncodedString(out)).isEqualTo(text);
+        assertThat(out.isReadable()).isFalse();
     }
 }
