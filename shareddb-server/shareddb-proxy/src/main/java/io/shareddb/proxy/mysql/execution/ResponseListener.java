@@ -179,7 +179,8 @@ public abstract class ResponseListener implements ResponseStream.Listener {
                 || statement.kind() == Statement.Kind.SET
                 || statement.setsVariables()
                 || statement.mayPin()
-                || !statement.removesPins().isEmpty()
+                || (!statement.removesPins().isEmpty()
+                        && !session.state().pins().isEmpty())
                 || !session.state().programs().isCurrent();
     }
 

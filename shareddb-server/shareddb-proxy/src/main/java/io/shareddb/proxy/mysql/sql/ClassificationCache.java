@@ -11,8 +11,8 @@ import java.util.Optional;
  * single-quoted strings. A lookup takes a fraction of the time of a classification. Thread-safe.
  *
  * <p>Only plain reads and DML without comments, variables, backslashes, double quotes and semicolons are normalized,
- * because numbers and strings do not affect their classification. Do not use this cache for sessions with
- * {@code NO_BACKSLASH_ESCAPES}.
+ * because numbers and strings do not affect their classification. The plain statements that begin and end a transaction
+ * are cached by their text. Do not use this cache for sessions with {@code NO_BACKSLASH_ESCAPES}.
  */
 public final class ClassificationCache {
     private static final int MAX_LENGTH = 2_000; // The unit is characters.
@@ -32,7 +32,7 @@ public final class ClassificationCache {
         // This loop runs for every query, so it avoids the work of the lexer by rejecting comments and escapes.
         int length = sql.length();
         if (length > MAX_LENGTH || !startsWithCacheableKeyword(sql)) {
-            return Optional.empty();
+            return isTransactionBoundary(sql) ? Optional.of(sql) : Optional.empty();
         }
         StringBuilder normalizedSql = new StringBuilder(length);
         int copied = 0; // The text before this offset has been copied.
@@ -81,6 +81,13 @@ public final class ClassificationCache {
         };
     }
 
+    private static boolean isTransactionBoundary(String sql) {
+        return sql.equalsIgnoreCase("BEGIN")
+                || sql.equalsIgnoreCase("COMMIT")
+                || sql.equalsIgnoreCase("ROLLBACK")
+                || sql.equalsIgnoreCase("START TRANSACTION");
+    }
+
     private static boolean isWord(String sql, int start, int end, String word) {
         return end - start == word.length() && matchesAt(sql, start, word);
     }
@@ -106,8 +113,10 @@ public final class ClassificationCache {
 
     /** Caches a classification, unless it could differ for another statement with the same normalized SQL. */
     public void put(String normalizedSql, Statement statement) {
-        boolean plain = statement.kind() == Kind.READ || statement.kind() == Kind.DML;
-        if (plain && !statement.mayPin() && statement.removesPins().isEmpty()) {
+        // The pins of a read or of DML may contain its literals, such as the name of a lock.
+        boolean usesPins = statement.mayPin() || !statement.removesPins().isEmpty();
+        boolean plain = (statement.kind() == Kind.READ || statement.kind() == Kind.DML) && !usesPins;
+        if (plain || isTransactionBoundary(normalizedSql)) {
             cache.put(normalizedSql, statement);
         }
     }

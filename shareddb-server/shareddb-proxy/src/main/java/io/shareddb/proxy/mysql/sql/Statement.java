@@ -191,7 +191,7 @@ public record Statement(
 
     /** Returns whether the statement calls a procedure or an unknown function. */
     public boolean callsRoutine() {
-        return addsPins.stream().anyMatch(pin -> pin.reason() == SessionPin.Reason.ROUTINE);
+        return mayPin() && addsPins.stream().anyMatch(pin -> pin.reason() == SessionPin.Reason.ROUTINE);
     }
 
     /** Returns whether the statement may need disk space. */

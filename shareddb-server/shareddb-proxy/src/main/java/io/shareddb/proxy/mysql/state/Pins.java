@@ -22,7 +22,7 @@ public final class Pins {
         this.settings = settings;
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return pins.isEmpty();
     }
 

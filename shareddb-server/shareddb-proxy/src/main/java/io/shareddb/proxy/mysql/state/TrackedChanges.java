@@ -2,6 +2,7 @@ package io.shareddb.proxy.mysql.state;
 
 import io.shareddb.protocol.packet.SessionChange;
 import io.shareddb.proxy.mysql.programs.ProgramState;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -87,14 +88,15 @@ public final class TrackedChanges {
         return names;
     }
 
-    /** Returns the changes that the client tracks, or the same list if it tracks all of them. */
+    /** Returns the changes that the client tracks. */
     public List<SessionChange> filter(List<SessionChange> changes) {
+        List<SessionChange> visible = new ArrayList<>();
         for (SessionChange change : changes) {
-            if (!isTracked(change)) {
-                return changes.stream().filter(this::isTracked).toList();
+            if (isTracked(change)) {
+                visible.add(change);
             }
         }
-        return changes;
+        return visible;
     }
 
     private boolean isTracked(SessionChange change) {

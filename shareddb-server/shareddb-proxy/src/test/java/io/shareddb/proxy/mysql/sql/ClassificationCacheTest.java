@@ -164,6 +164,14 @@ class ClassificationCacheTest {
         assertThat(ClassificationCache.normalize(text)).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"BEGIN", "start transaction", "Commit", "ROLLBACK"})
+    void transactionBoundariesAreCachedByTheirText(String text) {
+        assertThat(ClassificationCache.normalize(text)).contains(text);
+        assertThat(cached(text, text)).contains(StatementClassifier.classify(text));
+        assertThat(ClassificationCache.normalize(text + "; DO 1")).isEmpty();
+    }
+
     @Test
     void statementsThatChangePinsAreNotCached() {
         assertThat(cached("s", "SELECT GET_LOCK('a', 1)")).isEmpty();
