@@ -112,6 +112,9 @@ final class EngineResponseListener extends ResponseListener {
             hasCommitted = true;
             session.countAsWriter();
             if (!checkCommittedOrHold(gtid)) {
+                if (ok.status().has(StatusFlag.MORE_RESULTS)) { // After the last result, the engine is silent anyway.
+                    backend.channel().config().setAutoRead(false);
+                }
                 return false;
             }
         }
@@ -172,7 +175,6 @@ final class EngineResponseListener extends ResponseListener {
         long holdStartNanos = System.nanoTime();
         heldGtid = gtid;
         session.metrics().increment(ProxyCounter.HELD_COMMITS);
-        backend.channel().config().setAutoRead(false);
         gate.whenCommitted(gtid).whenComplete((committed, failure) -> backend.channel()
                 .eventLoop()
                 .execute(() -> onCommitResult(gtid, holdStartNanos, failure == null && committed)));
