@@ -66,7 +66,8 @@ public record ProxyConfig(
                 host,
                 port,
                 clients,
-                Math.max(2, Math.min(8, Runtime.getRuntime().availableProcessors())),
+                // One core is left to the engine. With fewer loops, one wake-up also serves more sessions.
+                Math.max(1, Math.min(8, Runtime.getRuntime().availableProcessors() - 1)),
                 Consistency.NODE,
                 new Limits(6000, 0, 1000, 256L << 20),
                 new Timeouts(
