@@ -114,7 +114,7 @@ final class Replicator {
         this.node = node;
         this.codec = codec;
         this.thread = thread;
-        this.minHeartbeatGapNanos = heartbeat.toNanos() / 4;
+        this.minHeartbeatGapNanos = heartbeat.toNanos() / 10; // Longer gaps would look like overload to ScaledClock.
         this.afterTask = afterTask;
     }
 
