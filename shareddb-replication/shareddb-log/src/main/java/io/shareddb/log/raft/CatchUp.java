@@ -165,6 +165,11 @@ final class CatchUp {
             attempt = null; // The new leader will report whether this node is still behind.
             return;
         }
+        if (node.state().commitIndex() >= current.nextIndex) { // The leader's own requests have overtaken the fetch.
+            rewindToCommitIndex(current);
+            fetchRest(current);
+            return;
+        }
         if (response.entries().isEmpty() || response.entries().get(0).getIndex() != current.nextIndex) {
             current.firstAvailable = Math.min(current.firstAvailable, Math.max(response.firstIndex(), 1));
             if (trySkip(current, response.firstIndex())) {
@@ -187,6 +192,10 @@ final class CatchUp {
                 return;
             }
         }
+        fetchRest(current);
+    }
+
+    private void fetchRest(Attempt current) {
         current.emptyResponses = 0;
         if (current.nextIndex > current.targetIndex) {
             log.info("{} has caught up to entry {}", node.getLocalEndpoint(), current.targetIndex);

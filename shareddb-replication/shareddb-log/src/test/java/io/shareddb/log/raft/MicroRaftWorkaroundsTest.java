@@ -75,6 +75,17 @@ class MicroRaftWorkaroundsTest {
     }
 
     @Test
+    void followerStopsFetchingEntriesThatTheLeaderHasSentMeanwhile() {
+        node.receiveBehind(N2, 1, 5);
+        FetchRequest fetch = node.takeLastSent(N2, FetchRequest.class);
+        node.receiveAppend(N2, 1, 0, 3 * SNAPSHOT_EVERY, entries(1, 1, 3 * SNAPSHOT_EVERY));
+
+        node.respondToFetch(N2, fetch, List.of());
+
+        assertThat(node.takeSent(N3, FetchRequest.class)).isEmpty();
+    }
+
+    @Test
     void followerRepeatsPreVoteWhenItLosesTheLeaderAgain() { // 4
         node.receiveHeartbeat(N2, 1);
         node.forgetSent();
