@@ -383,6 +383,8 @@ public final class SharedDbNode implements AutoCloseable {
             member.set(joined);
             memberResources.releaseOwnership();
 
+            settings.onChange(
+                    current -> joined.flowControl().setMaxLag(current.limits().flowControlLag()));
             proxy.observe(joined.archive());
             joined.role().addListener(view::roleChanged);
             initialData.watch(joined);

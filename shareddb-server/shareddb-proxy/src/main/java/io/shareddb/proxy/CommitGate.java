@@ -20,4 +20,12 @@ public interface CommitGate {
      * in the history.
      */
     long decidingEpoch();
+
+    /**
+     * Counts a commit for flow control, and returns the minimum time for which its response must be held, in
+     * nanoseconds. The result is 0 unless a follower lags.
+     */
+    default long reserveDelayNanos() {
+        return 0;
+    }
 }

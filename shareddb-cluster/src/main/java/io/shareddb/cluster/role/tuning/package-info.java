@@ -1,4 +1,4 @@
-/** Adjusts the settings of a running engine: group commit, parallel apply and shared global variables. */
+/** Adapts a running node to its load: group commit, parallel apply, flow control and shared global variables. */
 @NullMarked
 package io.shareddb.cluster.role.tuning;
 

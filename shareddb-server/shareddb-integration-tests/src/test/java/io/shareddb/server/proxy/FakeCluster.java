@@ -48,6 +48,7 @@ final class FakeCluster implements ClusterAccess, CommitGate {
     private final Set<String> unconfirmedGtids = ConcurrentHashMap.newKeySet();
     final FakeHistory history = new FakeHistory();
     private volatile boolean gateOpen = true;
+    private volatile Duration commitDelay = Duration.ZERO;
     private volatile Supplier<Optional<String>> refusal = Optional::empty;
     private volatile Optional<Duration> leaderlessDuration = Optional.empty();
 
@@ -101,6 +102,16 @@ final class FakeCluster implements ClusterAccess, CommitGate {
         gateOpen = true;
         pendingCommits.values().forEach(future -> future.complete(committed));
         pendingCommits.clear();
+    }
+
+    /** Delays the responses to further commits, as flow control does. */
+    void delayCommits(Duration delay) {
+        commitDelay = delay;
+    }
+
+    @Override
+    public long reserveDelayNanos() {
+        return commitDelay.toNanos();
     }
 
     int waitingCommits() {

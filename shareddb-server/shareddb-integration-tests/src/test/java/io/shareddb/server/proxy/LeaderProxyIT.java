@@ -1,5 +1,7 @@
 package io.shareddb.server.proxy;
 
+import java.time.Duration;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -430,17 +432,44 @@ class LeaderProxyIT {
     }
 
     @Test
+    void flowControlDelaysOnlyTheResponsesToCommits() throws Exception {
+        try (Connection connection = proxy.connect();
+                Statement statement = connection.createStatement()) {
+            proxy.cluster.delayCommits(Duration.ofMillis(50));
+            long startNanos = System.nanoTime();
+            assertThat(statement.executeUpdate("INSERT INTO t (a) VALUES ('x')"))
+                    .isEqualTo(1);
+            assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThanOrEqualTo(Duration.ofMillis(50));
+
+            proxy.cluster.delayCommits(Duration.ofHours(1));
+            statement.execute("BEGIN");
+            statement.executeUpdate("INSERT INTO t (a) VALUES ('y')");
+            statement.execute("ROLLBACK");
+            assertThat(ProxyEngine.queryValue(connection, "SELECT COUNT(*) FROM t"))
+                    .isEqualTo("1");
+        }
+    }
+
+    @Test
+    void delayedCommitIsAcknowledgedAtOnceWhenTheLeadershipEnds() throws Exception {
+        try (Connection connection = proxy.connect();
+                Statement statement = connection.createStatement()) {
+            proxy.cluster.delayCommits(Duration.ofHours(1));
+            CompletableFuture<Integer> insert = insertAsync(statement);
+            TestProxy.eventually(() -> proxy.proxy.metrics().count(ProxyCounter.THROTTLED_COMMITS) == 1);
+            assertThat(insert).isNotDone();
+
+            proxy.cluster.loseLeader(true);
+            assertThat(insert.get(5, TimeUnit.SECONDS)).isEqualTo(1);
+        }
+    }
+
+    @Test
     void heldCommitHasAnUnknownOutcomeWhenTheEpochEnds() throws Exception {
         try (Connection connection = proxy.connect();
                 Statement statement = connection.createStatement()) {
             proxy.cluster.closeGate();
-            CompletableFuture<Integer> insert = CompletableFuture.supplyAsync(() -> {
-                try {
-                    return statement.executeUpdate("INSERT INTO t (a) VALUES ('x')");
-                } catch (SQLException e) {
-                    throw new IllegalStateException(e);
-                }
-            });
+            CompletableFuture<Integer> insert = insertAsync(statement);
             TestProxy.eventually(() -> proxy.cluster.waitingCommits() == 1);
             proxy.cluster.completeCommits(false);
             assertThatThrownBy(() -> insert.get(5, TimeUnit.SECONDS))
@@ -452,16 +481,20 @@ class LeaderProxyIT {
         }
     }
 
-    /** Starts an insert and ends the node's leadership while the proxy holds its OK packet. */
-    private CompletableFuture<Integer> startHeldInsert(Statement statement) {
-        proxy.cluster.closeGate();
-        CompletableFuture<Integer> insert = CompletableFuture.supplyAsync(() -> {
+    private static CompletableFuture<Integer> insertAsync(Statement statement) {
+        return CompletableFuture.supplyAsync(() -> {
             try {
                 return statement.executeUpdate("INSERT INTO t (a) VALUES ('x')");
             } catch (SQLException e) {
                 throw new IllegalStateException(e);
             }
         });
+    }
+
+    /** Starts an insert and ends the node's leadership while the proxy holds its OK packet. */
+    private CompletableFuture<Integer> startHeldInsert(Statement statement) {
+        proxy.cluster.closeGate();
+        CompletableFuture<Integer> insert = insertAsync(statement);
         TestProxy.eventually(() -> proxy.cluster.waitingCommits() == 1);
         proxy.cluster.loseLeader(true);
         proxy.cluster.completeCommits(false);

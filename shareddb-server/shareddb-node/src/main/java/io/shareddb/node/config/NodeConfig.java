@@ -97,6 +97,7 @@ public record NodeConfig(
      * @param interactiveTimeout the idle timeout for clients that declare themselves interactive
      * @param slowReaderTimeout the time after which a client that does not read its response is disconnected
      * @param engineIdleTimeout the time between commands after which a session releases its backend connection
+     * @param flowControlLag the lag of a follower at which commits slow down to its speed, or empty for no limit
      */
     public record LimitsConfig(
             int maxConnections,
@@ -107,7 +108,8 @@ public record NodeConfig(
             Duration idleTimeout,
             Duration interactiveTimeout,
             Duration slowReaderTimeout,
-            Duration engineIdleTimeout) {}
+            Duration engineIdleTimeout,
+            Optional<Duration> flowControlLag) {}
 
     /**
      * The logging settings. Only the launcher applies them; an embedded node logs to the application's SLF4J provider.

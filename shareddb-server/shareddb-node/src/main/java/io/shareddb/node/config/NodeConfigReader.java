@@ -245,7 +245,11 @@ final class NodeConfigReader {
                 reader.duration(Setting.IDLE_TIMEOUT, Duration.ofSeconds(1), Duration.ofDays(365)),
                 reader.duration(Setting.INTERACTIVE_TIMEOUT, Duration.ofSeconds(1), Duration.ofDays(365)),
                 reader.duration(Setting.SLOW_READER_TIMEOUT, Duration.ofSeconds(1), Duration.ofDays(1)),
-                reader.duration(Setting.ENGINE_IDLE_TIMEOUT, Duration.ofMillis(100), Duration.ofDays(365)));
+                reader.duration(Setting.ENGINE_IDLE_TIMEOUT, Duration.ofMillis(100), Duration.ofDays(365)),
+                reader.text(Setting.FLOW_CONTROL_LAG).equals("off")
+                        ? Optional.empty()
+                        : Optional.of(
+                                reader.duration(Setting.FLOW_CONTROL_LAG, Duration.ofSeconds(2), Duration.ofHours(1))));
     }
 
     private static EngineConfig engine(SettingReader reader) {

@@ -227,6 +227,11 @@ public enum Setting {
     SLOW_READER_TIMEOUT(
             Group.LIMITS, "1m", "The time after which the node disconnects a client that does not read its result."),
     ENGINE_IDLE_TIMEOUT(Group.LIMITS, "10s", "The time for which an idle session keeps its connection to the engine."),
+    FLOW_CONTROL_LAG(
+            Group.LIMITS,
+            "3s",
+            "The lag at which the leader slows commits down to the speed of a healthy follower, 2s to 1h, or off."
+                    + " A low value throttles short bursts. A high value lengthens a failover under load."),
     ENGINE_FAMILY(
             Group.ENGINE,
             "",
@@ -421,6 +426,7 @@ public enum Setting {
             IDLE_TIMEOUT,
             INTERACTIVE_TIMEOUT,
             SLOW_READER_TIMEOUT,
+            FLOW_CONTROL_LAG,
             LOG_LEVEL);
 
     private final Group group;

@@ -27,6 +27,7 @@ import io.shareddb.cluster.role.StaleReadPolicy;
 import io.shareddb.cluster.role.StaleReadPolicy.LeaderlessTimer;
 import io.shareddb.cluster.role.WitnessRole;
 import io.shareddb.cluster.role.loop.SingleThreadRoleExecutor;
+import io.shareddb.cluster.role.tuning.FlowControl;
 import io.shareddb.cluster.storage.ProbedDisk;
 import io.shareddb.cluster.storage.StorageManager;
 import io.shareddb.engine.CommitTimings;
@@ -130,6 +131,7 @@ public final class ClusterMember implements AutoCloseable {
     private final RetiredLog retiredLog;
     private final Consumer<Throwable> onFailure;
     private final StaleReadPolicy staleReadPolicy;
+    private final FlowControl flowControl = new FlowControl(System::nanoTime);
     private volatile Set<String> allowedDonors = Set.of(); // Member IDs. An empty set allows all members.
     private volatile boolean logStarted;
     private volatile boolean retiredLogPending = true;
@@ -519,6 +521,7 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     private void onReport(PeerReport report) {
+        flowControl.onPeerStatus(report.member(), report.status(), roleStatus());
         membershipManager.onPeerReport(report);
     }
 
@@ -606,6 +609,10 @@ public final class ClusterMember implements AutoCloseable {
      */
     public Optional<String> writeRefusalReason() {
         return storage.writeRefusal();
+    }
+
+    public FlowControl flowControl() {
+        return flowControl;
     }
 
     public StaleReadPolicy staleReadPolicy() {

@@ -180,6 +180,12 @@ public final class ProxyView implements ProxyHost {
     }
 
     @Override
+    public long reserveDelayNanos() {
+        Optional<ClusterMember> joined = member.get();
+        return joined.isPresent() ? joined.get().flowControl().reserveDelayNanos() : 0;
+    }
+
+    @Override
     public long decidingEpoch() {
         return member.get()
                 .map(joined -> joined.role().view().decidingEpoch(localId, joined.archive()))

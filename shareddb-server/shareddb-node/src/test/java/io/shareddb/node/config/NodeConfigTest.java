@@ -90,6 +90,17 @@ class NodeConfigTest {
     }
 
     @Test
+    void flowControlCanBeTurnedOffAtRuntime() {
+        NodeConfig config = NodeConfig.read(SINGLE_NODE, Map.of());
+
+        assertThat(config.limits().flowControlLag()).contains(Duration.ofSeconds(3));
+        assertThat(config.with(Map.of(Setting.FLOW_CONTROL_LAG, "off")).limits().flowControlLag())
+                .isEmpty();
+        assertThat(problems(Map.of("FLOW_CONTROL_LAG", "1s")))
+                .contains("FLOW_CONTROL_LAG: 1s (expected: 2s to 1h, with the unit ms, s, m, h or d)");
+    }
+
+    @Test
     void engineFamilyIsMySqlByDefault() {
         NodeConfig config = NodeConfig.read(SINGLE_NODE, Map.of(Setting.ENGINE_HOST, "engine1"));
 

@@ -23,6 +23,7 @@ public enum ProxyCounter {
     READ_WAIT_TIMEOUTS(Shown.EVERYWHERE, "Reads sent to the leader because the wait for this node's engine timed out"),
     PASSED_COMMITS(Shown.NOWHERE, "Commits that were already in the Raft log when the engine responded"),
     HELD_COMMITS(Shown.IN_METRICS, "Commits whose response was held until the Raft log committed them"),
+    THROTTLED_COMMITS(Shown.IN_METRICS, "Commits whose response flow control delayed because a follower lagged"),
     ROLLBACKS(Shown.EVERYWHERE, "Transactions rolled back because the leader was lost"),
     UNKNOWN_OUTCOMES(Shown.EVERYWHERE, "Commits reported to the client with an unknown outcome"),
     RESOLVED_COMMITS(Shown.IN_STATUS, "Commits in flight at the end of an epoch whose outcome the Raft log determined"),

@@ -47,6 +47,7 @@ final class EngineResponseListener extends ResponseListener {
     private boolean mustReplicateGlobals;
     private @Nullable TransactionId heldGtid;
     private long heldNanos;
+    private long delayNanos; // The minimum time for which flow control holds the current OK.
     private boolean resolving;
 
     EngineResponseListener(
@@ -166,7 +167,8 @@ final class EngineResponseListener extends ResponseListener {
      */
     private boolean checkCommittedOrHold(String text) {
         TransactionId gtid = session.engine().parseGtid(text);
-        if (gate.isCommitted(gtid)) {
+        delayNanos = gate.reserveDelayNanos();
+        if (delayNanos == 0 && gate.isCommitted(gtid)) {
             session.metrics().increment(ProxyCounter.PASSED_COMMITS);
             session.metrics().recordGateWait(0);
             attribution.onCommitted(gtid);
@@ -187,6 +189,15 @@ final class EngineResponseListener extends ResponseListener {
         }
         heldNanos = System.nanoTime() - holdStartNanos;
         session.metrics().recordGateWait(heldNanos);
+        if (committed && delayNanos > heldNanos) {
+            session.metrics().increment(ProxyCounter.THROTTLED_COMMITS);
+            backend.channel().eventLoop().schedule(() -> endHold(true), delayNanos - heldNanos, TimeUnit.NANOSECONDS);
+        } else {
+            endHold(committed);
+        }
+    }
+
+    private void endHold(boolean committed) {
         if (isDetached() || resolving) {
             return; // The client or the backend has disconnected.
         }
