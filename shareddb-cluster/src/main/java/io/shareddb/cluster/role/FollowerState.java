@@ -177,7 +177,9 @@ final class FollowerState {
 
     /** Switches between serial and parallel apply, based on lag. Called when the engine has reported its progress. */
     void tuneApplier() {
-        if (isAhead() || health.stopReason() != null) {
+        if (isAhead()
+                || health.stopReason() != null
+                || !context.supervisor().engine().hasApplyModes()) {
             return;
         }
         long applied = health.progress().seq();

@@ -25,6 +25,7 @@ import java.util.UUID;
 public record MySqlGtidEvent(
         MySqlGtid gtid, int flags, long lastCommitted, long sequenceNumber, long transactionLength) {
     private static final int LOGICAL_CLOCK = 2;
+    private static final int CLOCK_OFFSET = EventHeader.BYTES + 1 + 16 + 8;
     private static final int TIME_BYTES = 7;
 
     /** Parses an event of either type. The buffer is not released and its reader index does not change. */
@@ -36,6 +37,18 @@ public record MySqlGtidEvent(
                     : readUntagged(body);
         } catch (IllegalArgumentException e) {
             throw new MalformedPacketException("GTID event: " + e.getMessage());
+        }
+    }
+
+    /**
+     * Makes the transaction of a {@link EventType#GTID} event depend on all but the {@code count} transactions before
+     * it. Its existing dependencies remain. The event is changed in place, and the caller must renew its checksum.
+     */
+    public static void limitOverlap(ByteBuf event, int count) {
+        int clock = event.readerIndex() + CLOCK_OFFSET;
+        if (clock + 1 + 2 * Long.BYTES <= event.writerIndex() && event.getByte(clock) == LOGICAL_CLOCK) {
+            long sequenceNumber = event.getLongLE(clock + 1 + Long.BYTES);
+            event.setLongLE(clock + 1, Math.max(event.getLongLE(clock + 1), sequenceNumber - 1 - count));
         }
     }
 

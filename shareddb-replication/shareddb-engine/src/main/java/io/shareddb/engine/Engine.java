@@ -53,6 +53,11 @@ public interface Engine {
      */
     void applyInParallel(boolean parallel);
 
+    /** Returns whether the two modes of {@link #applyInParallel} differ. Does not block. */
+    default boolean hasApplyModes() {
+        return true;
+    }
+
     /** Stops the applier after it has finished its current work. Idempotent. */
     void stopFollowing();
 

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /** The role change steps that all SQL engines share. {@link Terms} supplies the names that differ between flavors. */
 public abstract class SqlEngine implements MySqlAdministration {
     private static final Logger log = LoggerFactory.getLogger(SqlEngine.class);
-    private static final int PARALLEL_APPLIERS = 8;
+
     /**
      * The number of polls between two scans of the leader's variables. The scan only catches changes by routines and
      * events, because changes by statements are recorded immediately.
@@ -50,6 +50,7 @@ public abstract class SqlEngine implements MySqlAdministration {
      * @param replicaKeyword {@code SLAVE} or {@code REPLICA}, as in {@code STOP REPLICA}
      * @param applierThreadsVariable the variable for the number of applier threads, excluding the coordinator thread
      * @param serialApplierThreads the value of that variable for serial apply
+     * @param parallelApplierThreads the value of that variable for parallel apply
      * @param logUpdatesVariable the variable that controls whether applied transactions are also written to the
      *     engine's binlog
      * @param groupCountVariable the variable for the number of commits that a group commit waits for
@@ -61,6 +62,7 @@ public abstract class SqlEngine implements MySqlAdministration {
             String replicaKeyword,
             String applierThreadsVariable,
             int serialApplierThreads,
+            int parallelApplierThreads,
             String logUpdatesVariable,
             String groupCountVariable,
             String groupMicrosVariable,
@@ -137,7 +139,12 @@ public abstract class SqlEngine implements MySqlAdministration {
     /** Selects serial or parallel apply for the next start of the applier. */
     protected final void configureAppliers(AdminSession session, boolean parallel) {
         session.execute("SET GLOBAL " + terms.applierThreadsVariable() + "="
-                + (parallel ? PARALLEL_APPLIERS : terms.serialApplierThreads()));
+                + (parallel ? terms.parallelApplierThreads() : terms.serialApplierThreads()));
+    }
+
+    @Override
+    public final boolean hasApplyModes() {
+        return terms.serialApplierThreads() != terms.parallelApplierThreads();
     }
 
     @Override

@@ -57,6 +57,9 @@ public interface RelayDialect {
      */
     boolean rewritesServerId();
 
+    /** Changes a complete MySQL GTID event in place, to control how the engine schedules its transaction. */
+    default void adaptDependencies(ByteBuf gtidEvent) {}
+
     /**
      * Parses the GTID position of a reader outside the cluster. The position may include transactions from other
      * sources.

@@ -8,6 +8,7 @@ import io.shareddb.log.archive.TransactionRecord;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.protocol.binlog.Checksum;
 import io.shareddb.protocol.binlog.EventHeader;
+import io.shareddb.protocol.binlog.EventType;
 import io.shareddb.protocol.binlog.FormatDescriptionEvent;
 import io.shareddb.protocol.binlog.HeartbeatEvent;
 import io.shareddb.protocol.binlog.RotateEvent;
@@ -101,6 +102,10 @@ final class EventStream {
     void writeTransaction(TransactionRecord transaction) throws IOException {
         EventCursor cursor = new EventCursor(transaction, scratch);
         while (cursor.next()) {
+            if (cursor.type() == EventType.GTID) {
+                dialect.adaptDependencies(cursor.readFully());
+                scratch.writerIndex(scratch.writerIndex() - CHECKSUM_BYTES);
+            }
             copyEvent(cursor);
         }
     }

@@ -7,9 +7,13 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFlavor;
+import io.shareddb.engine.mysql.flavor.mysql.OracleMySqlFlavor;
 import io.shareddb.log.archive.TransactionRecord;
 import io.shareddb.log.position.TransactionId;
+import io.shareddb.protocol.binlog.Checksum;
 import io.shareddb.protocol.binlog.EventHeader;
+import io.shareddb.protocol.binlog.EventType;
+import io.shareddb.protocol.binlog.MySqlGtidEvent;
 import io.shareddb.protocol.wire.PayloadDecoder;
 import io.shareddb.protocol.wire.SequenceCounter;
 import java.nio.ByteBuffer;
@@ -20,6 +24,8 @@ import java.util.Random;
 import java.util.zip.CRC32;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class EventStreamTest {
     private static final MariaDbFlavor FLAVOR = new MariaDbFlavor();
@@ -142,6 +148,26 @@ class EventStreamTest {
 
     private static String hex(byte[] event) {
         return ByteBufUtil.hexDump(event);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 1, 0", "1, 8, 1", "1, 100, 93", "99, 100, 99"})
+    void mySqlTransactionsOverlapLessThanThereAreWorkers(long lastCommitted, long sequenceNumber, long expected)
+            throws Exception {
+        byte[] gtid = event(EventType.GTID, 42);
+        Unpooled.wrappedBuffer(gtid)
+                .setLongLE(36, 7) // the number of the GTID
+                .setByte(44, 2) // logical clock
+                .setLongLE(45, lastCommitted)
+                .setLongLE(53, sequenceNumber);
+
+        new EventStream(packets, new OracleMySqlFlavor().relay()).writeTransaction(transaction(20, gtid, event(16, 8)));
+
+        List<byte[]> actual = received();
+        assertThat(actual).hasSize(2);
+        MySqlGtidEvent sent = MySqlGtidEvent.read(Unpooled.wrappedBuffer(actual.get(0)), Checksum.CRC32);
+        assertThat(sent.lastCommitted()).isEqualTo(expected);
+        assertThat(sent.sequenceNumber()).isEqualTo(sequenceNumber);
     }
 
     @Test

@@ -45,6 +45,7 @@ final class MariaDbEngine extends SqlEngine {
             "SLAVE",
             "slave_parallel_threads",
             0,
+            8,
             "log_slave_updates",
             "binlog_commit_wait_count",
             "binlog_commit_wait_usec",

@@ -34,11 +34,18 @@ import org.jspecify.annotations.Nullable;
  * protected by {@code super_read_only} instead, which no account can bypass.
  */
 final class MySqlEngine extends SqlEngine {
+    /**
+     * The number of workers, in both apply modes. MySQL has no true serial mode: with one worker, the coordinator and
+     * the worker take turns for each transaction, which saves no CPU time.
+     */
+    static final int APPLIER_THREADS = 8;
+
     private static final Terms TERMS = new Terms(
             "MySQL",
             "REPLICA",
             "replica_parallel_workers",
-            1,
+            APPLIER_THREADS,
+            APPLIER_THREADS,
             "log_replica_updates",
             "binlog_group_commit_sync_no_delay_count",
             "binlog_group_commit_sync_delay",

@@ -10,6 +10,7 @@ import io.shareddb.log.position.EnginePosition;
 import io.shareddb.protocol.auth.CachingSha2Password;
 import io.shareddb.protocol.binlog.Checksum;
 import io.shareddb.protocol.binlog.EventType;
+import io.shareddb.protocol.binlog.MySqlGtidEvent;
 import io.shareddb.protocol.binlog.MySqlGtidSet;
 import io.shareddb.protocol.binlog.QueryEvent;
 import io.shareddb.protocol.capability.Capabilities;
@@ -74,6 +75,17 @@ final class MySqlRelayDialect implements RelayDialect {
     @Override
     public boolean rewritesServerId() {
         return true;
+    }
+
+    /**
+     * Limits the number of concurrent transactions, so that a worker is always free. The engine's coordinator thread
+     * sleeps while it waits for a dependency. While it waits for a worker, it calls {@code sched_yield} in a loop,
+     * which wastes an idle core and starves the coordinator on a busy one. One more worker is left as a spare, because
+     * a worker wakes the coordinator shortly before it becomes free.
+     */
+    @Override
+    public void adaptDependencies(ByteBuf gtidEvent) {
+        MySqlGtidEvent.limitOverlap(gtidEvent, MySqlEngine.APPLIER_THREADS - 2);
     }
 
     @Override

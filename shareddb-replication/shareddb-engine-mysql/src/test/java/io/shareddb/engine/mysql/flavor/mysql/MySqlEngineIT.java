@@ -120,7 +120,8 @@ class MySqlEngineIT {
                     TestEngine.freePort(),
                     engine.process().access().account());
             admin.follow(unreachableRelay, MySqlPosition.EMPTY);
-            assertThat(engine.queryValue("SELECT @@replica_parallel_workers")).isEqualTo("1");
+            assertThat(engine.queryValue("SELECT @@replica_parallel_workers")).isEqualTo("8");
+            assertThat(admin.hasApplyModes()).isFalse();
             admin.applyInParallel(true);
             assertThat(engine.queryValue("SELECT @@replica_parallel_workers")).isEqualTo("8");
             assertThat(admin.state().following()).isTrue();
