@@ -121,7 +121,8 @@ public final class NodeTls {
     private static X509ExtendedKeyManager keyManager(PrivateKey key, List<X509Certificate> chain) {
         char[] noPassword = new char[0];
         try {
-            KeyStore store = KeyStore.getInstance("PKCS12");
+            // The store exists only in memory. PKCS #12 would hash the empty password 20,000 times.
+            KeyStore store = KeyStore.getInstance("JKS");
             store.load(null, null);
             store.setKeyEntry("node", key, noPassword, chain.toArray(new X509Certificate[0]));
             KeyManagerFactory factory = KeyManagerFactory.getInstance("SunX509");

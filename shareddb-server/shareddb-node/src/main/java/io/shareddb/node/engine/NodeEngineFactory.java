@@ -172,8 +172,10 @@ public final class NodeEngineFactory {
             return Optional.empty();
         }
         CertificateFiles selfSigned = new CertificateFiles(layout.clientCertificate(), layout.clientKey());
-        List<String> hosts = ServerCertificate.hosts(config.ports().advertiseHost());
-        ServerCertificate.ensureSelfSigned(selfSigned, config.nodeName(), hosts);
+        if (config.access().tls().files().isPresent()) { // Otherwise the client port already uses these files.
+            List<String> hosts = ServerCertificate.hosts(config.ports().advertiseHost());
+            ServerCertificate.ensureSelfSigned(selfSigned, config.nodeName(), hosts);
+        }
         return Optional.of(new EngineInstallation.Certificate(selfSigned.certificate(), selfSigned.key()));
     }
 

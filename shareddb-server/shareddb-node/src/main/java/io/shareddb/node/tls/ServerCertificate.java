@@ -1,14 +1,18 @@
 package io.shareddb.node.tls;
 
+import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.IdentityCipherSuiteFilter;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslProvider;
 import io.shareddb.log.io.DaemonThreads;
+import io.shareddb.log.tls.PemFiles;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.attribute.FileTime;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -17,7 +21,9 @@ import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +38,7 @@ public final class ServerCertificate implements AutoCloseable {
 
     private final CertificateFiles files;
     private final CurrentKeyManager keyManager;
-    private final SslContext context;
+    private final JdkSslContext context;
     private final ScheduledExecutorService scheduler =
             Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory("certificate"));
     private FileTime lastModified;
@@ -41,11 +47,7 @@ public final class ServerCertificate implements AutoCloseable {
         this.files = files;
         this.lastModified = files.lastModified();
         this.keyManager = new CurrentKeyManager(files.read(), peers.orElse(null));
-        this.context = SslContextBuilder.forServer(keyManager)
-                // Keeps session resumption working when the key manager switches certificates.
-                .sslProvider(SslProvider.JDK)
-                .protocols("TLSv1.3", "TLSv1.2")
-                .build();
+        this.context = serverContext(keyManager);
         var unused = scheduler.scheduleWithFixedDelay(
                 this::reloadIfChanged, POLL_INTERVAL_SECONDS, POLL_INTERVAL_SECONDS, TimeUnit.SECONDS);
     }
@@ -70,7 +72,7 @@ public final class ServerCertificate implements AutoCloseable {
      */
     public static ServerCertificate selfSigned(
             CertificateFiles files, String name, List<String> hosts, Optional<PeerTls> peers) throws IOException {
-        ensureSelfSigned(files, name, hosts);
+        generateIfNeeded(files, name, hosts);
         return new ServerCertificate(files, peers);
     }
 
@@ -78,7 +80,13 @@ public final class ServerCertificate implements AutoCloseable {
      * Generates the certificate for {@link #selfSigned}, unless {@code files} already hold one that has not expired.
      */
     public static void ensureSelfSigned(CertificateFiles files, String name, List<String> hosts) throws IOException {
-        if (!files.exist() || isExpired(files.read())) {
+        generateIfNeeded(files, name, hosts);
+        var unused = files.read(); // Fails if the files are invalid.
+    }
+
+    private static void generateIfNeeded(CertificateFiles files, String name, List<String> hosts) throws IOException {
+        if (!files.exist()
+                || isExpired(PemFiles.readCertificates(files.certificate()).get(0))) {
             files.generate(name, hosts);
             log.info("created a certificate for clients: file={} hosts={}", files.certificate(), hosts);
         }
@@ -100,8 +108,30 @@ public final class ServerCertificate implements AutoCloseable {
         return List.copyOf(hosts);
     }
 
-    private static boolean isExpired(CertificateFiles.Content content) {
-        return content.certificate().getNotAfter().toInstant().isBefore(Instant.now());
+    /**
+     * Creates the context without Netty's {@code SslContextBuilder}, whose self-test initializes all of Bouncy Castle's
+     * algorithms. The context has no trust manager, because the server requests no client certificates.
+     */
+    private static JdkSslContext serverContext(KeyManager keyManager) throws IOException {
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(new KeyManager[] {keyManager}, new TrustManager[0], null);
+            return new JdkSslContext(
+                    context,
+                    /* isClient= */ false,
+                    /* ciphers= */ null, // Netty's defaults
+                    IdentityCipherSuiteFilter.INSTANCE,
+                    ApplicationProtocolConfig.DISABLED,
+                    ClientAuth.NONE,
+                    new String[] {"TLSv1.3", "TLSv1.2"},
+                    /* startTls= */ false);
+        } catch (GeneralSecurityException e) {
+            throw new IOException("cannot set up TLS: " + e.getMessage(), e);
+        }
+    }
+
+    private static boolean isExpired(X509Certificate certificate) {
+        return certificate.getNotAfter().toInstant().isBefore(Instant.now());
     }
 
     /** Returns the server-side TLS context that uses this certificate. */
@@ -111,7 +141,7 @@ public final class ServerCertificate implements AutoCloseable {
 
     /** Returns the JDK context that underlies {@link #context()}. */
     public SSLContext jdkContext() {
-        return ((JdkSslContext) context).context();
+        return context.context();
     }
 
     /** Reloads the files if they have changed. Keeps the current certificate if they are invalid. */
