@@ -14,13 +14,13 @@ import io.shareddb.engine.admin.Scope;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +66,7 @@ public final class AuditTrail implements RequestListener {
     private static final int MAX_TRACKED_KEYS = 1000;
 
     private final AuditWriter writer;
-    private final Map<String, String> actions = new HashMap<>();
+    private final Supplier<JsonNode> openApi;
     private final Map<String, Instant> lastRecorded = new LinkedHashMap<>() {
         private static final long serialVersionUID = 1L;
 
@@ -81,13 +81,19 @@ public final class AuditTrail implements RequestListener {
      *
      * @param openApi the OpenAPI document, which provides the names of the operations
      */
-    public AuditTrail(AuditWriter writer, JsonNode openApi) {
+    public AuditTrail(AuditWriter writer, Supplier<JsonNode> openApi) {
         this.writer = writer;
-        openApi.path("paths").properties().forEach(path -> path.getValue()
-                .properties()
-                .forEach(method -> actions.put(
-                        method.getKey().toUpperCase(Locale.ROOT) + " " + path.getKey(),
-                        humanize(method.getValue().path("operationId").asText()))));
+        this.openApi = openApi;
+    }
+
+    /** Returns the name of an endpoint's operation in words, or its method and path if it has no name. */
+    private String actionName(Endpoint endpoint) {
+        JsonNode id = openApi.get()
+                .path("paths")
+                .path(endpoint.path())
+                .path(endpoint.method().toLowerCase(Locale.ROOT))
+                .path("operationId");
+        return id.isMissingNode() ? endpoint.method() + " " + endpoint.path() : humanize(id.asText());
     }
 
     /** Converts an operation id to words, for example {@code drainNode} to {@code Drain node}. */
@@ -114,7 +120,7 @@ public final class AuditTrail implements RequestListener {
                 caller.address(),
                 client,
                 writer.node(),
-                sanitize(describeAction(operation, fields, problem == null)),
+                sanitize(describeAction(actionName(endpoint), operation, fields, problem == null)),
                 result,
                 Optional.ofNullable(problem).map(AuditTrail::reason).orElse(null),
                 sanitize(request)));
@@ -172,8 +178,8 @@ public final class AuditTrail implements RequestListener {
         }
     }
 
-    private String describeAction(String operation, JsonNode fields, boolean succeeded) {
-        StringBuilder action = new StringBuilder(actions.getOrDefault(operation, operation));
+    private static String describeAction(String actionName, String operation, JsonNode fields, boolean succeeded) {
+        StringBuilder action = new StringBuilder(actionName);
         if (operation.equals(QUERY)) { // Record only the first keyword, because statements contain passwords and data.
             Matcher first = FIRST_WORD.matcher(fields.path("sql").asText());
             return first.lookingAt() ? action + ": " + first.group(1).toUpperCase(Locale.ROOT) : action.toString();

@@ -1,6 +1,6 @@
 package io.shareddb.api.http.server;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.api.admin.cluster.ManagementService;
 import io.shareddb.api.admin.cluster.TimingsSource;
 import io.shareddb.api.admin.remote.ForwardedRequest;
@@ -15,6 +15,7 @@ import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.EndpointGroup;
 import io.shareddb.api.http.endpoint.EndpointHandler;
 import io.shareddb.api.http.endpoint.EndpointHandler.RequestListener;
+import io.shareddb.api.http.endpoint.Lazy;
 import io.shareddb.api.http.endpoint.OpenApiDocument;
 import io.shareddb.api.http.endpoint.OperationContract;
 import io.shareddb.api.http.endpoint.Response;
@@ -96,10 +97,10 @@ public final class ManagementServer implements AutoCloseable {
             List<EndpointGroup> groups) {
         this.service = service;
         this.timings = timings;
-        ObjectNode openApi = OpenApiDocument.of(groups);
-        Response document = Response.json(openApi);
+        Supplier<JsonNode> openApi = new Lazy<>(() -> OpenApiDocument.of(groups));
+        Supplier<Response> document = new Lazy<>(() -> Response.json(openApi.get()));
         List<Endpoint> allEndpoints = new ArrayList<>();
-        allEndpoints.add(Endpoint.get("/v1/openapi.json", Scope.NONE, request -> document));
+        allEndpoints.add(Endpoint.get("/v1/openapi.json", Scope.NONE, request -> document.get()));
         allEndpoints.add(Endpoint.get("/v1/timings", Scope.READ, request -> Response.json(stages())));
         Scope metricsScope = access.openMetrics() ? Scope.NONE : Scope.READ;
         allEndpoints.add(
@@ -137,15 +138,22 @@ public final class ManagementServer implements AutoCloseable {
                 .orElseGet(() -> HttpServer.start(bind, sourceCheck));
     }
 
-    private static Endpoint withGuards(Endpoint endpoint, ObjectNode openApi, ManagementAccess access) {
+    private static Endpoint withGuards(Endpoint endpoint, Supplier<JsonNode> openApi, ManagementAccess access) {
         if (!endpoint.isMutating() || endpoint.isInternal()) {
             return endpoint;
         }
-        OperationContract contract = new OperationContract(openApi, endpoint);
-        return endpoint.withHandler(contract.guard(access.idempotencyKeys()
-                .filter(keys -> contract.storesResponse())
-                .map(keys -> keys.guard(endpoint))
-                .orElse(endpoint.handler())));
+        Supplier<Endpoint.Handler> guarded = new Lazy<>(() -> {
+            OperationContract contract = new OperationContract(openApi.get(), endpoint);
+            return contract.guard(access.idempotencyKeys()
+                    .filter(keys -> contract.storesResponse())
+                    .map(keys -> keys.guard(endpoint))
+                    .orElse(endpoint.handler()));
+        });
+        Endpoint.Handler handler = request -> guarded.get().handle(request);
+        return endpoint.withHandler(
+                endpoint.handler() instanceof Endpoint.UploadHandler
+                        ? (Endpoint.UploadHandler) handler::handle
+                        : handler);
     }
 
     /** Returns the address on which the server listens. */

@@ -187,7 +187,7 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
                 access.access(),
                 service,
                 timings,
-                closer.register("metrics", activity.createMetrics(service, timings))::scrape,
+                () -> activity.scrape(service, timings),
                 ManagementApi.class.getClassLoader(),
                 nodes,
                 features);

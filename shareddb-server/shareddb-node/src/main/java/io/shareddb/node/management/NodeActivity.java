@@ -18,6 +18,7 @@ import io.shareddb.proxy.ClientEndpoint;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Provides the endpoints and metrics that report a node's client sessions and statements. Thread-safe. */
 final class NodeActivity implements AutoCloseable {
@@ -28,6 +29,7 @@ final class NodeActivity implements AutoCloseable {
     private final AccountRights rights;
     private final EngineMonitor engine;
     private final SlowStatementSampler slowStatements;
+    private @Nullable NodeMetrics metrics; // Guarded by this.
 
     /**
      * Creates the component and starts sampling slow statements.
@@ -59,15 +61,26 @@ final class NodeActivity implements AutoCloseable {
         return new StatementEndpoints(new ProxyStatementSource(nodeName, proxy.statistics(), rights), nodes, nodeNames);
     }
 
-    /** Creates the node's metrics. The caller must close them. */
-    NodeMetrics createMetrics(ManagementService service, TimingsSource timings) {
-        return new NodeMetrics(
-                new NodeMetrics.Sources(service::status, service::peers, proxy::clientCount, proxy.metrics(), engine),
-                new DurationMetrics(timings, proxy.statistics()));
+    /** Returns the metrics in the Prometheus text format. The first call registers them, which is slow. */
+    String scrape(ManagementService service, TimingsSource timings) {
+        return metrics(service, timings).scrape();
+    }
+
+    private synchronized NodeMetrics metrics(ManagementService service, TimingsSource timings) {
+        if (metrics == null) {
+            metrics = new NodeMetrics(
+                    new NodeMetrics.Sources(
+                            service::status, service::peers, proxy::clientCount, proxy.metrics(), engine),
+                    new DurationMetrics(timings, proxy.statistics()));
+        }
+        return metrics;
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
+        if (metrics != null) {
+            metrics.close();
+        }
         slowStatements.close();
         engine.close();
     }
