@@ -7,7 +7,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -36,6 +35,11 @@ public final class SettingSources {
     private static final int MIN_TYPO_LENGTH = 7; // Shorter variables of other programs can be one edit away by chance.
 
     private static final int MIN_TYPO_ALIAS_LENGTH = 8; // APP_PORT and DB_PORTS are not typos of short aliases.
+
+    private static final List<KnownName> KNOWN_NAMES = knownNames();
+
+    /** A name or alias of a setting, with which every variable of the environment is compared. */
+    private record KnownName(Setting setting, String text, String normalized) {}
 
     private final Map<Setting, String> values = new EnumMap<>(Setting.class);
     private final Map<Setting, String> sources = new EnumMap<>(Setting.class);
@@ -176,17 +180,27 @@ public final class SettingSources {
      */
     private static Optional<Setting> findIntendedSetting(String variable) {
         String name = variable.startsWith(Setting.PREFIX) ? variable.substring(Setting.PREFIX.length()) : variable;
-        return Arrays.stream(Setting.values())
-                .filter(setting -> isSimilar(name, setting.name())
-                        || setting.aliases().stream()
-                                .anyMatch(alias -> alias.length() > MIN_TYPO_ALIAS_LENGTH && isSimilar(name, alias)))
+        String normalized = normalize(name);
+        return KNOWN_NAMES.stream()
+                .filter(known -> known.normalized().equals(normalized) || isTypo(name, known.text()))
+                .map(KnownName::setting)
                 .findFirst();
     }
 
-    private static boolean isSimilar(String name, String settingName) {
-        if (normalize(name).equals(normalize(settingName))) {
-            return true;
+    private static List<KnownName> knownNames() {
+        List<KnownName> names = new ArrayList<>();
+        for (Setting setting : Setting.values()) {
+            names.add(new KnownName(setting, setting.name(), normalize(setting.name())));
+            for (String alias : setting.aliases()) {
+                if (alias.length() > MIN_TYPO_ALIAS_LENGTH) {
+                    names.add(new KnownName(setting, alias, normalize(alias)));
+                }
+            }
         }
+        return List.copyOf(names);
+    }
+
+    private static boolean isTypo(String name, String settingName) {
         return name.length() >= MIN_TYPO_LENGTH
                 && settingName.length() >= MIN_TYPO_LENGTH
                 && isWithinOneEdit(name, settingName);
