@@ -369,6 +369,10 @@ public final class NettyLogTransport implements LogTransport {
                 previous.close();
             }
             channel.closeFuture().addListener(future -> inboundChannels.remove(peer, channel));
+            Peer outgoing = peers.get(peer);
+            if (outgoing != null) {
+                outgoing.onInboundConnection();
+            }
         }
 
         @Override

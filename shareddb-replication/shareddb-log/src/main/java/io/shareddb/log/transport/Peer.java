@@ -43,6 +43,7 @@ final class Peer {
     private int queuedBytes;
     private @Nullable Channel channel;
     private boolean connecting;
+    private @Nullable Object backOff; // Identifies the delay that precedes the next attempt, while it lasts.
     private boolean wasConnected;
     private boolean needsFlush;
     private int consecutiveRefusals;
@@ -133,12 +134,24 @@ final class Peer {
         }
         int jittered = delay + ThreadLocalRandom.current().nextInt(delay);
         connecting = true;
-        connector.schedule(this::reconnect, jittered);
+        Object started = new Object();
+        backOff = started;
+        connector.schedule(() -> endBackOff(started), jittered);
     }
 
-    private void reconnect() {
-        connecting = false;
-        connect();
+    /** Skips the rest of a back-off, because the peer has connected to this node and is therefore running again. */
+    void onInboundConnection() {
+        if (backOff != null) {
+            endBackOff(backOff);
+        }
+    }
+
+    private void endBackOff(Object expected) {
+        if (expected.equals(backOff)) {
+            backOff = null;
+            connecting = false;
+            connect();
+        }
     }
 
     void close() {
