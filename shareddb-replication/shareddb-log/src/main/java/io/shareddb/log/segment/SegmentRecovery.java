@@ -282,6 +282,7 @@ final class SegmentRecovery {
 
     private long firstNonZero(Segment segment, long from, long size) throws IOException {
         ByteBuffer chunk = ByteBuffer.allocate((int) Math.min(preallocator.chunkBytes(), Math.max(1, size - from)));
+        ByteBuffer zeros = ByteBuffer.allocate(chunk.capacity());
         for (long offset = from; offset < size; ) {
             chunk.clear();
             int count = read(segment.name, chunk, offset);
@@ -289,10 +290,9 @@ final class SegmentRecovery {
                 break;
             }
             chunk.flip();
-            for (int i = 0; i < count; i++) {
-                if (chunk.get(i) != 0) {
-                    return offset + i;
-                }
+            int index = chunk.mismatch(zeros.limit(count));
+            if (index >= 0) {
+                return offset + index;
             }
             offset += count;
         }

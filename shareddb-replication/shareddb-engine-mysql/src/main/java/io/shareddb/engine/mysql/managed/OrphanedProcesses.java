@@ -9,10 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,6 +21,7 @@ public final class OrphanedProcesses {
     private static final Logger log = LoggerFactory.getLogger(OrphanedProcesses.class);
     private static final Path PROC_DIRECTORY = Path.of("/proc");
     private static final Duration KILL_TIMEOUT = Duration.ofSeconds(20);
+    private static final int POLL_MILLIS = 10;
 
     private OrphanedProcesses() {}
 
@@ -51,17 +49,16 @@ public final class OrphanedProcesses {
         return killed;
     }
 
+    /** Polls for the exit, because {@code onExit} checks a process that is not a child only every 300 ms. */
     private static void kill(ProcessHandle process) throws InterruptedException {
         process.destroyForcibly();
-        try {
-            process.onExit().get(KILL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (TimeoutException e) {
-            throw new EngineException(
-                    "engine process " + process.pid() + " is still running " + KILL_TIMEOUT.toSeconds()
-                            + "s after kill -9",
-                    e);
-        } catch (ExecutionException | CompletionException e) {
-            throw new EngineException("cannot wait for engine process " + process.pid(), e);
+        long deadline = System.nanoTime() + KILL_TIMEOUT.toNanos();
+        while (process.isAlive()) {
+            if (System.nanoTime() - deadline > 0) {
+                throw new EngineException("engine process " + process.pid() + " is still running "
+                        + KILL_TIMEOUT.toSeconds() + "s after kill -9");
+            }
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
     }
 
