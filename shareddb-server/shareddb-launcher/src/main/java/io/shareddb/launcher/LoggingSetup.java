@@ -25,6 +25,11 @@ final class LoggingSetup {
 
     private LoggingSetup() {}
 
+    /** Keeps libraries quiet until {@link #apply} is called. Logback's default level is DEBUG. */
+    static void suppressDebugMessages() {
+        ((ch.qos.logback.classic.Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME)).setLevel(Level.WARN);
+    }
+
     static void apply(LoggingConfig config) {
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
         context.reset();

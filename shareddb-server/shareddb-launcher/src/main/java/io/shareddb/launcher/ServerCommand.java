@@ -64,6 +64,7 @@ final class ServerCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         shortenDnsCache();
+        LoggingSetup.suppressDebugMessages();
         NodeConfig config = readConfig();
         LoggingSetup.apply(config.logging());
         Logger log = LoggerFactory.getLogger(ServerCommand.class);
