@@ -89,6 +89,11 @@ final class DurabilityPolicy {
         }
     }
 
+    /** Returns whether the leading engine skips syncs although that is no longer safe. */
+    boolean mustResumeSyncing(Duration leadershipDuration) {
+        return skipsSyncs && !enoughVotersAreSynced(leadershipDuration);
+    }
+
     /** Makes the leading engine sync each commit again, and syncs its earlier writes. Blocks on disk I/O. */
     void resumeSyncing(Engine engine) {
         keepSyncingUntilNanos = executor.nanoTime() + MIN_SYNCED_PERIOD.toNanos();

@@ -76,7 +76,8 @@ final class FollowerState {
         this.transfer = transfer;
         this.reseeding = reseeding;
         this.durability = durability;
-        this.health = new EngineHealthMonitor(context.executor(), context.archive());
+        this.health = new EngineHealthMonitor(
+                context.executor(), context.archive(), context.settings().pollInterval());
         RoleDependencies dependencies = context.dependencies();
         this.reconciler = new Reconciler(
                 dependencies.selfId(),
@@ -163,6 +164,16 @@ final class FollowerState {
     @Nullable
     String applierStopReason() {
         return health.stopReason();
+    }
+
+    /** Returns whether the engine is healthy and has had no work for a while. Called before each poll. */
+    boolean detectIdle(boolean following) {
+        return health.detectIdle(following) && dataState == DataState.VERIFIED;
+    }
+
+    /** Returns whether this poll of an idle engine may be skipped. */
+    boolean trySkipPoll() {
+        return health.trySkipPoll();
     }
 
     /**

@@ -362,4 +362,11 @@ final class LeaderState {
             durability.poll(engine, Duration.ofNanos(context.nanoTime() - leadingSinceNanos));
         }
     }
+
+    /** Returns whether the next {@link #poll} is urgent, because the engine must sync its commits again. */
+    boolean mustResumeSyncing() {
+        return promotion != null
+                && promotion.isDone()
+                && durability.mustResumeSyncing(Duration.ofNanos(context.nanoTime() - leadingSinceNanos));
+    }
 }

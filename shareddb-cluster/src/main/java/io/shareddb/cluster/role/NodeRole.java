@@ -248,11 +248,15 @@ public final class NodeRole implements Role {
         if (stateMachine.isStopped()) {
             return;
         }
-        if (supervisor.isReady() && !reseeding.isPending()) {
+        boolean running = supervisor.isReady() && !reseeding.isPending();
+        boolean following = follower.isReconciled() && !leader.stoppedFollowing();
+        boolean idle = running && follower.detectIdle(following) && !leader.mustResumeSyncing();
+        dependencies.engine().setIdle(idle);
+        if (running && !(idle && follower.trySkipPoll())) {
             if (leader.isWritable()) {
                 follower.observeCommits();
             }
-            follower.poll(follower.isReconciled() && !leader.stoppedFollowing(), this::onEngineResponse);
+            follower.poll(following, this::onEngineResponse);
             if (follower.isUnresponsive()
                     || follower.isHung()
                     || follower.isStalled()

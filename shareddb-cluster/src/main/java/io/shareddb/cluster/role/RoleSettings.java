@@ -5,8 +5,8 @@ import java.time.Duration;
 /**
  * Timeouts and limits for the life cycle of a node.
  *
- * @param pollInterval the interval between engine polls; a longer interval delays the detection of lag and of a stopped
- *     applier
+ * @param pollInterval the interval between polls of a busy engine; a longer interval delays the detection of lag and of
+ *     a stopped applier
  * @param catchUpTimeout the time allowed to apply all committed transactions after an election; the node then gives up
  *     leadership if its applier has stalled or another node has caught up
  * @param openTimeout the time allowed for each step of a promotion after catching up; if it is too long, clients keep

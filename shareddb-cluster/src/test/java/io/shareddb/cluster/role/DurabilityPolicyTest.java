@@ -11,6 +11,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DurabilityPolicyTest {
     private static final NodeId THIRD = new NodeId("c");
@@ -60,6 +62,18 @@ class DurabilityPolicyTest {
         node.archive.openEpoch(6);
         node.addLeader(6, node.archive.committed().seq());
         node.snapshot = "copy";
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3, 4})
+    void idleLeaderResumesSyncingWithinOnePollInterval(int phase) {
+        Duration interval = RoleSettings.defaults().pollInterval();
+        leadUnsynced();
+        node.executor.advance(Duration.ofSeconds(10).plus(interval.multipliedBy(phase)));
+        assertThat(node.engine.idle).isTrue();
+        setPeerState(THIRD, NodeState.STARTING);
+        node.executor.advance(interval);
+        assertThat(node.engine.calls).contains("syncCommits true");
     }
 
     @Test

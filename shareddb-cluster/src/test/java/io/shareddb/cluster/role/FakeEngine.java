@@ -49,6 +49,8 @@ final class FakeEngine implements EngineProcess, DataDirectory, Engine, CaptureS
 
     // Volatile state.
     boolean unresponsive;
+    boolean idle;
+    int stateQueries;
     boolean alive;
     boolean following;
     boolean writable;
@@ -159,6 +161,11 @@ final class FakeEngine implements EngineProcess, DataDirectory, Engine, CaptureS
     }
 
     @Override
+    public void setIdle(boolean nowIdle) {
+        idle = nowIdle;
+    }
+
+    @Override
     public long pid() {
         return alive ? 4711 : 0;
     }
@@ -204,6 +211,7 @@ final class FakeEngine implements EngineProcess, DataDirectory, Engine, CaptureS
 
     @Override
     public EngineState state() {
+        stateQueries++;
         requireAlive();
         if (unresponsive) {
             executor.simulateBlocking(Duration.ofMillis(1));

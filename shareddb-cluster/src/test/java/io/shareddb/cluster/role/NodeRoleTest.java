@@ -12,6 +12,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class NodeRoleTest {
     private final RoleFixture node = new RoleFixture();
@@ -227,6 +229,40 @@ class NodeRoleTest {
         node.awaitFollowing();
         assertThat(node.log.transfers).hasSize(1);
         assertThat(node.engine.calls).containsSubsequence("closeCapture", "kill", "start", "prepare");
+    }
+
+    private int countPolls(Duration time) {
+        int before = node.engine.stateQueries;
+        node.executor.advance(time);
+        return node.engine.stateQueries - before;
+    }
+
+    @Test
+    void idleEngineIsPolledOncePerSecondUntilTheNextCommit() {
+        node.start();
+        node.awaitFollowing();
+        node.executor.advance(Duration.ofSeconds(10));
+        assertThat(countPolls(Duration.ofSeconds(10))).isEqualTo(10);
+        assertThat(node.engine.idle).isTrue();
+
+        node.archive.commit("0-1-1");
+        assertThat(countPolls(Duration.ofSeconds(10))).isEqualTo(50); // The engine does not apply the transaction.
+        assertThat(node.engine.idle).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3, 4})
+    void hangOfAnIdleEngineIsDetectedWithinTheFailoverTimeout(int phase) {
+        RoleSettings settings = RoleSettings.defaults();
+        node.start();
+        node.awaitFollowing();
+        node.executor.advance(
+                Duration.ofSeconds(10).plus(settings.pollInterval().multipliedBy(phase)));
+        node.engine.unresponsive = true;
+        node.executor.advance(settings.failoverTimeout().minusSeconds(1));
+        assertThat(node.role.view().readable()).isTrue();
+        node.executor.advance(Duration.ofSeconds(1).plus(settings.pollInterval().multipliedBy(2)));
+        assertThat(node.role.view().readable()).isFalse();
     }
 
     @Test

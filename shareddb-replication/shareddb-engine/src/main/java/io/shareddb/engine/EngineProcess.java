@@ -66,6 +66,12 @@ public interface EngineProcess extends AutoCloseable {
         return true;
     }
 
+    /**
+     * Reports whether the engine has had nothing to commit or to apply for a while, so that checks of its data can run
+     * less often. Does not block.
+     */
+    default void setIdle(boolean idle) {}
+
     @Override
     void close();
 }

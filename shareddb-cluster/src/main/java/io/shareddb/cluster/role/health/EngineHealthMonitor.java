@@ -4,6 +4,7 @@ import io.shareddb.cluster.role.health.AppliedSeq.Progress;
 import io.shareddb.cluster.role.loop.RoleExecutor;
 import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineState;
+import io.shareddb.log.archive.CommitPoint;
 import io.shareddb.log.archive.TransactionArchive;
 import io.shareddb.log.position.TransactionId;
 import java.time.Duration;
@@ -28,10 +29,17 @@ public final class EngineHealthMonitor {
     /** A longer gap between two polls means that the operator did not run, which must not count against the engine. */
     private static final Duration MAX_POLL_GAP = Duration.ofSeconds(1);
 
+    /** The engine is idle once it has had nothing to commit or to apply for this long. */
+    private static final Duration IDLE_AFTER = Duration.ofSeconds(2);
+
+    /** The number of polls that are skipped between two polls of an idle engine. */
+    private static final int MAX_SKIPPED_POLLS = 4;
+
     private record PollResult(EngineState state, Progress progress) {}
 
     private final RoleExecutor executor;
     private final TransactionArchive archive;
+    private final Duration pollInterval;
     private AppliedSeq appliedSeq;
     private volatile Progress progress = Progress.NONE;
     private boolean pollInFlight;
@@ -48,8 +56,12 @@ public final class EngineHealthMonitor {
     // The last local transaction when following started: "" if there was none, empty if unknown.
     private Optional<String> lastLocalAtFollowStart = Optional.empty();
     private boolean errant;
+    private @Nullable CommitPoint lastCommitted;
+    private long lastActiveNanos;
+    private int skippedPolls;
 
-    public EngineHealthMonitor(RoleExecutor executor, TransactionArchive archive) {
+    public EngineHealthMonitor(RoleExecutor executor, TransactionArchive archive, Duration pollInterval) {
+        this.pollInterval = pollInterval;
         this.executor = executor;
         this.archive = archive;
         this.appliedSeq = new AppliedSeq(archive);
@@ -74,6 +86,7 @@ public final class EngineHealthMonitor {
         idlePolls = 0;
         stopReason = null;
         lastProgressNanos = executor.nanoTime();
+        lastActiveNanos = lastProgressNanos;
         stalled = false;
         lastLocalAtFollowStart = Optional.empty();
         errant = false;
@@ -148,8 +161,37 @@ public final class EngineHealthMonitor {
         onFollowStarted();
         pollInFlight = false;
         resetSilence();
+        skippedPolls = 0;
         appliedSeq = new AppliedSeq(archive);
         progress = Progress.NONE;
+    }
+
+    /**
+     * Returns whether the engine is healthy and has had no work for a while. Call this method before each poll.
+     *
+     * @param following whether the engine was set to follow
+     */
+    public boolean detectIdle(boolean following) {
+        CommitPoint committed = archive.committed();
+        boolean applierNeedsAttention =
+                following && (progress.seq() < committed.seq() || idlePolls > 0 || stopReason != null);
+        if (!committed.equals(lastCommitted) || applierNeedsAttention || unanswered) {
+            lastCommitted = committed;
+            lastActiveNanos = executor.nanoTime();
+        }
+        return executor.nanoTime() - lastActiveNanos >= IDLE_AFTER.toNanos();
+    }
+
+    /**
+     * Returns whether this poll of an idle engine may be skipped. If the next poll gets no response, the skipped ones
+     * count as unanswered too, so skipping does not delay the detection of a hung engine.
+     */
+    public boolean trySkipPoll() {
+        if (skippedPolls == MAX_SKIPPED_POLLS) {
+            return false;
+        }
+        skippedPolls++;
+        return true;
     }
 
     /**
@@ -166,6 +208,10 @@ public final class EngineHealthMonitor {
         }
         pollInFlight = true;
         unanswered = true;
+        long skippedNanos = skippedPolls * pollInterval.toNanos();
+        unansweredNanos += skippedNanos;
+        inactiveNanos += skippedNanos;
+        skippedPolls = 0;
         int generation = applierGeneration;
         long nowMillis = executor.currentTimeMillis();
         AppliedSeq applied = appliedSeq;

@@ -39,8 +39,8 @@ public enum NamedLock {
         session.execute("DO RELEASE_LOCK(" + literal + ")");
     }
 
-    /** Returns whether any session holds the lock. */
-    public boolean isHeld(AdminSession session) {
-        return "0".equals(session.value("SELECT IS_FREE_LOCK(" + literal + ")"));
+    /** Returns an SQL expression that is 1 if any session holds the lock, and 0 otherwise. */
+    public String isHeldSql() {
+        return "(IS_FREE_LOCK(" + literal + ") = 0)";
     }
 }

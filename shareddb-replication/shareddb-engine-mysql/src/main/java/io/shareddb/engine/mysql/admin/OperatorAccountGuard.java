@@ -20,12 +20,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Restores the operator's account after a client has deleted its rows or replaced the grant tables, as loading a full
- * server dump does. The guard polls twice a second on a long-lived connection, because a connection keeps its
- * privileges after its account is gone. Thread-safe.
+ * server dump does. The guard polls twice a second, unless the engine is idle, on a long-lived connection, because a
+ * connection keeps its privileges after its account is gone. Thread-safe.
  */
 public final class OperatorAccountGuard implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(OperatorAccountGuard.class);
     private static final int POLL_INTERVAL_MILLIS = 500;
+
+    /** The account is lost through a transaction, so an idle engine needs only an occasional check. */
+    private static final int IDLE_POLL_INTERVAL_MILLIS = 5_000;
+
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
 
     private final DataSource administration;
@@ -33,6 +37,7 @@ public final class OperatorAccountGuard implements AutoCloseable {
     private final Consumer<AdminSession> restore;
     private final Runnable onLockedOut;
     private final CountDownLatch closed = new CountDownLatch(1);
+    private volatile CountDownLatch active = new CountDownLatch(0); // Open unless the engine is idle.
     private @Nullable List<String> expectedState; // The account's intact state. Guard thread only.
 
     /**
@@ -64,6 +69,7 @@ public final class OperatorAccountGuard implements AutoCloseable {
                 while (!isClosed()) {
                     checkAccount(session);
                     pause();
+                    awaitActivity();
                 }
             } catch (EngineException e) { // The engine is down or shutting down.
                 log.debug("cannot check the operator's account: {}", e.getMessage());
@@ -130,13 +136,30 @@ public final class OperatorAccountGuard implements AutoCloseable {
         return description;
     }
 
+    /** Reports whether the engine is idle, which delays the checks. Only one thread may call this method. */
+    public void setIdle(boolean idle) {
+        if (!idle) {
+            active.countDown();
+        } else if (active.getCount() == 0 && !isClosed()) {
+            active = new CountDownLatch(1);
+        }
+    }
+
     private boolean isClosed() {
         return closed.getCount() == 0;
     }
 
     private void pause() {
+        await(closed, POLL_INTERVAL_MILLIS);
+    }
+
+    private void awaitActivity() {
+        await(active, IDLE_POLL_INTERVAL_MILLIS);
+    }
+
+    private void await(CountDownLatch latch, int timeoutMillis) {
         try {
-            boolean unused = closed.await(POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+            boolean unused = latch.await(timeoutMillis, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             closed.countDown();
@@ -147,5 +170,6 @@ public final class OperatorAccountGuard implements AutoCloseable {
     @Override
     public void close() {
         closed.countDown();
+        active.countDown();
     }
 }

@@ -25,10 +25,10 @@ public abstract class SqlEngine implements MySqlAdministration {
     private static final Logger log = LoggerFactory.getLogger(SqlEngine.class);
 
     /**
-     * The number of polls between two scans of the leader's variables. The scan only catches changes by routines and
+     * The minimum time between two scans of the leader's variables. The scan only catches changes by routines and
      * events, because changes by statements are recorded immediately.
      */
-    private static final int POLLS_PER_VARIABLE_SCAN = 25;
+    private static final Duration VARIABLE_SCAN_INTERVAL = Duration.ofMillis(4_500);
 
     private static final int MIN_WRITERS_FOR_GROUP_COMMIT = 4;
     private static final int MAX_GROUP_SIZE = 64;
@@ -41,7 +41,7 @@ public abstract class SqlEngine implements MySqlAdministration {
 
     private final GlobalVariables variables;
     private final EventStates events = new EventStates();
-    private int variablePolls;
+    private volatile long lastVariableScanNanos = System.nanoTime();
 
     /**
      * The keywords and variable names of one flavor.
@@ -253,8 +253,12 @@ public abstract class SqlEngine implements MySqlAdministration {
 
     @Override
     public final void replicateVariables() {
-        if (variables.isLeader() && ++variablePolls % POLLS_PER_VARIABLE_SCAN != 0) {
-            return;
+        if (variables.isLeader()) {
+            long now = System.nanoTime();
+            if (now - lastVariableScanNanos < VARIABLE_SCAN_INTERVAL.toNanos()) {
+                return;
+            }
+            lastVariableScanNanos = now;
         }
         try (AdminSession session = openLeaderSession()) {
             if (variables.isLeader()) {

@@ -77,11 +77,15 @@ public final class AdminSession implements AutoCloseable {
         try (Statement statement = connection.createStatement();
                 ResultSet result = statement.executeQuery(sql)) {
             ResultSetMetaData columns = result.getMetaData();
+            String[] names = new String[columns.getColumnCount()];
+            for (int i = 0; i < names.length; i++) {
+                names[i] = columns.getColumnLabel(i + 1).toLowerCase(Locale.ROOT);
+            }
             List<Map<String, @Nullable String>> rows = new ArrayList<>();
             while (result.next()) {
                 Map<String, @Nullable String> row = new LinkedHashMap<>();
-                for (int i = 1; i <= columns.getColumnCount(); i++) {
-                    row.put(columns.getColumnLabel(i).toLowerCase(Locale.ROOT), result.getString(i));
+                for (int i = 0; i < names.length; i++) {
+                    row.put(names[i], result.getString(i + 1));
                 }
                 rows.add(row);
             }

@@ -82,7 +82,7 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
     private volatile CompletableFuture<Integer> exited = CompletableFuture.completedFuture(0);
     private volatile @Nullable EngineAccess access;
     private DataSourceFactory.@Nullable Connections connections; // guarded by this
-    private @Nullable OperatorAccountGuard guard; // guarded by this
+    private volatile @Nullable OperatorAccountGuard guard; // written under this
     private @Nullable FileChannel lock; // guarded by this
 
     /** A process and the data directory on which it started. */
@@ -162,6 +162,14 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
                 initialized,
                 (System.nanoTime() - startNanos) / 1_000_000);
         return initialized;
+    }
+
+    @Override
+    public void setIdle(boolean idle) {
+        OperatorAccountGuard current = guard;
+        if (current != null) {
+            current.setIdle(idle);
+        }
     }
 
     private void startOperatorGuard() {

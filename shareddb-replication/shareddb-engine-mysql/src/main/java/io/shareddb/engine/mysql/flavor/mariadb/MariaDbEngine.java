@@ -60,10 +60,11 @@ final class MariaDbEngine extends SqlEngine {
         try (AdminSession session = openSession()) {
             Map<String, @Nullable String> globals = session.row(
                             "SELECT @@GLOBAL.gtid_slave_pos AS applied, @@GLOBAL.gtid_binlog_pos AS originated,"
-                                    + " @@GLOBAL.read_only AS readonly")
+                                    + " @@GLOBAL.read_only AS readonly, " + NamedLock.APPLIER.isHeldSql()
+                                    + " AS locked")
                     .orElseThrow();
             // Checked first, because the lock is released when the applier runs again.
-            boolean applierLocked = NamedLock.APPLIER.isHeld(session);
+            boolean applierLocked = AdminSession.text(globals, "locked").equals("1");
             Optional<Map<String, @Nullable String>> replicaStatus = replicaStatus(session);
             return new EngineState(
                     MariaDbPosition.parse(AdminSession.text(globals, "applied")),

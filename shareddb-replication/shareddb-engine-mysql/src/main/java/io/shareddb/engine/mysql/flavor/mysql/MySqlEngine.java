@@ -68,7 +68,10 @@ final class MySqlEngine extends SqlEngine {
     public EngineState state() {
         try (AdminSession session = openSession()) {
             // Read first: the lock is released once the applier runs again.
-            boolean applierLocked = NamedLock.APPLIER.isHeld(session);
+            Map<String, @Nullable String> globals = session.row("SELECT " + NamedLock.APPLIER.isHeldSql()
+                            + " AS locked, @@GLOBAL.super_read_only AS readonly")
+                    .orElseThrow();
+            boolean applierLocked = AdminSession.text(globals, "locked").equals("1");
             Optional<Map<String, @Nullable String>> replicaStatus = replicaStatus(session);
             return new EngineState(
                     MySqlPosition.executed(session),
@@ -77,7 +80,7 @@ final class MySqlEngine extends SqlEngine {
                             .filter(status -> applierLocked || isApplierRunning(status))
                             .isPresent(),
                     replicaStatus.flatMap(SqlEngine::followError),
-                    session.value("SELECT @@GLOBAL.super_read_only").equals("1"));
+                    AdminSession.text(globals, "readonly").equals("1"));
         }
     }
 

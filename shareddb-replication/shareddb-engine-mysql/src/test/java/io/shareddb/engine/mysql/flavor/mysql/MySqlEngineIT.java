@@ -154,7 +154,8 @@ class MySqlEngineIT {
 
             NamedLock.READ_ONLY.release(holder);
             NamedLock.READ_ONLY.acquire(waiter, Duration.ZERO);
-            assertThat(NamedLock.READ_ONLY.isHeld(holder)).isTrue();
+            assertThat(holder.value("SELECT " + NamedLock.READ_ONLY.isHeldSql()))
+                    .isEqualTo("1");
         }
     }
 
