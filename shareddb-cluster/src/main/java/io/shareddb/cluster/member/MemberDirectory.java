@@ -2,6 +2,7 @@ package io.shareddb.cluster.member;
 
 import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -25,6 +26,7 @@ public final class MemberDirectory {
     private final StateStore store;
     private volatile Map<NodeId, Member> membersById; // Immutable; replaced while holding this.
     private volatile @Nullable Set<NodeId> memberIds; // The members according to the Raft log; initially null.
+    private volatile List<Member> members; // Derived from both. Periodic tasks read it many times per second.
 
     /**
      * Creates a directory from the persisted addresses or, if there are none, from the initial membership.
@@ -39,6 +41,7 @@ public final class MemberDirectory {
         load(store).orElse(formation.members()).forEach(member -> initial.put(member.id(), member));
         initial.put(self.id(), self);
         this.membersById = Collections.unmodifiableMap(initial);
+        this.members = List.copyOf(initial.values());
     }
 
     /** Returns the persisted members and their addresses, or empty if none were ever persisted. */
@@ -61,10 +64,14 @@ public final class MemberDirectory {
         return Optional.ofNullable(membersById.get(id));
     }
 
-    /** Returns a copy of all members whose address is known, ordered by id. */
+    /** Returns all members whose address is known, ordered by id. */
     public List<Member> members() {
+        return members;
+    }
+
+    private void updateMembers() {
         Set<NodeId> ids = memberIds;
-        return membersById.values().stream()
+        members = membersById.values().stream()
                 .filter(member ->
                         ids == null || ids.contains(member.id()) || member.id().equals(selfId))
                 .toList();
@@ -72,9 +79,9 @@ public final class MemberDirectory {
 
     /** Returns a copy of all members except {@code excluded}. */
     public Collection<Member> others(NodeId excluded) {
-        return members().stream()
-                .filter(member -> !member.id().equals(excluded))
-                .toList();
+        List<Member> others = new ArrayList<>(members);
+        others.removeIf(member -> member.id().equals(excluded));
+        return others;
     }
 
     /**
@@ -122,6 +129,7 @@ public final class MemberDirectory {
             return;
         }
         memberIds = newIds;
+        updateMembers();
         Map<NodeId, Member> next = new TreeMap<>(membersById);
         next.keySet()
                 .removeIf(id -> before != null && before.contains(id) && !newIds.contains(id) && !id.equals(selfId));
@@ -132,6 +140,7 @@ public final class MemberDirectory {
 
     private void replace(Map<NodeId, Member> next) {
         membersById = Collections.unmodifiableMap(next);
+        updateMembers();
         save(store, next.values());
     }
 }

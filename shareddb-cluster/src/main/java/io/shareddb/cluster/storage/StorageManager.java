@@ -194,7 +194,9 @@ public final class StorageManager {
 
     /** Returns the other voters. The disks of non-voting nodes do not affect commits. */
     private List<PeerStatus> otherVoters() {
-        return peers.get().stream().filter(peer -> peer.member().kind().votes()).toList();
+        List<PeerStatus> voters = new ArrayList<>(peers.get());
+        voters.removeIf(peer -> !peer.member().kind().votes());
+        return voters;
     }
 
     private static int quorumSize(List<PeerStatus> others) {
