@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
  * Serves the cluster API, which only other nodes may call. Thread-safe.
  *
  * <pre>
- * GET  /v1/node        PeerReport
+ * GET  /v1/node        PeerReport; with ?watch, a stream of them (see {@code ReportStreams})
  * POST /v1/formation   Membership → the accepted Membership; 409 if the plan does not apply to this node
  * POST /v1/transfer    TransferRequest → TransferResult; 409 if the leadership is not transferred
  * POST /v1/drain       DrainRequest → DrainRequest; 409 if it addresses another node
@@ -66,6 +66,7 @@ public final class ClusterServer implements AutoCloseable {
 
     private final ClusterService service;
     private final Semaphore snapshotPermits = new Semaphore(MAX_CONCURRENT_SNAPSHOTS);
+    private final ReportStreams reportStreams;
     private final HttpServer server;
 
     /**
@@ -102,8 +103,9 @@ public final class ClusterServer implements AutoCloseable {
             Optional<NodeTls> tls,
             ClusterService service) {
         this.service = service;
+        this.reportStreams = new ReportStreams(service::report);
         HttpHandler routes = new Routes()
-                .get("/v1/node", exchange -> JsonResponses.sendJson(exchange, 200, service.report()))
+                .get("/v1/node", this::sendReport)
                 .blocking("POST", "/v1/formation", this::handleBootstrap)
                 .blocking("POST", "/v1/transfer", operation(TransferRequest.class, service::transfer))
                 .blocking("POST", "/v1/drain", operation(DrainRequest.class, service::drain))
@@ -138,6 +140,14 @@ public final class ClusterServer implements AutoCloseable {
     /** Returns the address on which the server listens. */
     public InetSocketAddress address() {
         return server.address();
+    }
+
+    private void sendReport(HttpServerExchange exchange) {
+        if (exchange.getQueryParameters().containsKey("watch")) {
+            reportStreams.open(exchange);
+        } else {
+            JsonResponses.sendJson(exchange, 200, service.report());
+        }
     }
 
     private void handleManagement(HttpServerExchange exchange) throws Exception {

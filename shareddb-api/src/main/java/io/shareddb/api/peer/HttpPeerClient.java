@@ -33,14 +33,20 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodySubscribers;
+import java.net.http.HttpTimeoutException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /** The client for the {@link ClusterServer} of other nodes. Thread-safe. */
 public final class HttpPeerClient
@@ -55,6 +61,7 @@ public final class HttpPeerClient
     private final ExecutorService executor;
     private final ScheduledExecutorService timer;
     private final HttpClient client;
+    private final Set<ReportWatch> watches = ConcurrentHashMap.newKeySet();
 
     /**
      * Creates a client without connecting to any node.
@@ -77,6 +84,40 @@ public final class HttpPeerClient
     @Override
     public CompletionStage<PeerReport> fetchReport(PeerAddress address) {
         return send(address, "GET", "/v1/node", new byte[0], RESPONSE_TIMEOUT, PeerReport.class);
+    }
+
+    /** An older node ignores the query, and ends its response after the first report. */
+    @Override
+    public CompletionStage<Void> watchReports(PeerAddress address, Predicate<PeerReport> listener) {
+        HttpRequest request =
+                newRequest(address, "GET", "/v1/node?watch", new byte[0]).build();
+        ReportWatch watch = new ReportWatch(
+                line -> parse(address, line.getBytes(StandardCharsets.UTF_8), PeerReport.class), listener);
+        watches.add(watch);
+        CompletableFuture<HttpResponse<byte[]>> exchange = client.sendAsync(
+                request,
+                response -> response.statusCode() == 200
+                        ? BodySubscribers.fromLineSubscriber(watch, ended -> new byte[0], StandardCharsets.UTF_8, "\n")
+                        : BodySubscribers.ofByteArray());
+        var unused = exchange.whenComplete((response, failure) -> {
+            if (failure == null) {
+                if (response.statusCode() != 200) {
+                    watch.ended().completeExceptionally(toException(address, response.statusCode(), response.body()));
+                }
+            } else if (watch.hasReceivedReport()) {
+                watch.ended().complete(null); // The next request shows whether the node is still there.
+            } else {
+                watch.ended().completeExceptionally(unreachable(address, failure));
+            }
+        });
+        watch.failWhenSilent(
+                RESPONSE_TIMEOUT, timer, () -> unreachable(address, new HttpTimeoutException("request timed out")));
+        return watch.ended().whenComplete((result, failure) -> {
+            watches.remove(watch);
+            if (!watch.isResponseComplete()) {
+                exchange.cancel(true);
+            }
+        });
     }
 
     @Override
@@ -149,8 +190,12 @@ public final class HttpPeerClient
         if (response.statusCode() != 200) {
             throw toException(address, response.statusCode(), response.body());
         }
+        return parse(address, response.body(), type);
+    }
+
+    private static <T> T parse(PeerAddress address, byte[] body, Class<T> type) {
         try {
-            return ClusterJson.mapper().readValue(response.body(), type);
+            return ClusterJson.mapper().readValue(body, type);
         } catch (IOException e) {
             throw new PeerException(
                     Reason.FAILED, address + " sent a response that this version cannot parse: " + e.getMessage(), e);
@@ -224,6 +269,7 @@ public final class HttpPeerClient
     /** Closes the client. Requests in flight fail. */
     @Override
     public void close() {
+        watches.forEach(watch -> watch.ended().complete(null));
         executor.shutdownNow();
         timer.shutdownNow();
     }

@@ -9,6 +9,8 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.ForwardedResponse;
+import io.shareddb.api.http.HttpServer;
+import io.shareddb.api.http.JsonResponses;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.NodeKind;
@@ -65,7 +67,9 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -81,13 +85,27 @@ class ClusterServerTest {
     private final Members log = new Members(7, List.of(member.id(), new NodeId("b")), List.of(member.id()));
     private final List<Member> announced = new CopyOnWriteArrayList<>();
     private Optional<SnapshotSource> source = Optional.empty();
+    private volatile long committedSeq = 9;
 
     private final ClusterService service = new ClusterService() {
         @Override
         public PeerReport report() {
             NodeStatus status = new NodeStatus(
-                    NodeState.FOLLOWING, "", 3, new NodeId("b"), false, true, 9, 8, 0.5, 42, null, null, null);
-            return new PeerReport("shop", 3, member, membership, true, null, null, status, log, List.of(member), null);
+                    NodeState.FOLLOWING,
+                    "",
+                    3,
+                    new NodeId("b"),
+                    false,
+                    true,
+                    committedSeq,
+                    8,
+                    0.5,
+                    42,
+                    null,
+                    null,
+                    null);
+            return new PeerReport(
+                    "shop", 3, member, membership, true, null, null, status, log, List.of(member), null, null);
         }
 
         @Override
@@ -241,6 +259,65 @@ class ClusterServerTest {
         assertThat(report.agreed()).isEqualTo(membership);
         assertThat(report.status().leader()).isEqualTo(new NodeId("b"));
         assertThat(report.status().lagSeconds()).isEqualTo(0.5);
+    }
+
+    @Test
+    void watchDeliversChangesAndConfirmsAnUnchangedReport() {
+        List<Long> received = new CopyOnWriteArrayList<>();
+        await(client.watchReports(address, report -> {
+            received.add(report.status().committedSeq());
+            committedSeq = 10;
+            return received.size() < 3;
+        }));
+        assertThat(received).containsExactly(9L, 10L, 10L);
+    }
+
+    @Test
+    void watchEndsWithTheServerAndTheNextOneFails() throws InterruptedException {
+        CountDownLatch watching = new CountDownLatch(1);
+        PeerAddress watched;
+        CompletionStage<Void> watch;
+        try (ClusterServer stopping =
+                new ClusterServer(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), "node1", TLS, service)) {
+            watched = new PeerAddress("127.0.0.1", stopping.address().getPort());
+            watch = client.watchReports(watched, report -> {
+                watching.countDown();
+                return true;
+            });
+            assertThat(watching.await(30, TimeUnit.SECONDS)).isTrue();
+        }
+        await(watch);
+        assertThat(awaitFailure(client.watchReports(watched, report -> true)).reason())
+                .isEqualTo(PeerException.Reason.UNREACHABLE);
+    }
+
+    @Test
+    void watchOfAnOlderNodeEndsAfterOneReport() {
+        List<PeerReport> received = new CopyOnWriteArrayList<>();
+        try (HttpServer older = HttpServer.startForNodes(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                false,
+                TLS,
+                "node1",
+                exchange -> JsonResponses.sendJson(exchange, 200, service.report()))) {
+            await(client.watchReports(
+                    new PeerAddress("127.0.0.1", older.address().getPort()), received::add));
+        }
+        assertThat(received).containsExactly(service.report());
+    }
+
+    @Test
+    void watchFailsWhenTheLinesStop() {
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+        try {
+            ReportWatch watch = new ReportWatch(line -> service.report(), report -> true);
+            PeerException silence = new PeerException(PeerException.Reason.UNREACHABLE, "request timed out");
+            watch.onNext("{}");
+            watch.failWhenSilent(Duration.ZERO, timer, () -> silence);
+            assertThat(awaitFailure(watch.ended())).isSameAs(silence);
+        } finally {
+            timer.shutdownNow();
+        }
     }
 
     @Test

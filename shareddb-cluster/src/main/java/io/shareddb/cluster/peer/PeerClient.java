@@ -4,6 +4,7 @@ import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.PeerAddress;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
 /**
  * Sends requests to other nodes. Thread-safe and non-blocking. Every stage completes within a timeout or fails with
@@ -12,6 +13,18 @@ import java.util.concurrent.CompletionStage;
 public interface PeerClient {
     /** Fetches the identity and status of the node at {@code address}. */
     CompletionStage<PeerReport> fetchReport(PeerAddress address);
+
+    /**
+     * Passes the current report of a node to {@code listener}, at once and then at least every second, until the
+     * listener returns false. The watch may also end after any report, and the caller then starts a new one.
+     *
+     * @return a stage that completes when the watch ends; it has no timeout, but fails if the node stops responding
+     */
+    default CompletionStage<Void> watchReports(PeerAddress address, Predicate<PeerReport> listener) {
+        return fetchReport(address).thenAccept(report -> {
+            boolean unused = listener.test(report); // The watch ends in either case.
+        });
+    }
 
     /**
      * Proposes a bootstrap plan to a node. The node persists the plan before it responds.

@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param log the latest membership that the node knows to be committed, or null before its log has started
  * @param members the members' addresses as known to the node
  * @param secretFingerprint the fingerprint of the node's current {@code CLUSTER_SECRET}, or null if unknown
+ * @param monitorVersion a number that changes whenever the node has news for the cluster monitors of its peers, or null
+ *     if the node is too old to report it
  */
 public record PeerReport(
         String clusterName,
@@ -34,4 +36,23 @@ public record PeerReport(
         NodeStatus status,
         @Nullable Members log,
         List<Member> members,
-        @Nullable String secretFingerprint) {}
+        @Nullable String secretFingerprint,
+        @Nullable Long monitorVersion) {
+
+    /** Returns a copy of this report with the given status. */
+    public PeerReport withStatus(NodeStatus newStatus) {
+        return new PeerReport(
+                clusterName,
+                clusterSize,
+                member,
+                agreed,
+                formed,
+                found,
+                adopt,
+                newStatus,
+                log,
+                members,
+                secretFingerprint,
+                monitorVersion);
+    }
+}

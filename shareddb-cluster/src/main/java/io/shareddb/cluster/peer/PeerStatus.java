@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * The last known status of another member.
  *
  * @param member the member's identity and addresses
- * @param reachable whether the member responded to the last poll
+ * @param reachable whether the member currently responds
  * @param lastKnown the last status received, or null if the member has never responded
  * @param age the time since the last response, or since the first poll if there was no response
  * @param problem why the member is unreachable, or an empty string if it is reachable

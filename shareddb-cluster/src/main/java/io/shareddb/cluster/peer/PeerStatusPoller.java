@@ -25,9 +25,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Periodically polls the status of all other members and tracks changes of their addresses. Thread-safe.
+ * Tracks the status and the addresses of all other members. Thread-safe.
  *
- * <p>If a member does not respond at its known address, the poller also tries the addresses from {@link Discovery}.
+ * <p>The poller watches a reachable member, which then sends its changes by itself. It polls an unreachable member,
+ * both at its known address and at the addresses from {@link Discovery}.
  */
 public final class PeerStatusPoller implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PeerStatusPoller.class);
@@ -43,6 +44,7 @@ public final class PeerStatusPoller implements AutoCloseable {
     private final Map<NodeId, LastPoll> lastPolls = new HashMap<>(); // guarded by this
     private final Set<PeerAddress> inFlight = new HashSet<>(); // guarded by this; one request per address at a time
     private @Nullable ScheduledFuture<?> timer; // guarded by this
+    private boolean closed; // guarded by this
 
     /**
      * Creates a poller. No request is sent until {@link #start} or {@link #poll} is called.
@@ -82,7 +84,7 @@ public final class PeerStatusPoller implements AutoCloseable {
         }
     }
 
-    /** Polls every member once, without waiting for the responses. */
+    /** Polls every member that is not being watched, without waiting for the responses. */
     public void poll() {
         Set<PeerAddress> addresses = new HashSet<>();
         boolean anyUnreachable = false;
@@ -106,16 +108,35 @@ public final class PeerStatusPoller implements AutoCloseable {
                 return;
             }
         }
-        client.fetchReport(address).whenComplete((report, failure) -> {
-            synchronized (this) {
-                inFlight.remove(address);
+        if (shouldWatch(address)) {
+            client.watchReports(address, report -> {
+                        onReport(address, report);
+                        return shouldWatch(address);
+                    })
+                    .whenComplete((unused, failure) -> onRequestEnded(address, null, failure));
+        } else {
+            client.fetchReport(address).whenComplete((report, failure) -> onRequestEnded(address, report, failure));
+        }
+    }
+
+    private synchronized boolean shouldWatch(PeerAddress address) {
+        for (Member member : directory.others(selfId)) {
+            if (member.apiAddress().equals(address) && isReachable(member.id())) {
+                return !closed;
             }
-            if (report != null) {
-                onReport(address, report);
-            } else if (failure != null) {
-                onFailure(address, failure);
-            }
-        });
+        }
+        return false;
+    }
+
+    private void onRequestEnded(PeerAddress address, @Nullable PeerReport report, @Nullable Throwable failure) {
+        synchronized (this) {
+            inFlight.remove(address);
+        }
+        if (report != null) {
+            onReport(address, report);
+        } else if (failure != null) {
+            onFailure(address, failure);
+        }
     }
 
     private void onReport(PeerAddress address, PeerReport report) {
@@ -215,6 +236,7 @@ public final class PeerStatusPoller implements AutoCloseable {
 
     @Override
     public synchronized void close() {
+        closed = true;
         if (timer != null) {
             timer.cancel(false);
         }

@@ -196,6 +196,7 @@ final class SimulatedNodes {
                     status,
                     null,
                     List.of(),
+                    null,
                     null));
         }
 

@@ -124,6 +124,7 @@ class MembershipManagerTest {
                 status(NodeState.FOLLOWING),
                 members,
                 List.of(),
+                null,
                 null);
     }
 
@@ -423,7 +424,18 @@ class MembershipManagerTest {
     void nodeLeftOutOfRecoveryStops() {
         Membership successor = formation.replacedBy("another-id");
         PeerReport report = new PeerReport(
-                "shop", 3, b, successor, true, null, null, status(NodeState.LEADING), log.members, List.of(), null);
+                "shop",
+                3,
+                b,
+                successor,
+                true,
+                null,
+                null,
+                status(NodeState.LEADING),
+                log.members,
+                List.of(),
+                null,
+                null);
         manager.onPeerReport(report);
         assertThat(removals)
                 .singleElement()

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 class PeerStatusPollerTest {
@@ -29,6 +30,9 @@ class PeerStatusPollerTest {
     private final List<PeerReport> receivedReports = new ArrayList<>();
     private final Map<PeerAddress, Member> announced = new HashMap<>();
     private long nanos;
+    private boolean streamsReports;
+    private final List<Predicate<PeerReport>> watchers = new ArrayList<>();
+    private final CompletableFuture<Void> watchEnded = new CompletableFuture<>();
 
     private final PeerClient client = new PeerClient() {
         @Override
@@ -38,6 +42,15 @@ class PeerStatusPollerTest {
                     ? CompletableFuture.completedFuture(response)
                     : CompletableFuture.failedFuture(
                             new PeerException(PeerException.Reason.UNREACHABLE, address + ": connection refused"));
+        }
+
+        @Override
+        public CompletionStage<Void> watchReports(PeerAddress address, Predicate<PeerReport> listener) {
+            if (!streamsReports) {
+                return PeerClient.super.watchReports(address, listener);
+            }
+            watchers.add(listener);
+            return watchEnded;
         }
 
         @Override
@@ -80,6 +93,7 @@ class PeerStatusPollerTest {
                 new NodeStatus(NodeState.FOLLOWING, "", 1, null, false, true, seq, seq, 0, 1, null, null, null),
                 null,
                 members,
+                null,
                 null);
     }
 
@@ -96,6 +110,39 @@ class PeerStatusPollerTest {
         assertThat(status.lastKnown()).isNotNull();
         assertThat(status.age()).isEqualTo(Duration.ofSeconds(3));
         assertThat(status.problem()).contains("connection refused");
+    }
+
+    /** Makes the other member reachable, and returns the listener with which the poller then watches it. */
+    private Predicate<PeerReport> startWatch() {
+        streamsReports = true;
+        responses.put(other.apiAddress(), report(other, membership, 7));
+        poller.poll();
+        poller.poll();
+        return watchers.get(0);
+    }
+
+    @Test
+    void watchesAReachableMemberInsteadOfPollingIt() {
+        Predicate<PeerReport> watcher = startWatch();
+        poller.poll();
+        assertThat(watchers).hasSize(1);
+        assertThat(receivedReports).hasSize(1);
+
+        PeerReport changed = report(other, membership, 8);
+        assertThat(watcher.test(changed)).isTrue();
+        assertThat(poller.statuses().get(0).lastKnown()).isEqualTo(changed.status());
+
+        watchEnded.completeExceptionally(new PeerException(PeerException.Reason.UNREACHABLE, "request timed out"));
+        assertThat(poller.statuses().get(0).reachable()).isFalse();
+        poller.poll();
+        assertThat(poller.statuses().get(0).reachable()).isTrue();
+    }
+
+    @Test
+    void stopsWatchingARemovedMember() {
+        Predicate<PeerReport> watcher = startWatch();
+        directory.applyMembership(Members.ofVoters(List.of(self.id())));
+        assertThat(watcher.test(report(other, membership, 7))).isFalse();
     }
 
     @Test

@@ -218,6 +218,7 @@ final class ModelNode {
                 operator.status.status(),
                 operator.membership.members().orElse(null),
                 operator.directory.members(),
+                null,
                 null);
     }
 

@@ -144,6 +144,7 @@ class RecoverCommandTest {
                 NodeStatus.withoutEngine(NodeState.FOLLOWING, "", 1, null, 0),
                 null,
                 membership.members(),
+                null,
                 null);
     }
 

@@ -389,6 +389,7 @@ public final class SharedDbNode implements AutoCloseable {
             joined.role().addListener(view::roleChanged);
             initialData.watch(joined);
             joined.role().addListener(management.monitor().roleListener());
+            joined.addPeerListener(management.monitor()::onPeerReport);
             joined.start();
         } catch (InterruptedException e) {
             log.debug("{} was closed before it became a member", config.nodeName());
@@ -472,7 +473,8 @@ public final class SharedDbNode implements AutoCloseable {
                         .flatMap(joined -> joined.membershipManager().members())
                         .orElse(null),
                 member.members(),
-                trust.fingerprint());
+                trust.fingerprint(),
+                management.monitor().reportVersion());
     }
 
     /** Returns the port for clients, which opens when the node has started; see {@link #awaitReady}. */

@@ -12,6 +12,7 @@ import io.shareddb.api.admin.settings.ChangedSettings;
 import io.shareddb.api.admin.settings.SettingsService;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.cluster.member.Member;
+import io.shareddb.cluster.peer.PeerReport;
 import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.Scope;
 import io.shareddb.engine.role.NodeState;
@@ -37,6 +38,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
@@ -45,14 +47,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Monitors the cluster from one node. Once a second, the monitor polls each peer for its report, detects changes and
- * notifies subscribers. An unresponsive peer does not delay the poll; its last report stays in use. Thread-safe.
+ * Monitors the cluster from one node. The monitor fetches a peer's report when the peer announces a new version of it.
+ * Once a second, the monitor detects changes and notifies subscribers. An unresponsive peer delays nothing; its last
+ * report stays in use. Thread-safe.
  */
 public final class ClusterMonitor implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ClusterMonitor.class);
     private static final Duration FINISHED_OPERATION_WINDOW = Duration.ofMinutes(10);
     private static final int MAX_OPERATIONS = 50;
     private static final long PEER_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** A peer is polled if it has not confirmed its report for this long. A healthy peer does so every second. */
+    private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(2);
+
+    /** The interval at which unchanged reports are fetched while no client subscribes, to measure the round trip. */
+    private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(30);
+
+    /** The same interval while a client subscribes. It is slightly shorter than the monitor's period. */
+    private static final Duration WATCHED_REFRESH_INTERVAL = Duration.ofMillis(900);
 
     private final ClusterState state;
     private final NodeCounters counters;
@@ -70,16 +82,34 @@ public final class ClusterMonitor implements AutoCloseable {
     private final ScheduledExecutorService executor;
     private final Map<NodeId, ReceivedReport> peers = new ConcurrentHashMap<>();
     private final Set<NodeId> pendingPolls = ConcurrentHashMap.newKeySet();
+    private final AtomicLong reportVersion;
     private volatile @Nullable NodeStatistics localStats;
     private volatile Map<String, Double> rates = Map.of();
     private long previousReads; // This field and those below are confined to the monitor thread.
     private Histogram previousCommits = new Histogram(2);
+    private @Nullable ChangedSettings previousSettings;
     private long previousSeq = -1;
     private long lastPollNanos;
     private double pollIntervalSeconds = 1; // The time between the last two polls.
 
-    /** The latest report received from a peer. */
-    private record ReceivedReport(NodeReport report, double roundTripMillis, String lastEventId, long receivedNanos) {
+    /**
+     * The latest report received from a peer.
+     *
+     * @param confirmedNanos the last time at which the report was known to be current
+     */
+    private record ReceivedReport(
+            NodeReport report, double roundTripMillis, String lastEventId, long receivedNanos, long confirmedNanos) {
+        ReceivedReport confirmed() {
+            return new ReceivedReport(report, roundTripMillis, lastEventId, receivedNanos, System.nanoTime());
+        }
+
+        boolean needsRefresh(Duration interval) {
+            long now = System.nanoTime();
+            return report.version() == null
+                    || now - confirmedNanos > CONFIRMATION_TIMEOUT.toNanos()
+                    || now - receivedNanos > interval.toNanos();
+        }
+
         List<Operation> operations() {
             boolean stale = isStale();
             return report.operations().stream()
@@ -90,7 +120,7 @@ public final class ClusterMonitor implements AutoCloseable {
         }
 
         boolean isStale() {
-            return System.nanoTime() - receivedNanos > PEER_TIMEOUT_NANOS;
+            return System.nanoTime() - confirmedNanos > PEER_TIMEOUT_NANOS;
         }
     }
 
@@ -126,8 +156,14 @@ public final class ClusterMonitor implements AutoCloseable {
 
         this.executor = Executors.newSingleThreadScheduledExecutor(
                 DaemonThreads.factory(state.member().name() + "-monitor"));
-        events.addListener(event -> publish(StreamMessage.of(event)));
-        operations.addListener(operation -> publish(StreamMessage.of(operation)));
+        this.reportVersion = new AtomicLong(clock.millis() * 1000); // A restart must not repeat a version.
+        events.addListener(event -> onLocalChange(StreamMessage.of(event)));
+        operations.addListener(operation -> onLocalChange(StreamMessage.of(operation)));
+    }
+
+    private void onLocalChange(StreamMessage message) {
+        reportVersion.incrementAndGet();
+        publish(message);
     }
 
     public void start() {
@@ -136,7 +172,9 @@ public final class ClusterMonitor implements AutoCloseable {
 
     /** Returns a non-blocking listener for changes of this node's role. Register only one such listener. */
     public Consumer<RoleView> roleListener() {
-        return leadership.andThen(new ReseedWatch(localMember().name(), clock, this::recordLocalEvent));
+        return leadership
+                .andThen(view -> reportVersion.incrementAndGet())
+                .andThen(new ReseedWatch(localMember().name(), clock, this::recordLocalEvent));
     }
 
     /** Records an event of this node on the monitor thread, because recording writes to a file. */
@@ -151,9 +189,13 @@ public final class ClusterMonitor implements AutoCloseable {
     private void poll() {
         try {
             NodeStatistics stats = sampleStats();
-            localStats = stats;
-            requestReports();
-            peers.keySet().retainAll(nodes.peerIds());
+            ChangedSettings currentSettings = settings.changed();
+            if (!stats.equals(localStats) || !currentSettings.equals(previousSettings)) {
+                localStats = stats;
+                previousSettings = currentSettings;
+                reportVersion.incrementAndGet();
+            }
+            refreshReports();
             ClusterView cluster = view();
             rates = computeRates(cluster, stats);
             history.add(clock.instant().getEpochSecond(), rates);
@@ -248,6 +290,34 @@ public final class ClusterMonitor implements AutoCloseable {
         return all;
     }
 
+    /** Polls the peers whose reports are not kept current by {@link #onPeerReport}, and forgets former peers. */
+    private void refreshReports() {
+        List<NodeId> peerIds = nodes.peerIds();
+        Duration interval = subscribers.isEmpty() ? REFRESH_INTERVAL : WATCHED_REFRESH_INTERVAL;
+        for (NodeId node : peerIds) {
+            ReceivedReport last = peers.get(node);
+            if (last == null || last.needsRefresh(interval)) {
+                requestReport(node);
+            }
+        }
+        peers.keySet().retainAll(peerIds);
+    }
+
+    /** Fetches a peer's report if {@code announcement} names another version of it. Does not block. */
+    public void onPeerReport(PeerReport announcement) {
+        NodeId node = announcement.member().id();
+        Long announced = announcement.monitorVersion();
+        ReceivedReport last = peers.get(node);
+        if (announced == null || last == null) {
+            return; // The regular poll fetches the report.
+        }
+        if (announced.equals(last.report().version())) {
+            peers.replace(node, last, last.confirmed());
+        } else {
+            requestReport(node);
+        }
+    }
+
     /** Polls all peers immediately, in addition to the regular schedule. */
     public void requestReports() {
         nodes.peerIds().forEach(this::requestReport);
@@ -287,7 +357,8 @@ public final class ClusterMonitor implements AutoCloseable {
             String lastEventId = newEvents.isEmpty()
                     ? before == null ? "" : before.lastEventId()
                     : newEvents.get(newEvents.size() - 1).id();
-            peers.put(node, new ReceivedReport(report, Math.round(millis * 10) / 10.0, lastEventId, System.nanoTime()));
+            long now = System.nanoTime();
+            peers.put(node, new ReceivedReport(report, Math.round(millis * 10) / 10.0, lastEventId, now, now));
             report.operations().stream()
                     .filter(operation -> !previous.contains(operation))
                     .forEach(operation -> publish(StreamMessage.of(operation)));
@@ -298,6 +369,7 @@ public final class ClusterMonitor implements AutoCloseable {
 
     /** Returns this node's report for a peer, with the events that follow the event ID {@code afterEventId}. */
     public NodeReport report(String afterEventId) {
+        long currentVersion = reportVersion(); // Read first, so that the content is at least as new.
         Instant since = clock.instant().minus(FINISHED_OPERATION_WINDOW);
         return new NodeReport(
                 localStats,
@@ -308,7 +380,18 @@ public final class ClusterMonitor implements AutoCloseable {
                         .filter(operation -> operation.endedAt() == null
                                 || Instant.parse(operation.endedAt()).isAfter(since))
                         .limit(MAX_OPERATIONS)
-                        .toList());
+                        .toList(),
+                currentVersion);
+    }
+
+    /** Returns a number that changes after each change of this node's {@link #report}. Does not block. */
+    public long reportVersion() {
+        return reportVersion.get() + operations.startCount();
+    }
+
+    /** Returns whether this node is the leader. This is much cheaper than {@link #view}. */
+    public boolean isLeader() {
+        return state.status().state() == NodeState.LEADING;
     }
 
     /** Returns the current view of the cluster. Does not block. */

@@ -6,20 +6,23 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The report that a node's peers poll once a second.
+ * The report that a node's peers fetch whenever its version changes.
  *
  * @param figures the statistics for the last second; null right after startup
  * @param leadership the node's note on the last leader change; null if it has seen none
  * @param settings the runtime changes to settings that the node knows of
  * @param events the events that the node has received since the caller's last poll, oldest first
  * @param operations the node's own running and recently finished operations
+ * @param version the {@link ClusterMonitor#reportVersion} of this report; null if the node is too old to have one
  */
 public record NodeReport(
         @Nullable NodeStatistics figures,
         @Nullable LeadershipNote leadership,
         @Nullable ChangedSettings settings,
         List<ClusterEvent> events,
-        List<Operation> operations) {
+        List<Operation> operations,
+        @Nullable Long version) {
+
     public NodeReport {
         events = List.copyOf(events);
         operations = List.copyOf(operations);

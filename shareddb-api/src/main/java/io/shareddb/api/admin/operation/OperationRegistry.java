@@ -26,6 +26,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,7 @@ public final class OperationRegistry implements AutoCloseable {
     private final Clock clock;
     private final SecureRandom random = new SecureRandom();
     private final ExecutorService executor;
+    private final AtomicLong startCount = new AtomicLong();
     private final List<Consumer<Operation>> listeners = new CopyOnWriteArrayList<>();
     private final Map<String, Run> runs = new LinkedHashMap<>(); // guarded by this, oldest first
 
@@ -108,8 +110,14 @@ public final class OperationRegistry implements AutoCloseable {
                         .withRemedy("Wait for an operation to finish."));
             }
             runs.put(run.id, run);
+            startCount.incrementAndGet();
         }
         return run.snapshot();
+    }
+
+    /** Returns the number of operations that were ever started. Listeners are not notified of a start. */
+    public long startCount() {
+        return startCount.get();
     }
 
     private void evictOldest() {

@@ -6,11 +6,14 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.shareddb.api.admin.Json;
 import io.shareddb.api.admin.cluster.ClusterChanges;
 import io.shareddb.api.admin.cluster.ManagementService;
+import io.shareddb.api.admin.monitor.ClusterMonitor;
 import io.shareddb.api.admin.monitor.NodeView;
 import io.shareddb.api.admin.operation.Progress;
 import io.shareddb.api.admin.remote.ForwardedRequest;
+import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.api.admin.remote.NodeRequests;
 import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.OpenApiDocument;
@@ -111,6 +114,70 @@ class ManagementServerTest {
         server.close();
         cluster.close();
         uiClassLoader.close();
+    }
+
+    /** Connects a monitor to the monitor of one peer, and counts the reports that it fetches. */
+    private static final class OnePeer implements NodeRequests {
+        static final NodeId ID = new NodeId("peer");
+
+        private final ClusterMonitor peer;
+        private int fetches;
+
+        OnePeer(ClusterMonitor peer) {
+            this.peer = peer;
+        }
+
+        PeerReport announcement() {
+            Member member = new Member(ID, "peer", "127.0.0.1", 3308, 7072, 8009);
+            NodeStatus status = NodeStatus.withoutEngine(NodeState.FOLLOWING, "", 1, null, 0);
+            return new PeerReport(
+                    "shop", 2, member, null, true, null, null, status, null, List.of(), null, peer.reportVersion());
+        }
+
+        @Override
+        public NodeId localId() {
+            return A;
+        }
+
+        @Override
+        public Optional<NodeId> leader() {
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<NodeId> findMember(String node) {
+            return Optional.empty();
+        }
+
+        @Override
+        public List<NodeId> peerIds() {
+            return List.of(ID);
+        }
+
+        @Override
+        public CompletionStage<ForwardedResponse> send(NodeId node, ForwardedRequest request) {
+            fetches++;
+            return CompletableFuture.completedFuture(
+                    new ForwardedResponse(200, "application/json", Json.toBytes(peer.report("")), Map.of()));
+        }
+    }
+
+    @Test
+    void monitorFetchesAPeersReportOnlyAfterAChange() {
+        OnePeer peer = new OnePeer(cluster.monitor);
+        try (ClusterEndpointsFixture watcher = new ClusterEndpointsFixture(new Service(), peer)) {
+            watcher.monitor.requestReports();
+            watcher.monitor.onPeerReport(peer.announcement());
+            assertThat(peer.fetches).isEqualTo(1);
+
+            cluster.monitor.recordEvent("node", "info", null, "something happened", "");
+            watcher.monitor.onPeerReport(peer.announcement());
+            watcher.monitor.onPeerReport(peer.announcement());
+            assertThat(peer.fetches).isEqualTo(2);
+            assertThat(watcher.monitor.events(1, Optional.empty()))
+                    .singleElement()
+                    .matches(event -> event.text().equals("something happened"));
+        }
     }
 
     @Test

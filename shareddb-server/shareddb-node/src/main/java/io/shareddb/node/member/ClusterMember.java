@@ -76,6 +76,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -120,6 +121,7 @@ public final class ClusterMember implements AutoCloseable {
     private final Optional<EngineProcess> engine;
     private final Optional<EngineReplication> replication;
     private final PeerStatusPoller poller;
+    private final List<Consumer<PeerReport>> peerListeners = new CopyOnWriteArrayList<>();
     private final MembershipManager membershipManager;
     private final ScheduledExecutorService pollThread;
     private final Role role;
@@ -523,6 +525,12 @@ public final class ClusterMember implements AutoCloseable {
     private void onReport(PeerReport report) {
         flowControl.onPeerStatus(report.member(), report.status(), roleStatus());
         membershipManager.onPeerReport(report);
+        peerListeners.forEach(listener -> listener.accept(report));
+    }
+
+    /** Registers a listener that receives each peer's report at least once a second. It must not block. */
+    public void addPeerListener(Consumer<PeerReport> listener) {
+        peerListeners.add(listener);
     }
 
     private Optional<EngineKind> engineKind() {

@@ -1,0 +1,128 @@
+package io.shareddb.api.peer;
+
+import io.shareddb.api.admin.Json;
+import io.shareddb.cluster.peer.NodeStatus;
+import io.shareddb.cluster.peer.NodeStatus.DiskStatus;
+import io.shareddb.cluster.peer.PeerReport;
+import io.undertow.server.HttpServerExchange;
+import io.undertow.util.Headers;
+import io.undertow.util.WorkerUtils;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.xnio.IoUtils;
+import org.xnio.XnioIoThread;
+import org.xnio.channels.StreamSinkChannel;
+
+/**
+ * Streams this node's report to the peers that watch it, as one line of JSON for each change. While the report does not
+ * change, an empty line confirms it every second. Confined to the server's only I/O thread.
+ */
+final class ReportStreams {
+    private static final Logger log = LoggerFactory.getLogger(ReportStreams.class);
+    private static final long SAMPLE_INTERVAL_MILLIS = 500;
+    private static final int SAMPLES_PER_CONFIRMATION = 2;
+    private static final byte[] CONFIRMATION = {'\n'};
+
+    private final Supplier<PeerReport> reports;
+    private final List<Watcher> watchers = new ArrayList<>();
+    private @Nullable PeerReport lastSent; // Rounded. Null if the watchers hold different reports.
+    private int unchangedSamples;
+
+    private record Watcher(HttpServerExchange exchange, StreamSinkChannel channel) {
+        /** Sends a line and returns true, or closes the stream if the peer has gone or does not read. */
+        boolean send(byte[] line) {
+            ByteBuffer buffer = ByteBuffer.wrap(line);
+            try {
+                int written;
+                do {
+                    written = channel.write(buffer);
+                } while (written > 0 && buffer.hasRemaining());
+                if (!buffer.hasRemaining() && channel.flush()) {
+                    return true;
+                }
+            } catch (IOException e) {
+                log.debug("{} no longer watches this node: {}", exchange.getSourceAddress(), e.toString());
+            }
+            close();
+            return false;
+        }
+
+        void close() {
+            IoUtils.safeClose(exchange.getConnection());
+        }
+    }
+
+    /** @param reports supplies the current report; must not block */
+    ReportStreams(Supplier<PeerReport> reports) {
+        this.reports = reports;
+    }
+
+    /** Responds with the current report, and keeps the response open for later ones. */
+    void open(HttpServerExchange exchange) {
+        byte[] first = toLine(reports.get());
+        exchange.getResponseHeaders().put(Headers.CONTENT_TYPE, "application/x-ndjson");
+        exchange.dispatch(exchange.getIoThread(), () -> {
+            Watcher watcher = new Watcher(exchange, exchange.getResponseChannel());
+            if (watcher.send(first)) {
+                if (watchers.isEmpty()) {
+                    scheduleSample(exchange.getIoThread());
+                }
+                watchers.add(watcher);
+                lastSent = null;
+            }
+        });
+    }
+
+    private void scheduleSample(XnioIoThread thread) {
+        WorkerUtils.executeAfter(thread, () -> sample(thread), SAMPLE_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void sample(XnioIoThread thread) {
+        try {
+            PeerReport report = reports.get();
+            PeerReport rounded = withRoundedFreeSpace(report);
+            if (!rounded.equals(lastSent)) {
+                lastSent = rounded;
+                sendToAll(toLine(report));
+            } else if (++unchangedSamples == SAMPLES_PER_CONFIRMATION) {
+                sendToAll(CONFIRMATION);
+            }
+        } catch (RuntimeException e) { // The peers repeat their requests, and receive the error if it persists.
+            log.debug("cannot stream this node's report", e);
+            watchers.forEach(Watcher::close);
+            watchers.clear();
+        }
+        if (!watchers.isEmpty()) {
+            scheduleSample(thread);
+        }
+    }
+
+    private void sendToAll(byte[] line) {
+        unchangedSamples = 0;
+        watchers.removeIf(watcher -> !watcher.send(line));
+    }
+
+    private static byte[] toLine(PeerReport report) {
+        return (Json.toText(report) + "\n").getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Rounds the free disk space to 0.1%, because other programs change the exact value all the time. */
+    private static PeerReport withRoundedFreeSpace(PeerReport report) {
+        NodeStatus status = report.status();
+        DiskStatus disk = status.disk();
+        if (disk == null) {
+            return report;
+        }
+        long step = Math.max(1, Long.highestOneBit(disk.freeBytes()) >> 10);
+        return report.withStatus(status.withDisk(
+                new DiskStatus(disk.level(), disk.freeBytes() / step * step, disk.totalBytes(), disk.logBytes())));
+    }
+}
