@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /** Provides backups, restores, branches and point-in-time queries on one node. Thread-safe. */
 public final class BackupFeature implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(BackupFeature.class);
-    private static final Duration TICK_INTERVAL = Duration.ofMillis(250);
+    private static final Duration TICK_INTERVAL = Duration.ofSeconds(1);
 
     private final BackupHost host;
     private final ClusterMonitor monitor;

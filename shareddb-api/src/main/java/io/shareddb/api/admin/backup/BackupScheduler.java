@@ -71,6 +71,7 @@ final class BackupScheduler {
                         || lastAttempt.plus(RETRY_DELAY).isBefore(now))) {
             starter.startScheduled(schedule.verify());
             lastAttempt = now;
+            nextPoll = now; // A small backup may be complete before the next tick.
         }
         deleteExpired(schedule, scheduled, now);
     }

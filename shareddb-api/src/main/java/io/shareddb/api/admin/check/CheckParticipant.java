@@ -72,6 +72,7 @@ public final class CheckParticipant implements AutoCloseable {
                     engine.get().orElseThrow(() -> new ProblemException(Problem.conflict("the node has no data"))),
                     service);
             session = current;
+            notifyAll();
         }
         current.keepAlive();
         if (call.number() == CLOSE_SESSION) {
@@ -88,6 +89,13 @@ public final class CheckParticipant implements AutoCloseable {
     void poll() {
         closeIfInvalid();
         Optional.ofNullable(session).ifPresent(CheckSession::yieldToWaiters);
+    }
+
+    /** Blocks while there is no session, and therefore nothing to {@link #poll}. */
+    synchronized void awaitSession() throws InterruptedException {
+        while (session == null) {
+            wait();
+        }
     }
 
     private synchronized void closeIfInvalid() {

@@ -2,7 +2,6 @@ package io.shareddb.api.admin.check;
 
 import io.shareddb.api.admin.monitor.ClusterEvent;
 import io.shareddb.api.admin.monitor.ClusterMonitor;
-import io.shareddb.api.admin.monitor.NodeView;
 import io.shareddb.api.admin.operation.Operation;
 import io.shareddb.api.admin.operation.OperationRegistry;
 import io.shareddb.log.io.DaemonThreads;
@@ -22,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /** Starts scheduled self-checks on the leader, and monitors this node's session in any running check. Thread-safe. */
 public final class CheckScheduler implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(CheckScheduler.class);
-    private static final int THREADS = 2; // One thread may be busy with a check.
+    private static final int THREADS = 3; // One thread waits for a session, and one may be busy with a check.
     private static final int SESSION_POLL_MILLIS = 250;
     private static final int SCHEDULE_POLL_MILLIS = 2000;
 
@@ -47,7 +46,7 @@ public final class CheckScheduler implements AutoCloseable {
         this.clock = clock;
         executor = Executors.newScheduledThreadPool(
                 THREADS, DaemonThreads.factory(monitor.localMember().name() + "-check-timer"));
-        repeat(SESSION_POLL_MILLIS, check.participant()::poll);
+        repeat(SESSION_POLL_MILLIS, this::pollSession);
         repeat(SCHEDULE_POLL_MILLIS, this::startIfDue);
         DdlCheck ddlCheck = new DdlCheck(check);
         repeat(SCHEDULE_POLL_MILLIS, () -> checkDdl(ddlCheck));
@@ -64,9 +63,20 @@ public final class CheckScheduler implements AutoCloseable {
         var unused = executor.scheduleWithFixedDelay(guarded, delayMillis, delayMillis, TimeUnit.MILLISECONDS);
     }
 
+    private void pollSession() {
+        try {
+            check.participant().awaitSession();
+            check.participant().poll();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
     private void startIfDue() {
         CheckSchedule currentSchedule = schedule.get();
-        if (mayStart() && currentSchedule.interval().filter(this::hasElapsed).isPresent()) {
+        if (monitor.isLeader()
+                && currentSchedule.interval().filter(this::hasElapsed).isPresent()
+                && mayStart()) {
             start("Scheduled self-check", currentSchedule.repair());
         }
     }
@@ -77,16 +87,15 @@ public final class CheckScheduler implements AutoCloseable {
      */
     private void checkDdl(DdlCheck ddlCheck) {
         CheckSchedule currentSchedule = schedule.get();
-        if (ddlCheck.runIfDue(currentSchedule.ddlDelay().filter(delay -> mayStart())) && currentSchedule.repair()) {
+        if (ddlCheck.runIfDue(currentSchedule.ddlDelay().filter(delay -> ddlCheck.hasPendingChanges() && mayStart()))
+                && currentSchedule.repair()) {
             start("Self-check with repair", true);
         }
     }
 
     /** Returns whether this node may start a check. A former leader may still be coordinating a repair. */
     private boolean mayStart() {
-        return monitor.findNode(monitor.localMember().id().value())
-                        .filter(NodeView::leads)
-                        .isPresent()
+        return monitor.isLeader()
                 && check.isSupported()
                 && check.preview(false).allowed()
                 && !monitor.isRunningOnPeer(SelfCheck.KIND);

@@ -57,6 +57,10 @@ final class DdlCheck {
         }
     }
 
+    boolean hasPendingChanges() {
+        return check.pendingDdlChecks().flatMap(PendingDdlChecks::nextBatch).isPresent();
+    }
+
     private boolean compare(PendingDdlChecks.Batch batch) throws InterruptedException {
         attempts++;
         CheckReport report;
