@@ -38,7 +38,7 @@ final class OperatorProcess implements Operator {
             "-Xmx96m", // A small heap reveals unbounded memory use.
             "-XX:MaxDirectMemorySize=128m",
             "-XX:+UnlockDiagnosticVMOptions",
-            "-XX:-BytecodeVerificationRemote", // Speeds up classes that are not in the CDS archive.
+            "-XX:-BytecodeVerificationRemote", // Signed jars verify slowly and cannot be in the CDS archive.
             "-Dio.netty.leakDetection.level=paranoid",
             "-Dio.netty.leakDetection.targetRecords=0",
             "-Dio.netty.leakDetection.trackClose=false");
