@@ -253,7 +253,8 @@ public final class NodeRole implements Role {
         boolean idle = running && follower.detectIdle(following) && !leader.mustResumeSyncing();
         dependencies.engine().setIdle(idle);
         if (running && !(idle && follower.trySkipPoll())) {
-            if (leader.isWritable()) {
+            // The engine must answer a poll before it can be told to sync again, so commits alone do not suffice then.
+            if (leader.isWritable() && !leader.mustResumeSyncing()) {
                 follower.observeCommits();
             }
             follower.poll(following, this::onEngineResponse);
