@@ -28,7 +28,7 @@ final class ScaledClock extends Clock {
     private static final double HEARTBEAT_MILLIS = 1_000;
 
     /** The longest interval, in heartbeats, that does not count as late. */
-    private static final double PUNCTUAL_HEARTBEATS = 1.1;
+    private static final double PUNCTUAL_HEARTBEATS = 1.5;
 
     /** The most that one delay adds, in leader timeouts. A single long delay indicates a fault and not overload. */
     private static final double MAX_SINGLE_EXTENSION = 0.5;
