@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 public final class FlowControl {
     private static final Logger log = LoggerFactory.getLogger(FlowControl.class);
 
-    /** The longest delay of one response. It is well below the timeouts of a switchover and of typical clients. */
+    /** The longest delay of one response. It is well below the timeouts of typical clients. */
     static final Duration MAX_DELAY = Duration.ofMillis(500);
 
     /** Responses are released together once per tick, so that their clients' next commits still form a group. */

@@ -457,8 +457,17 @@ class LeaderProxyIT {
             CompletableFuture<Integer> insert = insertAsync(statement);
             TestProxy.eventually(() -> proxy.proxy.metrics().count(ProxyCounter.THROTTLED_COMMITS) == 1);
             assertThat(insert).isNotDone();
+            assertThat(proxy.proxy
+                            .clients()
+                            .activity()
+                            .toCompletableFuture()
+                            .get(5, TimeUnit.SECONDS)
+                            .executing())
+                    .as("a switchover does not wait for the delayed OK")
+                    .isZero();
 
             proxy.cluster.loseLeader(true);
+
             assertThat(insert.get(5, TimeUnit.SECONDS)).isEqualTo(1);
         }
     }

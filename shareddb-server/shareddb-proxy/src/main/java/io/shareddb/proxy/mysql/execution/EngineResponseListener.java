@@ -48,6 +48,8 @@ final class EngineResponseListener extends ResponseListener {
     private @Nullable TransactionId heldGtid;
     private long heldNanos;
     private long delayNanos; // The minimum time for which flow control holds the current OK.
+    private boolean moreResults; // True if further results follow the current OK.
+    private boolean throttled;
     private boolean resolving;
 
     EngineResponseListener(
@@ -63,6 +65,11 @@ final class EngineResponseListener extends ResponseListener {
         this.gate = gate;
         this.attribution = attribution;
         this.queries = queries;
+    }
+
+    @Override
+    public boolean isOnlyThrottled() {
+        return throttled && !moreResults;
     }
 
     @Override
@@ -105,15 +112,16 @@ final class EngineResponseListener extends ResponseListener {
             attribution.onExecuted(request);
         }
         hasResult = true;
+        moreResults = ok.status().has(StatusFlag.MORE_RESULTS);
         Statement statement = request.statement();
         mustReplicateGlobals =
                 (statement.has(Statement.Effect.SETS_GLOBALS) || statement.has(Statement.Effect.CHANGES_EVENTS))
-                        && !ok.status().has(StatusFlag.MORE_RESULTS);
+                        && !moreResults;
         if (gtid != null && recordCommit(gtid, seq) == CommitPolicy.Check.AWAIT_LOG) {
             hasCommitted = true;
             session.countAsWriter();
             if (!checkCommittedOrHold(gtid)) {
-                if (ok.status().has(StatusFlag.MORE_RESULTS)) { // After the last result, the engine is silent anyway.
+                if (moreResults) { // After the last result, the engine is silent anyway.
                     backend.channel().config().setAutoRead(false);
                 }
                 return false;
@@ -167,7 +175,7 @@ final class EngineResponseListener extends ResponseListener {
      */
     private boolean checkCommittedOrHold(String text) {
         TransactionId gtid = session.engine().parseGtid(text);
-        delayNanos = gate.reserveDelayNanos();
+        delayNanos = mustReplicateGlobals ? 0 : gate.reserveDelayNanos();
         if (delayNanos == 0 && gate.isCommitted(gtid)) {
             session.metrics().increment(ProxyCounter.PASSED_COMMITS);
             session.metrics().recordGateWait(0);
@@ -190,6 +198,7 @@ final class EngineResponseListener extends ResponseListener {
         heldNanos = System.nanoTime() - holdStartNanos;
         session.metrics().recordGateWait(heldNanos);
         if (committed && delayNanos > heldNanos) {
+            throttled = true;
             session.metrics().increment(ProxyCounter.THROTTLED_COMMITS);
             backend.channel().eventLoop().schedule(() -> endHold(true), delayNanos - heldNanos, TimeUnit.NANOSECONDS);
         } else {
@@ -208,6 +217,7 @@ final class EngineResponseListener extends ResponseListener {
         switch (step) {
             case RELEASE -> {
                 heldGtid = null;
+                throttled = false;
                 backend.channel().config().setAutoRead(true);
                 stream().release();
                 session.client().flush();

@@ -221,6 +221,11 @@ public abstract class ResponseListener implements ResponseStream.Listener {
      */
     abstract boolean interceptError(ErrPacket error, boolean nothingForwarded);
 
+    /** Returns whether the command has committed and ended on the engine, and only flow control delays its OK. */
+    public boolean isOnlyThrottled() {
+        return false;
+    }
+
     /** Records a commit on the leader, so that later reads see it. Returns the check that its OK needs. */
     CommitPolicy.Check recordCommit(String gtid, long seq) {
         Backend.Route route = backend.route();
