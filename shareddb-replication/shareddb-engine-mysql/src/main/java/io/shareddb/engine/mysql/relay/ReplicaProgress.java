@@ -2,6 +2,7 @@ package io.shareddb.engine.mysql.relay;
 
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.flavor.MySqlAdministration;
+import io.shareddb.engine.mysql.flavor.RelayDialect;
 import io.shareddb.log.position.EnginePosition;
 import java.time.Duration;
 
