@@ -12,6 +12,7 @@ import io.microraft.exception.CannotReplicateException;
 import io.microraft.exception.NotLeaderException;
 import io.microraft.impl.RaftNodeImpl;
 import io.microraft.impl.state.LeaderState;
+import io.microraft.impl.state.LeadershipTransferState;
 import io.microraft.impl.state.RaftGroupMembersState;
 import io.microraft.impl.state.RaftState;
 import io.microraft.model.message.AppendEntriesRequest;
@@ -122,7 +123,11 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         this.segments = recovered.segments();
         this.store = new SegmentRaftStore(recovered, settings.cacheBytes(), this, this::fail);
         this.raftThread = new RaftThread(
-                transport.thread(), settings.heartbeat(), this::scheduleElectionTimeout, this::afterTask);
+                transport.thread(),
+                settings.heartbeat(),
+                this::scheduleElectionTimeout,
+                this::currentTransfer,
+                this::afterTask);
         ScaledClock clock = new ScaledClock(transport.thread(), settings.heartbeat(), settings.leaderTimeout());
         this.outbox = new Outbox(transport, codec, segments, this::isPrematurePreVote, this::fail);
         this.fetchServer = new FetchServer(
@@ -257,6 +262,10 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
     private boolean isIgnored(RaftMessage message) {
         boolean isVote = message instanceof VoteResponse || message instanceof PreVoteResponse;
         return (isVote && !isVoter()) || isPrematurePreVote(message);
+    }
+
+    private @Nullable LeadershipTransferState currentTransfer() {
+        return node.state().leadershipTransferState();
     }
 
     private void scheduleElectionTimeout(Runnable nextElection, Duration delay) {

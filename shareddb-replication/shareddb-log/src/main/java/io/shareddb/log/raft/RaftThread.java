@@ -1,9 +1,12 @@
 package io.shareddb.log.raft;
 
 import io.microraft.executor.RaftNodeExecutor;
+import io.microraft.impl.state.LeadershipTransferState;
 import io.microraft.impl.task.LeaderElectionTimeoutTask;
+import io.microraft.impl.task.TransferLeadershipTask;
 import io.shareddb.log.transport.LogThread;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -20,6 +23,7 @@ final class RaftThread implements RaftNodeExecutor {
     private final LogThread thread;
     private final long heartbeatNanos;
     private final BiConsumer<Runnable, Duration> electionTimer;
+    private final Supplier<@Nullable LeadershipTransferState> currentTransfer;
     private final Runnable afterTask;
     private boolean runNextInline;
     private @Nullable Runnable inlineTask;
@@ -29,9 +33,16 @@ final class RaftThread implements RaftNodeExecutor {
      * Creates the executor.
      *
      * @param electionTimer schedules the timeout of a candidacy, after a delay in real time
+     * @param currentTransfer supplies the leadership transfer that is in progress
      * @param afterTask runs after every queued task
      */
-    RaftThread(LogThread thread, Duration heartbeat, BiConsumer<Runnable, Duration> electionTimer, Runnable afterTask) {
+    RaftThread(
+            LogThread thread,
+            Duration heartbeat,
+            BiConsumer<Runnable, Duration> electionTimer,
+            Supplier<@Nullable LeadershipTransferState> currentTransfer,
+            Runnable afterTask) {
+        this.currentTransfer = currentTransfer;
         this.thread = thread;
         this.heartbeatNanos = heartbeat.toNanos();
         this.electionTimer = electionTimer;
@@ -80,8 +91,18 @@ final class RaftThread implements RaftNodeExecutor {
         Duration realDelay = Duration.ofNanos((long) (unit.toNanos(delay) / 1e9 * heartbeatNanos));
         if (task instanceof LeaderElectionTimeoutTask) {
             electionTimer.accept(task, realDelay);
+        } else if (task.getClass().getNestHost() == TransferLeadershipTask.class) { // The task is a lambda.
+            LeadershipTransferState transfer = currentTransfer.get();
+            thread.schedule(() -> retry(transfer, task), realDelay);
         } else {
             thread.schedule(() -> run(task), realDelay);
+        }
+    }
+
+    /** Skips the retry of a transfer that has ended, because MicroRaft would log an error or disturb a later one. */
+    private void retry(@Nullable LeadershipTransferState transfer, Runnable task) {
+        if (Objects.equals(transfer, currentTransfer.get())) {
+            run(task);
         }
     }
 

@@ -16,8 +16,6 @@ import org.slf4j.LoggerFactory;
  * shares with the threads that it starts. All other log output is discarded.
  */
 public final class LibraryErrors extends AppenderBase<ILoggingEvent> implements AutoCloseable {
-    /** A harmless error: a leadership transfer finished before its scheduled retry. */
-    private static final String LATE_RETRY = "no leadership transfer state for target endpoint";
 
     private static final ThreadLocal<List<String>> ERRORS = new InheritableThreadLocal<>() {
         @Override
@@ -41,9 +39,8 @@ public final class LibraryErrors extends AppenderBase<ILoggingEvent> implements 
 
     @Override
     protected void append(ILoggingEvent event) {
-        if (event.getLevel().isGreaterOrEqual(Level.ERROR)
-                && !event.getFormattedMessage().contains(LATE_RETRY)
-                && !isInjectedFault(event.getThrowableProxy())) {
+        if (event.getLevel().isGreaterOrEqual(Level.ERROR) && !isInjectedFault(event.getThrowableProxy())) {
+
             StringBuilder text = new StringBuilder(event.getFormattedMessage());
             for (IThrowableProxy cause = event.getThrowableProxy(); cause != null; cause = cause.getCause()) {
                 text.append(" <- ").append(cause.getClassName()).append(": ").append(cause.getMessage());
