@@ -14,8 +14,6 @@ import java.util.concurrent.CompletionStage;
  * transport and disk from the caller, so that an entire cluster can run on virtual time in one thread.
  */
 public interface ReplicatedLog extends AutoCloseable {
-    /** The time for which one call of {@link #expedite} is effective. */
-    Duration EXPEDITE_PERIOD = Duration.ofSeconds(1);
 
     /**
      * Recovers the log from disk and starts to participate in the cluster. Blocks during recovery. Must be called only
@@ -46,11 +44,11 @@ public interface ReplicatedLog extends AutoCloseable {
     CompletionStage<Long> readBarrier();
 
     /**
-     * Asks for new commits to reach this node without delay during the next {@link #EXPEDITE_PERIOD}. Under load, a
-     * follower otherwise learns of them in batches, up to 10 ms late. This is only a hint, which may be lost. Does not
-     * block.
+     * Asks for new commits to reach this node as promptly as {@code demand} requires, during its {@linkplain
+     * ReadDemand#period period}. Under load, a follower otherwise learns of them up to {@link
+     * ReadDemand#STANDBY_INTERVAL} late. This is only a hint, which may be lost. Does not block.
      */
-    default void expedite() {}
+    default void expedite(ReadDemand demand) {}
 
     LogState state();
 

@@ -1,5 +1,6 @@
 package io.shareddb.proxy;
 
+import io.shareddb.log.ReadDemand;
 import io.shareddb.log.position.EnginePosition;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
@@ -33,10 +34,10 @@ public interface CommittedHistory {
     CompletionStage<Void> whenCommitted(long seq);
 
     /**
-     * Reports that a read waits for this node's log or engine. A follower under load otherwise receives and applies
-     * transactions in batches, some milliseconds late.
+     * Reports that a client reads on this node, or waits for its log or engine. A follower under load receives and
+     * applies transactions in batches, which the demand shortens. Cheap enough to call for every read.
      */
-    default void expedite() {}
+    default void expedite(ReadDemand demand) {}
 
     /**
      * Returns a sequence number that covers every transaction committed before this call. The stage fails if this node

@@ -1,40 +1,49 @@
 package io.shareddb.log.archive;
 
-import io.shareddb.log.ReplicatedLog;
+import io.shareddb.log.ReadDemand;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
-/** Tracks whether a read has recently waited for commits on this node, which suspends all batching. Thread-safe. */
+/** Tracks the demand of this node's readers, and passes it on to the log and to waiting threads. Thread-safe. */
 final class Expediter {
-    private static final long PERIOD_NANOS = ReplicatedLog.EXPEDITE_PERIOD.toNanos();
-    private static final long RENEWAL_NANOS = PERIOD_NANOS / 4;
+    private static final long RENEWAL_NANOS = ReadDemand.WAITING.period().toNanos() / 4;
 
-    private final Runnable expediteLog;
-    private volatile long requestedNanos = System.nanoTime() - PERIOD_NANOS;
+    private final Consumer<ReadDemand> expediteLog;
+    private final ReadDemand.Tracker demands = new ReadDemand.Tracker(System.nanoTime());
 
-    Expediter(Runnable expediteLog) {
+    Expediter(Consumer<ReadDemand> expediteLog) {
         this.expediteLog = expediteLog;
     }
 
-    /** Starts or renews the period without batching. Most calls only read the clock. */
-    void request() {
+    /** Starts or renews the period of {@code demand}. Most calls only read the clock. */
+    void request(ReadDemand demand) {
         long now = System.nanoTime();
-        if (now - requestedNanos >= RENEWAL_NANOS) {
+        if (demands.ageNanos(demand, now) >= RENEWAL_NANOS) {
             synchronized (this) {
-                requestedNanos = now;
+                demands.record(demand, now);
                 notifyAll();
             }
-            expediteLog.run();
+            expediteLog.accept(demand);
         }
     }
 
-    /** Waits until {@code timeout} has elapsed or a request arrives. Does not wait while a request is in effect. */
+    Duration batchInterval() {
+        return demands.batchInterval(System.nanoTime());
+    }
+
+    /** Waits until {@code timeout} has elapsed, but no longer than the demand allows, which may rise meanwhile. */
     synchronized void await(Duration timeout) throws InterruptedException {
-        long requestedBefore = requestedNanos;
-        long now = System.nanoTime();
-        long deadline = now - requestedBefore < PERIOD_NANOS ? now : now + timeout.toNanos();
-        for (; deadline - now > 0 && requestedNanos == requestedBefore; now = System.nanoTime()) {
-            TimeUnit.NANOSECONDS.timedWait(this, deadline - now);
+        long startNanos = System.nanoTime();
+        while (true) {
+            long now = System.nanoTime();
+            long limitNanos =
+                    Math.min(timeout.toNanos(), demands.batchInterval(now).toNanos());
+            long remainingNanos = startNanos + limitNanos - now;
+            if (remainingNanos <= 0) {
+                return;
+            }
+            TimeUnit.NANOSECONDS.timedWait(this, remainingNanos);
         }
     }
 }

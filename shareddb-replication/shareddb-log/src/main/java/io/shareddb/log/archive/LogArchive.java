@@ -5,6 +5,7 @@ import io.shareddb.log.LogEntry;
 import io.shareddb.log.LogListener;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.Position;
+import io.shareddb.log.ReadDemand;
 import io.shareddb.log.ReplicatedLog;
 import io.shareddb.log.archive.encoding.EventCompression;
 import io.shareddb.log.position.EnginePosition;
@@ -344,11 +345,16 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
     }
 
     /**
-     * Reports that a client waits for this node to receive or apply a commit. For about a second, the leader and the
-     * readers that call {@link #awaitBatch} then pass on each transaction at once. Does not block.
+     * Reports the demand of this node's readers. The leader and the threads that call {@link #awaitBatch} shorten their
+     * batches accordingly. Does not block.
      */
-    public void expedite() {
-        expediter.request();
+    public void expedite(ReadDemand demand) {
+        expediter.request(demand);
+    }
+
+    @Override
+    public Duration batchInterval() {
+        return expediter.batchInterval();
     }
 
     @Override

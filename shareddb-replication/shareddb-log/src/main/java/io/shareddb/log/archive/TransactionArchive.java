@@ -53,9 +53,14 @@ public interface TransactionArchive {
      */
     TransactionCursor read(long fromSeq);
 
+    /** Returns how long a thread that feeds the engine may let transactions accumulate, given the readers' demand. */
+    default Duration batchInterval() {
+        return Duration.ZERO;
+    }
+
     /**
-     * Lets transactions accumulate for up to {@code delay}, so that a reader can process them as one batch. Returns at
-     * once while clients wait for this node's commits.
+     * Lets transactions accumulate for up to {@code delay}, so that a thread can process them as one batch. Returns
+     * earlier if the {@link #batchInterval} becomes shorter.
      */
     default void awaitBatch(Duration delay) throws InterruptedException {}
 }

@@ -4,14 +4,14 @@ import java.time.Duration;
 
 /**
  * Limits a frequent action to one per interval, but lets a short burst pass without delay. A sender uses it to form
- * batches under load without delaying rare events. Not thread-safe.
+ * batches under load without delaying rare events. The interval may change from call to call. Not thread-safe.
  *
- * @see <a href="https://en.wikipedia.org/wiki/Generic_cell_rate_algorithm">Generic cell rate algorithm</a>
+ * @see <a href="https://en.wikipedia.org/wiki/Token_bucket">Token bucket</a>
  */
 public final class Pacer {
-    private final long intervalNanos;
-    private final long burstNanos;
-    private long restedNanos; // The time from which a whole burst may pass again.
+    private final int burst;
+    private double tokens; // The number of actions that were allowed right after the last one.
+    private long lastNanos;
 
     /**
      * Creates a pacer that admits a whole burst at once.
@@ -19,19 +19,21 @@ public final class Pacer {
      * @param burst the number of actions that may follow each other without delay, at least 1
      * @param nowNanos the current time, on the clock that all later calls use
      */
-    public Pacer(Duration interval, int burst, long nowNanos) {
-        this.intervalNanos = interval.toNanos();
-        this.burstNanos = intervalNanos * burst;
-        this.restedNanos = nowNanos;
+    public Pacer(int burst, long nowNanos) {
+        this.burst = burst;
+        this.tokens = burst;
+        this.lastNanos = nowNanos;
     }
 
-    /** Returns the nanoseconds until the next action is due, from 0 to one interval. */
-    public long delayNanos(long nowNanos) {
-        return Math.max(0, restedNanos - nowNanos + intervalNanos - burstNanos);
+    /** Returns the nanoseconds until the next action is due, from 0 to {@code interval}. */
+    public long delayNanos(Duration interval, long nowNanos) {
+        return Math.max(0, Math.round((1 - tokens) * interval.toNanos()) - (nowNanos - lastNanos));
     }
 
     /** Records an action. An action that was not due yet postpones the next one to one interval from now. */
-    public void record(long nowNanos) {
-        restedNanos = nowNanos + Math.min(Math.max(0, restedNanos - nowNanos) + intervalNanos, burstNanos);
+    public void record(Duration interval, long nowNanos) {
+        double earned = interval.isZero() ? burst : (double) (nowNanos - lastNanos) / interval.toNanos();
+        tokens = Math.max(0, Math.min(burst, tokens + earned) - 1);
+        lastNanos = nowNanos;
     }
 }

@@ -2,6 +2,7 @@ package io.shareddb.log.raft;
 
 import io.microraft.model.message.AppendEntriesFailureResponse;
 import io.microraft.model.message.RaftMessage;
+import io.shareddb.log.ReadDemand;
 import java.util.List;
 
 /** A message from another node. {@link MessageCodec} documents the wire formats. */
@@ -24,8 +25,8 @@ sealed interface InboundMessage {
      */
     record Behind(int term, long committedIndex, long querySequenceNumber) implements InboundMessage {}
 
-    /** A follower's request to receive entries and commit indexes without delay, because a read waits for them. */
-    record Expedite() implements InboundMessage {}
+    /** A follower's request to receive entries and commit indexes as promptly as its readers need them. */
+    record Expedite(ReadDemand demand) implements InboundMessage {}
 
     /** A request for committed entries from segment files. */
     record FetchRequest(long requestId, long fromIndex, long toIndex) implements InboundMessage {}

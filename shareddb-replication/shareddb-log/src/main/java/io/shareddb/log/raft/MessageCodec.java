@@ -13,6 +13,7 @@ import io.microraft.model.message.VoteRequest;
 import io.microraft.model.message.VoteResponse;
 import io.netty.buffer.ByteBuf;
 import io.shareddb.log.NodeId;
+import io.shareddb.log.ReadDemand;
 import io.shareddb.log.segment.LogRecord;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -45,8 +46,9 @@ import java.util.List;
  * A question mark denotes a request.
  * </pre>
  *
- * <p>A success message with last index 0 and flow 2^63 - 1 is an {@link InboundMessage.Expedite}. It has this form
- * because earlier versions close the connection on an unknown type, whereas they ignore an outdated success.
+ * <p>A success message with last index 0 is an {@link InboundMessage.Expedite} if its flow is 2^63 - 1 (a read waits)
+ * or 2^63 - 2 (clients read). It has this form because earlier versions close the connection on an unknown type,
+ * whereas they ignore an outdated success.
  */
 final class MessageCodec {
     /** The size after which no more entries are added to a message. The first entry is always included. */
@@ -72,7 +74,8 @@ final class MessageCodec {
     private static final int FETCH_RESPONSE = 11;
 
     private static final int ENTRY_HEADER_BYTES = 9;
-    private static final long EXPEDITE_FLOW = Long.MAX_VALUE;
+    private static final long WAITING_FLOW = Long.MAX_VALUE;
+    private static final long READING_FLOW = Long.MAX_VALUE - 1;
 
     private final RaftModels models = new RaftModels();
 
@@ -120,8 +123,9 @@ final class MessageCodec {
         }
     }
 
-    void writeExpedite(ByteBuf out, int term) {
-        out.writeByte(APPEND_SUCCESS).writeInt(term).writeLong(0).writeLong(0).writeLong(EXPEDITE_FLOW);
+    void writeExpedite(ByteBuf out, int term, ReadDemand demand) {
+        long flow = demand == ReadDemand.WAITING ? WAITING_FLOW : READING_FLOW;
+        out.writeByte(APPEND_SUCCESS).writeInt(term).writeLong(0).writeLong(0).writeLong(flow);
     }
 
     void writeFetchRequest(ByteBuf out, InboundMessage.FetchRequest fetch) {
@@ -258,8 +262,9 @@ final class MessageCodec {
                 .setQuerySequenceNumber(readNonNegativeLong(in))
                 .setFlowControlSequenceNumber(readNonNegativeLong(in))
                 .build();
-        return success.getFlowControlSequenceNumber() == EXPEDITE_FLOW
-                ? new InboundMessage.Expedite()
+        long flow = success.getFlowControlSequenceNumber();
+        return flow >= READING_FLOW
+                ? new InboundMessage.Expedite(flow == WAITING_FLOW ? ReadDemand.WAITING : ReadDemand.READING)
                 : new InboundMessage.Plain(success);
     }
 

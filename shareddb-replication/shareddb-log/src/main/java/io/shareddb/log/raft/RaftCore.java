@@ -32,6 +32,7 @@ import io.shareddb.log.MemberChange;
 import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.Position;
+import io.shareddb.log.ReadDemand;
 import io.shareddb.log.RemovedException;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.raft.internal.PublishedLogState;
@@ -212,8 +213,8 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         } else if (inbound instanceof InboundMessage.Mismatch mismatch) {
             responseFilter.onMismatch(mismatch.message(), mismatch.lastIndex());
             replicator.onMismatch(mismatch.message());
-        } else if (inbound instanceof InboundMessage.Expedite) {
-            replicator.onExpedite(new Endpoint(from));
+        } else if (inbound instanceof InboundMessage.Expedite request) {
+            replicator.onExpedite(new Endpoint(from), request.demand());
         } else if (inbound instanceof InboundMessage.Behind behind) {
             onBehind(from, behind);
         } else if (inbound instanceof InboundMessage.FetchRequest fetch) {
@@ -377,12 +378,12 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         }
     }
 
-    /** Asks the leader to send entries and commit indexes to this node without delay. */
-    void expedite() {
+    /** Asks the leader to send entries to this node as promptly as {@code demand} requires. */
+    void expedite(ReadDemand demand) {
         RaftEndpoint leader = node.state().leader();
         if (!stopped && leader != null && node.state().leaderState() == null) {
             ByteBuf frame = transport.allocateFrame(32);
-            codec.writeExpedite(frame, node.state().term());
+            codec.writeExpedite(frame, node.state().term(), demand);
             transport.send(Endpoint.id(leader), frame);
             transport.flush();
         }

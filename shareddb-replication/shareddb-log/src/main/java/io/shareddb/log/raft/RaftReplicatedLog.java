@@ -13,6 +13,7 @@ import io.shareddb.log.MemberChange;
 import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.Position;
+import io.shareddb.log.ReadDemand;
 import io.shareddb.log.ReplicatedLog;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.raft.internal.PublishedLogState;
@@ -324,10 +325,10 @@ public final class RaftReplicatedLog implements ReplicatedLog {
     }
 
     @Override
-    public void expedite() {
+    public void expedite(ReadDemand demand) {
         RaftCore running = core;
         if (running != null && !closed.get()) {
-            transport.thread().execute(running::expedite);
+            transport.thread().execute(() -> running.expedite(demand));
         }
     }
 

@@ -12,7 +12,7 @@ import io.microraft.model.message.AppendEntriesSuccessResponse;
 import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.RaftMessage;
 import io.shareddb.log.NodeId;
-import io.shareddb.log.ReplicatedLog;
+import io.shareddb.log.ReadDemand;
 import io.shareddb.log.io.Pacer;
 import io.shareddb.log.transport.LogThread;
 import java.time.Duration;
@@ -36,20 +36,23 @@ import org.jspecify.annotations.Nullable;
  *   <li>Requests are pipelined, so an entry does not wait for the round trip of its predecessor. A lost request makes
  *       the next request or heartbeat fail, after which the leader probes again.
  *   <li>Only the fastest followers that complete a quorum receive each entry at once. Under load, the other followers
- *       receive a batch every 10 ms, which saves their syncs and messages. A follower that acknowledges its batch first
- *       replaces a slower one, so a stalled follower delays commits by one interval.
- *   <li>Under load, a new commit index travels with the next request, at most 10 ms later.
+ *       receive one batch per interval, which saves their syncs and messages. The interval depends on the follower's
+ *       {@link ReadDemand}.
+ *   <li>An entry that stays uncommitted from one check to the next goes to all followers. The follower that
+ * acknowledges it
+ *       first replaces the slower one, so a stalled follower delays commits by at most 20 ms.
+ *   <li>Under load, a new commit index travels with the next request, at most one interval later.
  * </ul>
  *
- * <p>Nothing is delayed during a read barrier or a leadership transfer, or for a follower that has called
- * {@link ReplicatedLog#expedite}. Safety does not depend on this class: every request is a valid Raft request, and the
- * leader relies only on the last index that a follower reports.
+ * <p>Nothing is delayed during a read barrier or a leadership transfer. Safety does not depend on this class: every
+ * request is a valid Raft request, and the leader relies only on the last index that a follower reports.
  *
  * @see <a href="https://github.com/ongardie/dissertation">Ongaro, Consensus: Bridging Theory and Practice, 10.2.2</a>
  * @see <a href="https://doi.org/10.1145/2517349.2517350">Moraru et al., Egalitarian Paxos, 6.2 (thrifty operation)</a>
  */
 final class Replicator {
-    static final Duration BATCH_INTERVAL = Duration.ofMillis(10);
+    /** While a request is delayed, the leader checks this often whether commits wait for a stalled follower. */
+    static final Duration STALL_CHECK_INTERVAL = Duration.ofMillis(10);
 
     /** The number of requests that pass without delay after a pause. A lone commit needs two. */
     static final int BURST_REQUESTS = 4;
@@ -64,32 +67,36 @@ final class Replicator {
     private final MessageCodec codec;
     private final LogThread thread;
     private final long minHeartbeatGapNanos;
+    private final Duration maxBatchInterval;
     private final Predicate<NodeId> isWitness;
     private final Runnable afterTask;
     private final Map<RaftEndpoint, Stream> streams = new LinkedHashMap<>();
     private long acknowledgements;
     private boolean timerScheduled;
+    private long checkedIndex; // The last log index when the current check interval began.
+    private long overdueIndex; // The entries up to this index are older than a check interval.
 
     /** The state of streaming to one follower, valid for one leadership. */
     private static final class Stream {
         final RaftEndpoint endpoint;
         final FollowerState follower;
         final Pacer pacer;
+        final ReadDemand.Tracker demands;
         final ArrayDeque<Long> inFlight = new ArrayDeque<>(); // The last index of each unacknowledged request.
         long sentIndex;
         long sentCommitIndex;
         long sentQuery;
         long sentNanos;
         long acknowledgement; // Orders the followers that have the same match index.
-        long expeditedUntilNanos;
+
         boolean delayed;
 
         Stream(RaftEndpoint endpoint, FollowerState follower, long nowNanos) {
             this.endpoint = endpoint;
             this.follower = follower;
-            this.pacer = new Pacer(BATCH_INTERVAL, BURST_REQUESTS, nowNanos);
+            this.pacer = new Pacer(BURST_REQUESTS, nowNanos);
+            this.demands = new ReadDemand.Tracker(nowNanos);
             this.sentNanos = nowNanos;
-            this.expeditedUntilNanos = nowNanos;
         }
 
         boolean isAheadOf(Stream other) {
@@ -115,6 +122,7 @@ final class Replicator {
         this.codec = codec;
         this.thread = thread;
         this.minHeartbeatGapNanos = heartbeat.toNanos() / 10; // Longer gaps would look like overload to ScaledClock.
+        this.maxBatchInterval = heartbeat.dividedBy(2);
         this.afterTask = afterTask;
     }
 
@@ -173,12 +181,14 @@ final class Replicator {
         return message.getTerm() == node.state().term();
     }
 
-    /** Stops delaying requests to a follower for {@link ReplicatedLog#EXPEDITE_PERIOD}. */
-    void onExpedite(RaftEndpoint follower) {
+    /** Shortens the batches of a follower for the period of {@code demand}. */
+    void onExpedite(RaftEndpoint follower, ReadDemand demand) {
         Stream stream = stream(follower);
         if (stream != null) {
-            stream.expeditedUntilNanos = thread.nanoTime() + ReplicatedLog.EXPEDITE_PERIOD.toNanos();
-            node.sendAppendEntriesRequest(follower);
+            stream.demands.record(demand, thread.nanoTime());
+            if (stream.delayed) {
+                node.sendAppendEntriesRequest(follower);
+            }
         }
     }
 
@@ -232,14 +242,18 @@ final class Replicator {
         long lastIndex = stream.sentIndex + entries.size();
         long commitIndex = Math.min(state.commitIndex(), lastIndex);
         long query = state.leaderState().querySequenceNumber(state.isVotingMember(stream.endpoint));
-        if (query == stream.sentQuery && now - stream.sentNanos < minHeartbeatGapNanos) {
+        Duration interval = batchInterval(stream, now);
+        if (query == stream.sentQuery) {
             if (entries.isEmpty() && commitIndex == stream.sentCommitIndex) {
-                return null;
-            }
-            long delayNanos = stream.pacer.delayNanos(now);
-            if (delayNanos > 0 && !isUrgent(stream, entries, now)) {
-                delay(stream, delayNanos);
-                return null;
+                if (now - stream.sentNanos < minHeartbeatGapNanos) {
+                    return null;
+                }
+            } else {
+                long delayNanos = stream.pacer.delayNanos(interval, now);
+                if (delayNanos > 0 && !isUrgent(stream, entries)) {
+                    delay(stream, delayNanos);
+                    return null;
+                }
             }
         }
         AppendEntriesRequest request = codec.append(
@@ -259,8 +273,13 @@ final class Replicator {
         stream.sentQuery = query;
         stream.sentNanos = now;
         stream.delayed = false;
-        stream.pacer.record(now);
+        stream.pacer.record(interval, now);
         return request;
+    }
+
+    private Duration batchInterval(Stream stream, long nowNanos) {
+        Duration interval = stream.demands.batchInterval(nowNanos);
+        return interval.compareTo(maxBatchInterval) < 0 ? interval : maxBatchInterval;
     }
 
     /** Returns as many entries after {@code index} as one message can carry. */
@@ -278,11 +297,13 @@ final class Replicator {
         return entries;
     }
 
-    private boolean isUrgent(Stream stream, List<LogEntry> entries, long nowNanos) {
-        if (stream.expeditedUntilNanos - nowNanos > 0 || node.state().leadershipTransferState() != null) {
+    private boolean isUrgent(Stream stream, List<LogEntry> entries) {
+        RaftState state = node.state();
+        if (state.leadershipTransferState() != null) {
             return true;
         }
-        return !entries.isEmpty() && (isNeededForQuorum(stream) || isFullBatch(entries));
+        boolean stalled = overdueIndex > Math.max(state.commitIndex(), stream.sentIndex);
+        return !entries.isEmpty() && (stalled || isNeededForQuorum(stream) || isFullBatch(entries));
     }
 
     private static boolean isFullBatch(List<LogEntry> entries) {
@@ -312,12 +333,15 @@ final class Replicator {
         stream.delayed = true;
         if (!timerScheduled) {
             timerScheduled = true;
-            thread.schedule(this::sendDelayed, Duration.ofNanos(nanos));
+            long checkNanos = STALL_CHECK_INTERVAL.toNanos();
+            checkedIndex = nanos < checkNanos ? 0 : node.state().log().lastLogOrSnapshotIndex();
+            thread.schedule(this::sendDelayed, Duration.ofNanos(Math.min(nanos, checkNanos)));
         }
     }
 
     private void sendDelayed() {
         timerScheduled = false;
+        overdueIndex = checkedIndex;
         streams.values().removeIf(stream -> !isCurrent(stream) && !stream.delayed);
         LeaderState leader = node.state().leaderState();
         for (Stream stream : streams.values()) {

@@ -2,30 +2,31 @@ package io.shareddb.log.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.shareddb.log.ReadDemand;
 import java.time.Duration;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class ExpediterTest {
     @Test
-    void requestEndsAWaitAndReachesTheLog() throws Exception {
-        AtomicInteger logRequests = new AtomicInteger();
-        Expediter expediter = new Expediter(logRequests::incrementAndGet);
-        FutureTask<Boolean> reader = new FutureTask<>(() -> {
-            expediter.await(Duration.ofHours(1));
-            return true;
-        });
-        Thread thread = new Thread(reader);
-        thread.start();
-        while (thread.getState() != Thread.State.TIMED_WAITING) {
-            Thread.onSpinWait();
-        }
+    void mostUrgentDemandSetsTheIntervalAndReachesTheLog() {
+        List<ReadDemand> logRequests = new ArrayList<>();
+        Expediter expediter = new Expediter(logRequests::add);
+        assertThat(expediter.batchInterval()).isEqualTo(ReadDemand.STANDBY_INTERVAL);
 
-        expediter.request();
+        expediter.request(ReadDemand.READING);
+        assertThat(expediter.batchInterval()).isEqualTo(ReadDemand.READING.batchInterval());
 
-        assertThat(reader.get(1, TimeUnit.MINUTES)).isTrue();
-        assertThat(logRequests).hasValue(1);
+        expediter.request(ReadDemand.WAITING);
+        assertThat(expediter.batchInterval()).isLessThanOrEqualTo(ReadDemand.READING.batchInterval());
+        assertThat(logRequests).containsExactly(ReadDemand.READING, ReadDemand.WAITING);
+    }
+
+    @Test
+    @Timeout(60)
+    void waitIsLimitedToTheBatchInterval() throws InterruptedException {
+        new Expediter(demand -> {}).await(Duration.ofHours(1));
     }
 }

@@ -9,16 +9,18 @@ import io.microraft.model.log.LogEntry;
 import io.microraft.model.message.AppendEntriesRequest;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.Position;
-import io.shareddb.log.ReplicatedLog;
+import io.shareddb.log.ReadDemand;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests what the leader {@code n1} sends to its followers, of which {@code n2} answers first. */
 class ReplicatorTest {
-    private static final long INTERVAL_MILLIS = Replicator.BATCH_INTERVAL.toMillis();
+    private static final long INTERVAL_MILLIS = ReadDemand.STANDBY_INTERVAL.toMillis();
 
     private final ScriptedNode node = new ScriptedNode(1_000, N1, N2, N3);
 
@@ -119,7 +121,7 @@ class ReplicatorTest {
         commitUntilBatching();
 
         CompletableFuture<Position> delayed = append();
-        node.advance(INTERVAL_MILLIS);
+        node.advance(2 * Replicator.STALL_CHECK_INTERVAL.toMillis());
         node.replicateTo(N3);
         CompletableFuture<Position> next = append();
         node.replicateTo(N3);
@@ -161,14 +163,14 @@ class ReplicatorTest {
     void expeditedFollowerLearnsEachCommitAtOnceUntilThePeriodEnds() {
         commitUntilBatching();
 
-        node.receiveExpedite(N3, 1);
+        node.receiveExpedite(N3, 1, ReadDemand.WAITING);
         var unused = append();
         node.replicateTo(N2);
 
         assertThat(node.takeLastSent(N3, AppendEntriesRequest.class).getCommitIndex())
                 .isEqualTo(node.state().lastIndex());
 
-        for (long millis = 0; millis < ReplicatedLog.EXPEDITE_PERIOD.toMillis(); millis += 100) {
+        for (long millis = 0; millis < ReadDemand.WAITING.period().toMillis(); millis += 100) {
             node.advance(100);
             replicateToAll();
         }
@@ -178,12 +180,34 @@ class ReplicatorTest {
     }
 
     @Test
-    void followerSendsItsExpediteRequestToTheLeader() {
+    void followerWithReadersGetsItsBatchesSooner() {
+        long readingMillis = ReadDemand.READING.batchInterval().toMillis();
+        commitUntilBatching();
+        var unused = append();
+        node.replicateTo(N2);
+        node.advance(2 * readingMillis);
+        assertThat(sentTo(N3)).isEmpty();
+
+        node.receiveExpedite(N3, 1, ReadDemand.READING);
+        node.replicateTo(N3);
+        commitUntilBatching();
+        unused = append();
+        node.replicateTo(N2);
+        assertThat(sentTo(N3)).isEmpty();
+
+        node.advance(readingMillis);
+        assertThat(indexes(sentTo(N3))).endsWith(node.state().lastIndex());
+    }
+
+    @ParameterizedTest
+    @EnumSource(ReadDemand.class)
+    void followerSendsItsDemandToTheLeader(ReadDemand demand) {
         node.receiveHeartbeat(N2, 2);
 
-        node.log().expedite();
+        node.log().expedite(demand);
 
-        assertThat(node.takeSent(N2, InboundMessage.Expedite.class)).hasSize(1);
+        assertThat(node.takeSent(N2, InboundMessage.Expedite.class))
+                .containsExactly(new InboundMessage.Expedite(demand));
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.shareddb.log.LogState;
 import io.shareddb.log.MemberChange;
 import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
+import io.shareddb.log.ReadDemand;
 import io.shareddb.log.raft.internal.EntryKind;
 import io.shareddb.log.segment.LogRecord;
 import io.shareddb.log.segment.MemoryDisk;
@@ -233,8 +234,8 @@ final class ScriptedNode {
         receive(leader, frame -> frame.writeByte(8).writeInt(term).writeInt(0).writeLong(0));
     }
 
-    void receiveExpedite(NodeId follower, int term) {
-        receive(follower, frame -> codec.writeExpedite(frame, term));
+    void receiveExpedite(NodeId follower, int term, ReadDemand demand) {
+        receive(follower, frame -> codec.writeExpedite(frame, term, demand));
     }
 
     void receiveBehind(NodeId leader, int term, long committedIndex) {

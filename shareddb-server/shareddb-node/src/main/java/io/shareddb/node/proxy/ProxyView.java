@@ -9,6 +9,7 @@ import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.engine.spi.EngineAccount;
 import io.shareddb.log.NodeId;
+import io.shareddb.log.ReadDemand;
 import io.shareddb.log.archive.LogArchive;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.position.TransactionId;
@@ -227,8 +228,8 @@ public final class ProxyView implements ProxyHost {
         }
 
         @Override
-        public void expedite() {
-            member.get().ifPresent(joined -> joined.archive().expedite());
+        public void expedite(ReadDemand demand) {
+            member.get().ifPresent(joined -> joined.archive().expedite(demand));
         }
 
         @Override

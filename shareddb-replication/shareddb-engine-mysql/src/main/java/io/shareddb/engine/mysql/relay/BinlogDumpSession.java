@@ -38,9 +38,6 @@ final class BinlogDumpSession implements Runnable {
     private static final Logger log = LoggerFactory.getLogger(BinlogDumpSession.class);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-    /** Under load, the engine receives one batch per interval, so that its threads wake up less often. */
-    private static final Duration BATCH_INTERVAL = Duration.ofMillis(10);
-
     private static final int BURST_BATCHES = 4;
 
     /** Longer merged transactions save little more, and conflict more often under parallel apply. */
@@ -57,7 +54,7 @@ final class BinlogDumpSession implements Runnable {
     private final EnginePosition startPosition;
     private final Duration heartbeatInterval;
     private final CountDownLatch closed = new CountDownLatch(1);
-    private final Pacer pacer = new Pacer(BATCH_INTERVAL, BURST_BATCHES, System.nanoTime());
+    private final Pacer pacer = new Pacer(BURST_BATCHES, System.nanoTime());
     private final List<TransactionRecord> mergeable = new ArrayList<>(); // admitted, but not written yet
     private volatile long lastSentSeq;
 
@@ -192,9 +189,7 @@ final class BinlogDumpSession implements Runnable {
                 writeMergeable(events);
                 out.flush();
                 reportAppliedDdl();
-                archive.awaitBatch(Duration.ofNanos(pacer.delayNanos(System.nanoTime())));
-                next = awaitNext(cursor);
-                pacer.record(System.nanoTime());
+                next = awaitBatch(cursor);
             }
             if (next != null) {
                 send(next, events, out);
@@ -202,6 +197,19 @@ final class BinlogDumpSession implements Runnable {
                 sendHeartbeatIfDue(events);
             }
         }
+    }
+
+    /**
+     * Returns the first transaction of the next batch, or null if none arrives soon. Under load, the engine receives
+     * one batch per interval, so that its threads wake up less often.
+     */
+    private @Nullable TransactionRecord awaitBatch(TransactionCursor cursor) throws IOException, InterruptedException {
+        // The interval is shorter than the leader's, so a batch that the leader has delayed is not delayed again.
+        Duration interval = Duration.ofNanos(archive.batchInterval().toNanos() * 4 / 5);
+        archive.awaitBatch(Duration.ofNanos(pacer.delayNanos(interval, System.nanoTime())));
+        TransactionRecord first = awaitNext(cursor);
+        pacer.record(interval, System.nanoTime());
+        return first;
     }
 
     private void send(TransactionRecord transaction, EventStream events, PacketStream out)

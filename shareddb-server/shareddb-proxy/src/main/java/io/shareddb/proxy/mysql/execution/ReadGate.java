@@ -3,6 +3,7 @@ package io.shareddb.proxy.mysql.execution;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import io.shareddb.engine.mysql.flavor.SessionDialect;
+import io.shareddb.log.ReadDemand;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.proxy.CommittedHistory;
 import io.shareddb.proxy.config.Consistency;
@@ -145,6 +146,9 @@ final class ReadGate {
      * run.
      */
     boolean startNextStep(Backend reader, Execution execution, SessionState state) {
+        if (execution.request().readsRows()) {
+            session.cluster().history().expedite(ReadDemand.READING);
+        }
         Consistency consistency = consistency(execution, state);
         boolean eventual = consistency == Consistency.EVENTUAL;
         if (eventual && execution.minSeq() == 0) {
@@ -250,7 +254,7 @@ final class ReadGate {
 
     private void beginWait() {
         session.metrics().increment(ProxyCounter.READ_WAITS);
-        session.cluster().history().expedite();
+        session.cluster().history().expedite(ReadDemand.WAITING);
     }
 
     private void rerouteToLeader(Execution execution) {

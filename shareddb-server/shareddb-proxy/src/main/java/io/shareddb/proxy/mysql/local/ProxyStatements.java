@@ -2,6 +2,7 @@ package io.shareddb.proxy.mysql.local;
 
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
+import io.shareddb.log.ReadDemand;
 import io.shareddb.protocol.packet.ColumnDefinition;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.TextResult;
@@ -196,7 +197,7 @@ public final class ProxyStatements {
 
     private CompletionStage<Reply> adoptVariables(long seq) {
         ClusterAccess cluster = session.cluster();
-        cluster.history().expedite();
+        cluster.history().expedite(ReadDemand.WAITING);
         return cluster.history()
                 .whenCommitted(seq)
                 .toCompletableFuture()
