@@ -23,6 +23,11 @@ import org.slf4j.LoggerFactory;
 public final class StorageManager {
     private static final Logger log = LoggerFactory.getLogger(StorageManager.class);
     private static final int POLLS_PER_CLEANUP = 10;
+    private static final long MIN_CHECK_DELAY_MILLIS = 100;
+    private static final long MAX_CHECK_DELAY_MILLIS = 10_000;
+
+    /** The assumed maximum speed at which a disk fills, 2 GB/s. */
+    private static final long FILL_BYTES_PER_MILLI = 2_000_000;
 
     /** MariaDB checks only once a minute whether disk space is available again. */
     private static final Duration ENGINE_RECOVERY_DELAY = Duration.ofSeconds(70);
@@ -124,9 +129,15 @@ public final class StorageManager {
     }
 
     /**
-     * Checks the free space without cleaning up. This is cheap enough to call many times per second, for a disk that
-     * fills quickly.
+     * Returns when {@link #checkFreeSpace} is due again: before the disk could have filled up at full speed, but no
+     * sooner than in 100 ms.
      */
+    public Duration nextCheckDelay() {
+        long millis = (diskMonitor.state().freeBytes() - limits.refuseBytes()) / FILL_BYTES_PER_MILLI;
+        return Duration.ofMillis(Math.max(MIN_CHECK_DELAY_MILLIS, Math.min(millis, MAX_CHECK_DELAY_MILLIS)));
+    }
+
+    /** Checks the free space without cleaning up. This is cheap enough to call many times per second. */
     public void checkFreeSpace() {
         diskMonitor.poll();
         if (!diskMonitor.level().acceptsWrites()) {

@@ -308,4 +308,19 @@ class StorageManagerTest {
         storage.poll();
         assertThat(storage.shouldStepDown()).isFalse();
     }
+
+    @Test
+    void freeSpaceIsCheckedMoreOftenAsTheDiskFills() {
+        StorageManager storage = storage(50, Duration.ofDays(9));
+        storage.checkFreeSpace();
+        assertThat(storage.nextCheckDelay()).hasSeconds(10);
+
+        freeBytes = 2 * GIGABYTE;
+        storage.checkFreeSpace();
+        assertThat(storage.nextCheckDelay()).hasMillis(500);
+
+        freeBytes = 0;
+        storage.checkFreeSpace();
+        assertThat(storage.nextCheckDelay()).hasMillis(100);
+    }
 }

@@ -111,8 +111,6 @@ public final class ClusterMember implements AutoCloseable {
     private static final Duration PEER_POLL_INTERVAL = Duration.ofMillis(500);
     private static final Duration STORAGE_POLL_INTERVAL = Duration.ofSeconds(1);
 
-    private static final Duration DISK_POLL_INTERVAL = Duration.ofMillis(100);
-
     private final MemberDirectory directory;
     private final ReplicatedLog log;
     private final LogArchive archive;
@@ -445,8 +443,14 @@ public final class ClusterMember implements AutoCloseable {
         role.start();
         var unusedStoragePoll = storageThread.scheduleWithFixedDelay(
                 () -> runStorageTask(storage::poll), 0, STORAGE_POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-        var unusedDiskPoll = storageThread.scheduleWithFixedDelay(
-                () -> runStorageTask(storage::checkFreeSpace), 0, DISK_POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        var unusedCheck = storageThread.submit(this::checkFreeSpace);
+    }
+
+    private void checkFreeSpace() {
+        runStorageTask(storage::checkFreeSpace);
+        // After a shutdown, the rejection ends the repetition.
+        var unused = storageThread.schedule(
+                this::checkFreeSpace, storage.nextCheckDelay().toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private static void runStorageTask(Runnable task) {

@@ -38,6 +38,9 @@ final class BinlogDumpSession implements Runnable {
     private static final Logger log = LoggerFactory.getLogger(BinlogDumpSession.class);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
+    /** A commit ends this wait at once, so it only limits how long the thread outlives its connection. */
+    private static final Duration IDLE_WAIT = Duration.ofSeconds(1);
+
     private static final int BURST_BATCHES = 4;
 
     /** Longer merged transactions save little more, and conflict more often under parallel apply. */
@@ -319,7 +322,8 @@ final class BinlogDumpSession implements Runnable {
     }
 
     private @Nullable TransactionRecord awaitNext(TransactionCursor cursor) throws IOException, InterruptedException {
-        Duration timeout = POLL_INTERVAL.compareTo(heartbeatInterval) < 0 ? POLL_INTERVAL : heartbeatInterval;
+        Duration limit = started && unsyncedDdlPosition == null ? IDLE_WAIT : POLL_INTERVAL;
+        Duration timeout = limit.compareTo(heartbeatInterval) < 0 ? limit : heartbeatInterval;
         long startNanos = System.nanoTime();
         TransactionRecord next = cursor.next(timeout);
         if (next == null && System.nanoTime() - startNanos < timeout.toNanos() / 2) {
