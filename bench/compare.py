@@ -9,6 +9,7 @@ targets:
   haproxy               the same engine behind HAProxy
   semisync              a durable MariaDB with two semi-synchronous replicas that do not sync, behind HAProxy
   leader, follower      that node of a three-node cluster
+  hop                   the leader's node behind HAProxy, which is the upper limit for a follower
   baseline-leader, baseline-follower
                         the same for the checkout that --baseline names
 
@@ -66,7 +67,7 @@ def possible_targets(options):
     if not options.baseline:
         excluded |= {"baseline-leader", "baseline-follower"}
     if not shutil.which("haproxy"):
-        excluded |= {"haproxy", "semisync"}
+        excluded |= {"haproxy", "semisync", "hop"}
     if options.engine_binary and "MariaDB" not in run(options.engine_binary, "--version"):
         excluded.add("semisync")
     return [name for name in NAMES if name not in excluded]
@@ -94,7 +95,7 @@ def warm_up(target, options):
     """Lets the JVMs compile the code for every cell. The other targets only need to start their threads."""
     cells = list(itertools.product(options.workloads, options.threads))
     seconds = math.ceil(options.warm_up / len(cells))
-    if not isinstance(target.system, Cluster):
+    if not isinstance(target.system, Cluster) or target.proxy:
         cells, seconds = cells[-1:], min(seconds, 1)
     for workload, threads in cells if seconds else ():  # sysbench would take 0 seconds as unlimited
         with_retries(target, lambda: target.run(workload, threads, seconds))

@@ -6,7 +6,7 @@ import typing
 
 from harness import CHECKOUT, Cluster, Engine, HAProxy, SemiSync, load_tables, say, sysbench
 
-NAMES = ("plain", "haproxy", "semisync", "baseline-leader", "leader", "baseline-follower", "follower")
+NAMES = ("plain", "haproxy", "semisync", "baseline-leader", "leader", "baseline-follower", "follower", "hop")
 
 
 class Target(typing.NamedTuple):
@@ -53,7 +53,7 @@ def start_targets(testbed, names, engine_binary=None, baseline=None, network=Non
 
     def binary():
         packaged = sorted(pathlib.Path.home().glob(".cache/shareddb/mariadb-*/bin/mariadbd"))
-        if engine_binary or (packaged and not {"leader", "follower"} & set(names)):
+        if engine_binary or (packaged and not {"leader", "follower", "hop"} & set(names)):
             return engine_binary or packaged[-1]
         return cluster("cluster").engine_binary()
 
@@ -68,6 +68,9 @@ def start_targets(testbed, names, engine_binary=None, baseline=None, network=Non
             port = (proxy or system).port
             return Target(name, system, lambda: port, lambda: port, proxy)
         system = cluster("baseline" if name.startswith("baseline-") else "cluster")
+        if name == "hop":
+            proxy = HAProxy(testbed, system.leader().port)
+            return Target(name, system, lambda: proxy.port, lambda: system.leader().port, proxy)
         node = system.leader if name.endswith("leader") else system.follower
         return Target(name, system, lambda: node().port, lambda: system.leader().port)
 
