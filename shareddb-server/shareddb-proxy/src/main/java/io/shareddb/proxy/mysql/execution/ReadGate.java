@@ -146,7 +146,8 @@ final class ReadGate {
      * run.
      */
     boolean startNextStep(Backend reader, Execution execution, SessionState state) {
-        if (execution.request().readsRows()) {
+        // The API reads grants for each request of a monitoring system, which needs no fresh data.
+        if (execution.request().readsRows() && !session.isApi()) {
             session.cluster().history().expedite(ReadDemand.READING);
         }
         Consistency consistency = consistency(execution, state);
