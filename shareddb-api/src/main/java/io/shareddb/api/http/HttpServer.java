@@ -185,9 +185,12 @@ public final class HttpServer implements AutoCloseable {
         return address;
     }
 
-    /** Rejects new requests and terminates those in progress. */
+    /** Rejects new requests and terminates those in progress. Idempotent. */
     @Override
     public void close() {
+        if (worker.isTerminated()) {
+            return; // XNIO's awaitTermination would wait forever.
+        }
         shutdown.shutdown();
         IoUtils.safeClose(listener);
         worker.shutdown();

@@ -17,6 +17,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -43,6 +44,15 @@ class HttpServerTest {
                 client.close();
             }
         }
+    }
+
+    @Test
+    @Timeout(60)
+    void secondCloseReturns() {
+        HttpServer server =
+                HttpServer.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), exchange -> {});
+        server.close();
+        server.close();
     }
 
     @Test
