@@ -24,7 +24,7 @@ public final class StorageManager {
     private static final Logger log = LoggerFactory.getLogger(StorageManager.class);
     private static final int POLLS_PER_CLEANUP = 10;
     private static final long MIN_CHECK_DELAY_MILLIS = 100;
-    private static final long MAX_CHECK_DELAY_MILLIS = 10_000;
+    private static final long MAX_CHECK_DELAY_MILLIS = 2_000;
 
     /** The assumed maximum speed at which a disk fills, 2 GB/s. */
     private static final long FILL_BYTES_PER_MILLI = 2_000_000;
@@ -129,8 +129,8 @@ public final class StorageManager {
     }
 
     /**
-     * Returns when {@link #checkFreeSpace} is due again: before the disk could have filled up at full speed, but no
-     * sooner than in 100 ms.
+     * Returns the delay until the next {@link #checkFreeSpace}, from 100 ms to 2 s. Within that range, it is the time
+     * in which the disk could fill up at full speed.
      */
     public Duration nextCheckDelay() {
         long millis = (diskMonitor.state().freeBytes() - limits.refuseBytes()) / FILL_BYTES_PER_MILLI;

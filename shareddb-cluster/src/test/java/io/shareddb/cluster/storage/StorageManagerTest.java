@@ -313,7 +313,7 @@ class StorageManagerTest {
     void freeSpaceIsCheckedMoreOftenAsTheDiskFills() {
         StorageManager storage = storage(50, Duration.ofDays(9));
         storage.checkFreeSpace();
-        assertThat(storage.nextCheckDelay()).hasSeconds(10);
+        assertThat(storage.nextCheckDelay()).hasSeconds(2);
 
         freeBytes = 2 * GIGABYTE;
         storage.checkFreeSpace();

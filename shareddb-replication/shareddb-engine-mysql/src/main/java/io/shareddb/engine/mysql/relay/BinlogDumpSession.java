@@ -38,7 +38,7 @@ final class BinlogDumpSession implements Runnable {
     private static final Logger log = LoggerFactory.getLogger(BinlogDumpSession.class);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-    /** A commit ends this wait at once, so it only limits how long the thread outlives its connection. */
+    /** The interval at which an idle session checks its connection and heartbeat. A commit ends the wait at once. */
     private static final Duration IDLE_WAIT = Duration.ofSeconds(1);
 
     private static final int BURST_BATCHES = 4;
