@@ -7,10 +7,10 @@ import java.time.Duration;
  * and the demand limits the interval between two batches.
  */
 public enum ReadDemand {
-    /** A read waits for a commit, so nothing is delayed. */
+    /** A client waits for a commit, so nothing is delayed. */
     WAITING(Duration.ZERO, Duration.ofSeconds(1)),
 
-    /** Clients read on the node. They do not wait, but they would notice old data. */
+    /** Clients read on the node without waiting for commits. */
     READING(Duration.ofMillis(10), Duration.ofMinutes(1));
 
     /** The batch interval of a follower without any demand, which only stands by for a failover. */
@@ -47,8 +47,9 @@ public enum ReadDemand {
         public void record(ReadDemand demand, long nowNanos) {
             if (demand == WAITING) {
                 waitingNanos = nowNanos;
+            } else {
+                readingNanos = nowNanos;
             }
-            readingNanos = nowNanos; // A waiting client also reads.
         }
 
         /** Returns the time since {@code demand} was last reported. */

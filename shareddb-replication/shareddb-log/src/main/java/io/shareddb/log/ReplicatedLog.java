@@ -46,7 +46,8 @@ public interface ReplicatedLog extends AutoCloseable {
     /**
      * Asks for new commits to reach this node as promptly as {@code demand} requires, during its {@linkplain
      * ReadDemand#period period}. Under load, a follower otherwise learns of them up to {@link
-     * ReadDemand#STANDBY_INTERVAL} late. This is only a hint, which may be lost. Does not block.
+     * ReadDemand#STANDBY_INTERVAL} late. On the leader, {@link ReadDemand#WAITING} applies to all followers. This is
+     * only a hint, which may be lost. Does not block.
      */
     default void expedite(ReadDemand demand) {}
 

@@ -10,6 +10,7 @@ class ReadDemandTest {
         ReadDemand.Tracker demands = new ReadDemand.Tracker(0);
         assertThat(demands.batchInterval(0)).isEqualTo(ReadDemand.STANDBY_INTERVAL);
 
+        demands.record(ReadDemand.READING, 0);
         demands.record(ReadDemand.WAITING, 0);
 
         long waitingEnds = ReadDemand.WAITING.period().toNanos();

@@ -378,9 +378,13 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         }
     }
 
-    /** Asks the leader to send entries to this node as promptly as {@code demand} requires. */
+    /** Implements {@link ReplicatedLog#expedite}. */
     void expedite(ReadDemand demand) {
         RaftEndpoint leader = node.state().leader();
+        if (!stopped && node.state().leaderState() != null && demand == ReadDemand.WAITING) {
+            node.state().remoteMembers().forEach(follower -> replicator.onExpedite(follower, demand));
+            afterTask();
+        }
         if (!stopped && leader != null && node.state().leaderState() == null) {
             ByteBuf frame = transport.allocateFrame(32);
             codec.writeExpedite(frame, node.state().term(), demand);

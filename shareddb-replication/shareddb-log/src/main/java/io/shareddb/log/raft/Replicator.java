@@ -38,9 +38,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Only the fastest followers that complete a quorum receive each entry at once. Under load, the other followers
  *       receive one batch per interval, which saves their syncs and messages. The interval depends on the follower's
  *       {@link ReadDemand}.
- *   <li>An entry that stays uncommitted from one check to the next goes to all followers. The follower that
- * acknowledges it
- *       first replaces the slower one, so a stalled follower delays commits by at most 20 ms.
+ *   <li>An entry that stays uncommitted from one check to the next goes to all followers. The first one to answer
+ *       replaces the stalled one, which therefore delays commits by at most 20 ms.
  *   <li>Under load, a new commit index travels with the next request, at most one interval later.
  * </ul>
  *
@@ -88,7 +87,6 @@ final class Replicator {
         long sentQuery;
         long sentNanos;
         long acknowledgement; // Orders the followers that have the same match index.
-
         boolean delayed;
 
         Stream(RaftEndpoint endpoint, FollowerState follower, long nowNanos) {

@@ -180,6 +180,19 @@ class ReplicatorTest {
     }
 
     @Test
+    void leaderCanExpediteACommitToAllFollowers() {
+        commitUntilBatching();
+        var unused = append();
+        node.replicateTo(N2);
+
+        node.log().expedite(ReadDemand.WAITING);
+
+        long last = node.state().lastIndex();
+        assertThat(sentTo(N2)).extracting(AppendEntriesRequest::getCommitIndex).containsExactly(last);
+        assertThat(sentTo(N3)).extracting(AppendEntriesRequest::getCommitIndex).containsExactly(last);
+    }
+
+    @Test
     void followerWithReadersGetsItsBatchesSooner() {
         long readingMillis = ReadDemand.READING.batchInterval().toMillis();
         commitUntilBatching();

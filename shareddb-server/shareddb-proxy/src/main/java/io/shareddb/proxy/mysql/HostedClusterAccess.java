@@ -8,6 +8,7 @@ import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.mysql.history.LoggedStatements;
 import io.shareddb.engine.mysql.managed.ManagedEngine;
 import io.shareddb.engine.role.RoleView;
+import io.shareddb.log.ReadDemand;
 import io.shareddb.log.archive.LogArchive;
 import io.shareddb.proxy.CommittedHistory;
 import io.shareddb.proxy.ProxyHost;
@@ -35,7 +36,9 @@ final class HostedClusterAccess implements ClusterAccess {
     private static final Duration ACCOUNT_SYNC_TIMEOUT = Duration.ofSeconds(2);
 
     private final ProxyHost host;
-    private final LoggedStatements statements = new LoggedStatements();
+    // A client may log in to any node right after an account change, so that change must not wait for a batch.
+    private final LoggedStatements statements =
+            new LoggedStatements(() -> history().expedite(ReadDemand.WAITING));
     private final StoredPrograms programs = new StoredPrograms(this::adminDataSource);
     private final SessionDefaultsCache defaults = new SessionDefaultsCache(this::adminDataSource);
 

@@ -17,7 +17,13 @@ import org.jspecify.annotations.Nullable;
 public final class LoggedStatements implements CommitObserver {
 
     private final List<CommitObserver> ddlObservers = new CopyOnWriteArrayList<>();
+    private final Runnable onAccountChange;
     private volatile long accountsSeq;
+
+    /** @param onAccountChange runs on the log's thread after {@link #accountsSeq} has advanced, and must not block */
+    public LoggedStatements(Runnable onAccountChange) {
+        this.onAccountChange = onAccountChange;
+    }
 
     /**
      * Returns the sequence number of the last observed transaction that may have changed accounts or privileges, or 0
@@ -36,6 +42,7 @@ public final class LoggedStatements implements CommitObserver {
     public void onCommitted(long seq, @Nullable ByteBuffer events) {
         if (AccountStatements.mayChangeAccounts(events)) {
             accountsSeq = seq;
+            onAccountChange.run();
         }
         ddlObservers.forEach(observer -> observer.onCommitted(seq, events));
     }

@@ -24,7 +24,7 @@ class AccountStatementsTest {
 
     @Test
     void observerRecordsSeqOfLastAccountChange() {
-        LoggedStatements statements = new LoggedStatements();
+        LoggedStatements statements = new LoggedStatements(() -> {});
         statements.onCommitted(1, transaction("GRANT ALL ON a.* TO b"));
         statements.onCommitted(2, transaction("DROP TABLE a"));
         statements.onCommitted(3, null);

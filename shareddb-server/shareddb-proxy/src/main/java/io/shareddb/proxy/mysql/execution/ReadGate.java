@@ -146,7 +146,7 @@ final class ReadGate {
      * run.
      */
     boolean startNextStep(Backend reader, Execution execution, SessionState state) {
-        // The API reads grants for each request of a monitoring system, which needs no fresh data.
+        // The API's reads do not count, because it reads the caller's grants for every request of a monitoring system.
         if (execution.request().readsRows() && !session.isApi()) {
             session.cluster().history().expedite(ReadDemand.READING);
         }
