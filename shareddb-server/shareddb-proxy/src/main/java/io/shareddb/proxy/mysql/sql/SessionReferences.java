@@ -1,5 +1,6 @@
 package io.shareddb.proxy.mysql.sql;
 
+import io.shareddb.engine.mysql.sql.HintScanner;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -56,27 +57,16 @@ public final class SessionReferences {
             "FETCH",
             "OFFSET");
 
+    private static final HintScanner HINTS =
+            new HintScanner(List.of("connection_id", "processlist", "kill", "is_used_lock"));
+
     private SessionReferences() {}
 
     /**
      * Returns whether {@code sql} may contain a session reference. If it does not, callers can skip the other methods.
      */
     public static boolean mayOccurIn(String sql) {
-        for (int i = sql.length() - KILL.length(); i >= 0; i--) {
-            int letter = sql.charAt(i) | 0x20;
-            String word =
-                    switch (letter) {
-                        case 'c' -> CONNECTION_ID;
-                        case 'p' -> PROCESSLIST;
-                        case 'k' -> KILL;
-                        case 'i' -> IS_USED_LOCK;
-                        default -> null;
-                    };
-            if (word != null && sql.regionMatches(true, i, word, 0, word.length())) {
-                return true;
-            }
-        }
-        return false;
+        return HINTS.occursIn(sql);
     }
 
     /**
