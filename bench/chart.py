@@ -15,7 +15,7 @@ import statistics
 
 GRAY = "#768390"  # These colors are readable on both a white and a dark page.
 COLORS = {"semisync": "#d18616", "leader": "#2f81f7", "follower": "#2da58d"}
-COMPARISONS = (("leader", "semisync"), ("follower", "leader"))
+COMPARISONS = (("leader", "semisync"), ("follower", "leader"), ("hop", "leader"))
 
 
 def label(target, delay_ms):
