@@ -88,6 +88,9 @@ public final class RestorePointResolver {
     }
 
     public RestorePoint atSeq(String text) throws InterruptedException {
+        if (SEQ_PATTERN.matcher(text).matches()) {
+            host.archive().awaitRecentCommit(Long.parseLong(text));
+        }
         long last = host.archive().committed().seq();
         if (!SEQ_PATTERN.matcher(text).matches() || Long.parseLong(text) < 1 || Long.parseLong(text) > last) {
             throw new ProblemException(

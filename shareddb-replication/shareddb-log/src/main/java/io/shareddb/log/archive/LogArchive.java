@@ -25,6 +25,9 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +41,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LogArchive implements TransactionArchive, LogListener, AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(LogArchive.class);
+    private static final long RECENT_COMMIT_WAIT_MILLIS = 500;
     private static final int CHECKPOINT_INTERVAL_TRANSACTIONS = 512;
     private static final long CHECKPOINT_INTERVAL_BYTES = 2 << 20;
 
@@ -350,6 +354,23 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
      */
     public void expedite(ReadDemand demand) {
         expediter.request(demand);
+    }
+
+    /**
+     * Waits up to half a second for transaction {@code seq}, which the leader may have committed but held back for this
+     * node's next batch. Returns at once if the archive has reached it.
+     */
+    public void awaitRecentCommit(long seq) throws InterruptedException {
+        if (committed.seq() >= seq) {
+            return;
+        }
+        expedite(ReadDemand.WAITING);
+        CompletableFuture<Void> arrived = whenSeq(seq).toCompletableFuture();
+        try {
+            arrived.get(RECENT_COMMIT_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (TimeoutException | ExecutionException e) { // The caller reports that the transaction is missing.
+            arrived.cancel(false);
+        }
     }
 
     @Override

@@ -78,8 +78,12 @@ public final class TransactionHistory {
         return archive.committed().seq();
     }
 
-    /** Returns the transaction with the given sequence number, or empty if the history does not contain it. */
+    /**
+     * Returns the transaction with the given sequence number, or empty if the history does not contain it. Waits
+     * briefly for a transaction that has not reached this node yet.
+     */
     public Optional<TransactionRecord> find(long seq) throws InterruptedException {
+        archive.awaitRecentCommit(seq);
         return find(archive, seq, timeout);
     }
 
