@@ -40,7 +40,6 @@ public final class Session {
     private @Nullable SessionLogin login;
     private @Nullable Nonce nonce;
     private boolean readOnly;
-    private boolean apiLogin;
     private SessionState state = new SessionState();
     private int writerRound = -1;
 
@@ -63,7 +62,6 @@ public final class Session {
             attributes.put(ApiLogin.REPLAY_ATTRIBUTE, "1"); // The attribute is forwarded to the leader.
         }
         readOnly = api.isReadOnly(attempt.login().attributes());
-        apiLogin = api.isApiLogin(attempt.login().attributes());
     }
 
     /** Sets the account and the collation with which backends log in. */
@@ -92,11 +90,6 @@ public final class Session {
     /** Returns whether the client is another node's proxy. May be called from any thread. */
     public boolean isPeer() {
         return client.isPeer();
-    }
-
-    /** Returns whether the client is this node's management API. */
-    public boolean isApi() {
-        return apiLogin;
     }
 
     public boolean isClosed() {

@@ -146,8 +146,7 @@ final class ReadGate {
      * run.
      */
     boolean startNextStep(Backend reader, Execution execution, SessionState state) {
-        // The API's reads do not count, because it reads the caller's grants for every request of a monitoring system.
-        if (execution.request().readsRows() && !session.isApi()) {
+        if (execution.request().readsRows()) {
             session.cluster().history().expedite(ReadDemand.READING);
         }
         Consistency consistency = consistency(execution, state);
