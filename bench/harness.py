@@ -146,6 +146,7 @@ class Node:
             "CLIENT_PORT": self.port, "ADMIN_PORT": self.admin_port, "CLUSTER_PORT": self.cluster_port}
         self._testbed, self._log_name, self._checkout = testbed, f"{cluster_name}-{name}", checkout
         self._process = None
+        self.authorization = AUTHORIZATION
 
     def start(self):
         """Starts the operator without waiting for it. The operator stops by itself if the benchmark is killed."""
@@ -176,7 +177,7 @@ class Node:
         """Calls the management API with GET, or with POST if there is a body, and returns the parsed response."""
         request = urllib.request.Request(
             f"http://{HOST}:{self.admin_port}{path}", None if body is None else json.dumps(body).encode(),
-            AUTHORIZATION | {"Content-Type": "application/json"})
+            self.authorization | {"Content-Type": "application/json"})
         with urllib.request.urlopen(request, timeout=60) as response:
             return json.load(response)
 
@@ -218,6 +219,14 @@ class Cluster:
     def start(self):
         for node in self.nodes:
             node.start()
+        self.wait_until_ready()
+        self._use_token()
+
+    def _use_token(self):
+        """Checking a password is a read, which would shorten the batches of every follower that is polled."""
+        token = self.leader().api("/v1/tokens", {"name": f"bench-{time.time_ns()}", "scope": "admin"})["token"]
+        for node in self.nodes:
+            node.authorization = {"Authorization": f"Bearer {token}"}
         self.wait_until_ready()
 
     def wait_until_ready(self):
