@@ -28,13 +28,17 @@ import org.xnio.channels.StreamSinkChannel;
 final class ReportStreams {
     private static final Logger log = LoggerFactory.getLogger(ReportStreams.class);
     private static final long SAMPLE_INTERVAL_MILLIS = 500;
-    private static final int SAMPLES_PER_CONFIRMATION = 2;
+    private static final long CONFIRMATION_INTERVAL_MILLIS = 1_000;
+
+    /** Once the report has not changed for this long, it is sampled only for each confirmation. */
+    private static final long IDLE_AFTER_MILLIS = 10_000;
+
     private static final byte[] CONFIRMATION = {'\n'};
 
     private final Supplier<PeerReport> reports;
     private final List<Watcher> watchers = new ArrayList<>();
     private @Nullable PeerReport lastSent; // Rounded. Null if the watchers hold different reports.
-    private int unchangedSamples;
+    private long unchangedMillis; // The sum of the sample intervals since the last change.
 
     private record Watcher(HttpServerExchange exchange, StreamSinkChannel channel) {
         /** Sends a line and returns true, or closes the stream if the peer has gone or does not read. */
@@ -82,7 +86,9 @@ final class ReportStreams {
     }
 
     private void scheduleSample(XnioIoThread thread) {
-        WorkerUtils.executeAfter(thread, () -> sample(thread), SAMPLE_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+        long interval = unchangedMillis < IDLE_AFTER_MILLIS ? SAMPLE_INTERVAL_MILLIS : CONFIRMATION_INTERVAL_MILLIS;
+        unchangedMillis += interval;
+        WorkerUtils.executeAfter(thread, () -> sample(thread), interval, TimeUnit.MILLISECONDS);
     }
 
     private void sample(XnioIoThread thread) {
@@ -91,8 +97,9 @@ final class ReportStreams {
             PeerReport rounded = withRoundedFreeSpace(report);
             if (!rounded.equals(lastSent)) {
                 lastSent = rounded;
+                unchangedMillis = 0;
                 sendToAll(toLine(report));
-            } else if (++unchangedSamples == SAMPLES_PER_CONFIRMATION) {
+            } else if (unchangedMillis % CONFIRMATION_INTERVAL_MILLIS == 0) {
                 sendToAll(CONFIRMATION);
             }
         } catch (RuntimeException e) { // The peers repeat their requests, and receive the error if it persists.
@@ -106,7 +113,7 @@ final class ReportStreams {
     }
 
     private void sendToAll(byte[] line) {
-        unchangedSamples = 0;
+
         watchers.removeIf(watcher -> !watcher.send(line));
     }
 

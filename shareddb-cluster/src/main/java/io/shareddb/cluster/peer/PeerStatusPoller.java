@@ -6,7 +6,8 @@ import io.shareddb.cluster.member.MemberDirectory;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.PeerAddress;
 import io.shareddb.log.NodeId;
-import io.shareddb.log.io.FailureText;
+import io.shareddb.log.io.IdleDetector;
+import io.shareddb.log.io.RepeatedTask;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,8 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -43,13 +42,14 @@ public final class PeerStatusPoller implements AutoCloseable {
     private final Consumer<PeerReport> listener;
     private final Map<NodeId, LastPoll> lastPolls = new HashMap<>(); // guarded by this
     private final Set<PeerAddress> inFlight = new HashSet<>(); // guarded by this; one request per address at a time
-    private @Nullable ScheduledFuture<?> timer; // guarded by this
+    private final IdleDetector idleDetector;
     private boolean closed; // guarded by this
 
     /**
      * Creates a poller. No request is sent until {@link #start} or {@link #poll} is called.
      *
      * @param nanoTime a monotonic clock, in nanoseconds
+     * @param idleDetector is notified when a peer's status changes or a request ends
      * @param listener receives the reports from members of this cluster or of its successor; must not block
      */
     public PeerStatusPoller(
@@ -58,7 +58,9 @@ public final class PeerStatusPoller implements AutoCloseable {
             Discovery discovery,
             PeerClient client,
             LongSupplier nanoTime,
+            IdleDetector idleDetector,
             Consumer<PeerReport> listener) {
+        this.idleDetector = idleDetector;
         this.selfId = selfId;
         this.directory = directory;
         this.discovery = discovery;
@@ -71,17 +73,9 @@ public final class PeerStatusPoller implements AutoCloseable {
                 .forEach(member -> lastPolls.put(member.id(), new LastPoll(null, now, false, "not polled yet")));
     }
 
-    /** Starts polling every {@code period} on {@code executor}. The caller keeps ownership of the executor. */
-    public synchronized void start(ScheduledExecutorService executor, Duration period) {
-        timer = executor.scheduleWithFixedDelay(this::pollSafely, 0, period.toMillis(), TimeUnit.MILLISECONDS);
-    }
-
-    private void pollSafely() {
-        try {
-            poll();
-        } catch (RuntimeException e) {
-            log.warn("cannot poll the other members: {}", FailureText.of(e));
-        }
+    /** Starts polling every {@code period} on {@code executor}, which the caller must shut down. */
+    public void start(ScheduledExecutorService executor, Duration period) {
+        RepeatedTask.schedule(executor, idleDetector, period, "poll the other members", this::poll);
     }
 
     /** Polls every member that is not being watched, without waiting for the responses. */
@@ -104,7 +98,7 @@ public final class PeerStatusPoller implements AutoCloseable {
 
     private void requestReport(PeerAddress address) {
         synchronized (this) {
-            if (!inFlight.add(address)) {
+            if (closed || !inFlight.add(address)) {
                 return;
             }
         }
@@ -132,6 +126,7 @@ public final class PeerStatusPoller implements AutoCloseable {
         synchronized (this) {
             inFlight.remove(address);
         }
+        idleDetector.recordActivity(); // The next poll must replace the request.
         if (report != null) {
             onReport(address, report);
         } else if (failure != null) {
@@ -160,9 +155,14 @@ public final class PeerStatusPoller implements AutoCloseable {
             return; // The node is not a member, or not yet.
         }
         boolean recovered;
+        boolean changed;
         synchronized (this) {
             LastPoll previous = lastPolls.put(id, new LastPoll(report.status(), nanoTime.getAsLong(), true, ""));
             recovered = previous != null && !previous.reachable();
+            changed = previous == null || !report.status().equals(previous.status());
+        }
+        if (changed) {
+            idleDetector.recordActivity();
         }
         if (recovered) {
             log.info("{} is reachable", report.member().describe());
@@ -237,8 +237,5 @@ public final class PeerStatusPoller implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
-        if (timer != null) {
-            timer.cancel(false);
-        }
     }
 }

@@ -111,17 +111,27 @@ final class DurabilityPolicy {
     private boolean enoughVotersAreSynced(Duration leadershipDuration) {
         LogState state = dependencies.log().state();
         List<PeerStatus> peers = dependencies.peers().get();
-        long possiblyUnsynced = state.voters().stream()
-                .filter(voter -> !voter.equals(dependencies.selfId()))
-                .filter(voter -> peers.stream().noneMatch(peer -> isFollowing(peer, voter, leadershipDuration)))
-                .count();
+        int possiblyUnsynced = 0;
+        for (NodeId voter : state.voters()) {
+            if (!voter.equals(dependencies.selfId()) && !isFollowing(peers, voter, leadershipDuration)) {
+                possiblyUnsynced++;
+            }
+        }
         int toleratedFailures = (state.voters().size() - 1) / 2;
         return possiblyUnsynced < toleratedFailures;
     }
 
-    private static boolean isFollowing(PeerStatus peer, NodeId voter, Duration leadershipDuration) {
-        return peer.member().id().equals(voter)
-                && peer.member().kind() != NodeKind.WITNESS // A witness cannot provide a snapshot.
+    private static boolean isFollowing(List<PeerStatus> peers, NodeId voter, Duration leadershipDuration) {
+        for (PeerStatus peer : peers) {
+            if (peer.member().id().equals(voter)) {
+                return isFollowing(peer, leadershipDuration);
+            }
+        }
+        return false;
+    }
+
+    private static boolean isFollowing(PeerStatus peer, Duration leadershipDuration) {
+        return peer.member().kind() != NodeKind.WITNESS // A witness cannot provide a snapshot.
                 && peer.reachable()
                 && peer.age().compareTo(leadershipDuration) < 0
                 && peer.lastKnown() != null

@@ -56,6 +56,8 @@ public final class NodeRole implements Role {
     private final RoleViewBuilder viewBuilder;
     private final AtomicBoolean stepQueued = new AtomicBoolean();
 
+    private boolean idle; // Whether the engine was idle at the last poll. Role thread only.
+
     /**
      * Creates a role, which is inactive until {@link #start} is called.
      *
@@ -250,7 +252,7 @@ public final class NodeRole implements Role {
         }
         boolean running = supervisor.isReady() && !reseeding.isPending();
         boolean following = follower.isReconciled() && !leader.stoppedFollowing();
-        boolean idle = running && follower.detectIdle(following) && !leader.mustResumeSyncing();
+        idle = running && follower.detectIdle(following) && !leader.mustResumeSyncing();
         dependencies.engine().setIdle(idle);
         if (running && !(idle && follower.trySkipPoll())) {
             // The engine must answer a poll before it can be told to sync again, so commits alone do not suffice then.
@@ -274,7 +276,7 @@ public final class NodeRole implements Role {
 
     private void onEngineResponse() {
         if (supervisor.isReady() && !reseeding.isPending()) {
-            variables.poll(supervisor.engine());
+            variables.poll(supervisor.engine(), idle);
         }
         if (leader.promotion() != null) {
             leader.poll();

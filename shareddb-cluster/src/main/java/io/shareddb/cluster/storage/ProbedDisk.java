@@ -1,6 +1,8 @@
 package io.shareddb.cluster.storage;
 
 import io.shareddb.log.io.DaemonThreads;
+import io.shareddb.log.io.IdleDetector;
+import io.shareddb.log.io.RepeatedTask;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -19,8 +21,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Monitors the file system of a directory by writing and syncing one line every second. This detects a failing device
- * or a read-only file system early. The probe runs on its own thread, because a write may block indefinitely.
+ * Monitors the file system of a directory by writing and syncing one line every second, or less often on an idle node.
+ * This detects a failing device or a read-only file system early. The probe runs on its own thread, because a write may
+ * block indefinitely.
  */
 public final class ProbedDisk implements NodeDisk, AutoCloseable {
     private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
@@ -53,12 +56,12 @@ public final class ProbedDisk implements NodeDisk, AutoCloseable {
      * @param threadName the name of the probe thread
      * @param beforeProbe runs on the probe thread before each write and may block on the disk
      */
-    public ProbedDisk(Path directory, Path file, String threadName, Runnable beforeProbe) {
+    public ProbedDisk(Path directory, Path file, String threadName, IdleDetector idleDetector, Runnable beforeProbe) {
         this.beforeProbe = beforeProbe;
         this.directory = directory;
         this.file = file;
         this.prober = Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory(threadName));
-        var unused = prober.scheduleWithFixedDelay(this::probe, 0, PROBE_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        RepeatedTask.schedule(prober, idleDetector, PROBE_INTERVAL, "probe the disk", this::probe);
     }
 
     private void probe() {

@@ -10,6 +10,7 @@ import io.shareddb.cluster.member.PeerAddress;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
+import io.shareddb.log.io.IdleDetector;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -71,6 +72,7 @@ class PeerStatusPollerTest {
             () -> Set.of(new PeerAddress("127.0.0.1", 7001), new PeerAddress("127.0.0.1", 7009)),
             client,
             () -> nanos,
+            new IdleDetector(),
             receivedReports::add);
 
     private static Member member(String id, int apiPort) {

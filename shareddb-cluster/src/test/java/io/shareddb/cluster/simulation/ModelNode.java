@@ -37,6 +37,7 @@ import io.shareddb.log.archive.LeadershipListener;
 import io.shareddb.log.archive.LogArchive;
 import io.shareddb.log.archive.TransactionCursor;
 import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.io.IdleDetector;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.raft.LogSettings;
 import io.shareddb.log.raft.RaftReplicatedLog;
@@ -376,7 +377,13 @@ final class ModelNode {
                     environment.directory().resolve(localMember.id().value()), List.of(new ToyFamily()), log, this);
             directory = new MemberDirectory(formation, localMember, store);
             poller = new PeerStatusPoller(
-                    localMember.id(), directory, Set::of, peers, environment.time()::nanos, this::onReport);
+                    localMember.id(),
+                    directory,
+                    Set::of,
+                    peers,
+                    environment.time()::nanos,
+                    new IdleDetector(),
+                    this::onReport);
             membership = new MembershipManager(
                     localMember,
                     formation,

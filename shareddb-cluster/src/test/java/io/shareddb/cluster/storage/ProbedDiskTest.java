@@ -2,6 +2,7 @@ package io.shareddb.cluster.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.shareddb.log.io.IdleDetector;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +23,7 @@ class ProbedDiskTest {
     void reportsFailureUntilProbeFileIsWritable() throws Exception {
         Path file = directory.resolve("probe");
         Files.createDirectory(file);
-        try (ProbedDisk disk = new ProbedDisk(directory, file, "disk", () -> {})) {
+        try (ProbedDisk disk = new ProbedDisk(directory, file, "disk", new IdleDetector(), () -> {})) {
             awaitFailure(disk, true);
             assertThat(disk.poll().failure())
                     .hasValueSatisfying(reason -> assertThat(reason).contains("probe"));
@@ -43,7 +44,8 @@ class ProbedDiskTest {
 
     @Test
     void existingDirectoryReportsNoFailure() throws Exception {
-        try (ProbedDisk disk = new ProbedDisk(directory, directory.resolve("probe"), "disk", () -> {})) {
+        try (ProbedDisk disk =
+                new ProbedDisk(directory, directory.resolve("probe"), "disk", new IdleDetector(), () -> {})) {
             assertThat(disk.poll().failure()).isEqualTo(Optional.empty());
         }
     }

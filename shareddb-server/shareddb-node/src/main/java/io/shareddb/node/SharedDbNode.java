@@ -111,6 +111,7 @@ public final class SharedDbNode implements AutoCloseable {
     private final Member self;
     private final FileStateStore store;
     private final NodeTrust trust;
+    private final String secretFingerprint;
     // Members of a cluster that is adding this node.
     private final Set<PeerAddress> announcedPeers = ConcurrentHashMap.newKeySet();
     private final Discovery discovery;
@@ -141,6 +142,7 @@ public final class SharedDbNode implements AutoCloseable {
             local = LocalNode.open(store, config.nodeName());
             self = self(config, local);
             trust = NodeTrust.of(config);
+            secretFingerprint = trust.fingerprint();
             Discovery listedPeers = Peers.discovery(config.cluster(), closer);
             discovery = () -> {
                 Set<PeerAddress> all = new HashSet<>(listedPeers.addresses());
@@ -193,13 +195,15 @@ public final class SharedDbNode implements AutoCloseable {
                             clients,
                             tls.admin()),
                     closer);
+            settings.onChange(current -> management.monitor().idleDetector().recordActivity());
             closer.register(
                     "password requests",
                     new PasswordResetWatcher(
                             new PasswordInbox(layout),
                             request -> member.call(
                                     joined -> new AccountOperations(joined, proxy, peerClient).resetPassword(request)),
-                            management.audit()));
+                            management.audit(),
+                            management.monitor().idleDetector()));
             ClusterService peerHandler = new PeerHandler(
                     self, member, this::report, bootstrap, announcedPeers, proxy, management.server(), peerClient);
             PendingConnections pending = new PendingConnections(SharedPort.MAX_PENDING);
@@ -378,6 +382,7 @@ public final class SharedDbNode implements AutoCloseable {
                     clusterPort,
                     engine,
                     proxy.endpoint().clients(),
+                    management.monitor().idleDetector(),
                     failure::complete,
                     memberResources);
             member.set(joined);
@@ -473,7 +478,7 @@ public final class SharedDbNode implements AutoCloseable {
                         .flatMap(joined -> joined.membershipManager().members())
                         .orElse(null),
                 member.members(),
-                trust.fingerprint(),
+                secretFingerprint,
                 management.monitor().reportVersion());
     }
 

@@ -56,8 +56,8 @@ public final class BackupFeature implements AutoCloseable {
         branches = new Branches(instances, directory.name());
         starter = new BackupStarter(backups, jobs, monitor, nodes, operations);
         BackupScheduler scheduler = new BackupScheduler(host, catalog, monitor, starter);
-        RepeatedTask.schedule(executor, TICK_INTERVAL, "complete a restore", restores::recover);
-        RepeatedTask.schedule(executor, TICK_INTERVAL, "run the backup schedule", () -> {
+        RepeatedTask.schedule(executor, monitor.idleDetector(), TICK_INTERVAL, "complete a restore", restores::recover);
+        RepeatedTask.schedule(executor, monitor.idleDetector(), TICK_INTERVAL, "run the backup schedule", () -> {
             branches.deleteExpired(Instant.now());
             cache.evictExpired();
             scheduler.tick(Instant.now());

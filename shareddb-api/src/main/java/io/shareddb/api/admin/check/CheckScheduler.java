@@ -5,6 +5,7 @@ import io.shareddb.api.admin.monitor.ClusterMonitor;
 import io.shareddb.api.admin.operation.Operation;
 import io.shareddb.api.admin.operation.OperationRegistry;
 import io.shareddb.log.io.DaemonThreads;
+import io.shareddb.log.io.RepeatedTask;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -12,7 +13,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 public final class CheckScheduler implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(CheckScheduler.class);
     private static final int THREADS = 3; // One thread waits for a session, and one may be busy with a check.
-    private static final int SESSION_POLL_MILLIS = 250;
-    private static final int SCHEDULE_POLL_MILLIS = 2000;
+    private static final Duration SESSION_POLL_INTERVAL = Duration.ofMillis(250);
+    private static final Duration SCHEDULE_POLL_INTERVAL = Duration.ofSeconds(2);
 
     private final SelfCheck check;
     private final Supplier<CheckSchedule> schedule;
@@ -46,26 +46,26 @@ public final class CheckScheduler implements AutoCloseable {
         this.clock = clock;
         executor = Executors.newScheduledThreadPool(
                 THREADS, DaemonThreads.factory(monitor.localMember().name() + "-check-timer"));
-        repeat(SESSION_POLL_MILLIS, this::pollSession);
-        repeat(SCHEDULE_POLL_MILLIS, this::startIfDue);
+        repeat(SESSION_POLL_INTERVAL, this::pollSession);
+        repeat(SCHEDULE_POLL_INTERVAL, this::startIfDue);
         DdlCheck ddlCheck = new DdlCheck(check);
-        repeat(SCHEDULE_POLL_MILLIS, () -> checkDdl(ddlCheck));
+        repeat(SCHEDULE_POLL_INTERVAL, () -> checkDdl(ddlCheck));
     }
 
-    private void repeat(int delayMillis, Runnable task) {
-        Runnable guarded = () -> {
+    private void repeat(Duration delay, Runnable task) {
+        RepeatedTask.schedule(executor, monitor.idleDetector(), delay, "run the self-check", () -> {
             try {
                 task.run();
             } catch (RuntimeException e) {
                 log.debug("cannot start the scheduled self-check, retrying: {}", e.toString());
             }
-        };
-        var unused = executor.scheduleWithFixedDelay(guarded, delayMillis, delayMillis, TimeUnit.MILLISECONDS);
+        });
     }
 
     private void pollSession() {
         try {
             check.participant().awaitSession();
+            monitor.idleDetector().recordActivity();
             check.participant().poll();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

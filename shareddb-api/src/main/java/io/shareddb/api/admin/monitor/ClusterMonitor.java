@@ -19,6 +19,8 @@ import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.io.DaemonThreads;
+import io.shareddb.log.io.IdleDetector;
+import io.shareddb.log.io.RepeatedTask;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -48,12 +50,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Monitors the cluster from one node. The monitor fetches a peer's report when the peer announces a new version of it.
- * Once a second, the monitor detects changes and notifies subscribers. An unresponsive peer delays nothing; its last
- * report stays in use. Thread-safe.
+ * Once a second, unless the node is idle, the monitor detects changes and notifies subscribers. An unresponsive peer
+ * delays nothing; its last report stays in use. Thread-safe.
  */
 public final class ClusterMonitor implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ClusterMonitor.class);
     private static final Duration FINISHED_OPERATION_WINDOW = Duration.ofMinutes(10);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
     private static final int MAX_OPERATIONS = 50;
     private static final long PEER_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -78,6 +81,7 @@ public final class ClusterMonitor implements AutoCloseable {
     private final EventDetector detector;
     private final LeadershipWatch leadership;
     private final MetricsHistory history = new MetricsHistory();
+    private final IdleDetector idleDetector = new IdleDetector();
     private final CopyOnWriteArrayList<Consumer<StreamMessage>> subscribers = new CopyOnWriteArrayList<>();
     private final ScheduledExecutorService executor;
     private final Map<NodeId, ReceivedReport> peers = new ConcurrentHashMap<>();
@@ -161,19 +165,29 @@ public final class ClusterMonitor implements AutoCloseable {
         operations.addListener(operation -> onLocalChange(StreamMessage.of(operation)));
     }
 
-    private void onLocalChange(StreamMessage message) {
+    private void onReportChanged() {
         reportVersion.incrementAndGet();
+        idleDetector.recordActivity();
+    }
+
+    private void onLocalChange(StreamMessage message) {
+        onReportChanged();
         publish(message);
     }
 
     public void start() {
-        var unused = executor.scheduleWithFixedDelay(this::poll, 0, 1, TimeUnit.SECONDS);
+        RepeatedTask.schedule(executor, idleDetector, POLL_INTERVAL, "poll the cluster state", this::poll);
+    }
+
+    /** Returns the detector for this node. The monitor reports changes, faults, operations and subscribers to it. */
+    public IdleDetector idleDetector() {
+        return idleDetector;
     }
 
     /** Returns a non-blocking listener for changes of this node's role. Register only one such listener. */
     public Consumer<RoleView> roleListener() {
         return leadership
-                .andThen(view -> reportVersion.incrementAndGet())
+                .andThen(view -> onReportChanged())
                 .andThen(new ReseedWatch(localMember().name(), clock, this::recordLocalEvent));
     }
 
@@ -193,7 +207,7 @@ public final class ClusterMonitor implements AutoCloseable {
             if (!stats.equals(localStats) || !currentSettings.equals(previousSettings)) {
                 localStats = stats;
                 previousSettings = currentSettings;
-                reportVersion.incrementAndGet();
+                onReportChanged();
             }
             refreshReports();
             ClusterView cluster = view();
@@ -206,7 +220,13 @@ public final class ClusterMonitor implements AutoCloseable {
                     notes.put(node, note);
                 }
             });
-            detector.detect(cluster, leadership.lastChange(), notes, operations(), NodeNames.of(state));
+            List<Operation> allOperations = operations();
+            detector.detect(cluster, leadership.lastChange(), notes, allOperations, NodeNames.of(state));
+            if (!isSteady(cluster)
+                    || !subscribers.isEmpty()
+                    || allOperations.stream().anyMatch(Operation::running)) {
+                idleDetector.recordActivity();
+            }
             if (!subscribers.isEmpty()) {
                 publish(statusMessage(cluster));
             }
@@ -215,6 +235,13 @@ public final class ClusterMonitor implements AutoCloseable {
                 log.warn("cannot poll the cluster state", e);
             }
         }
+    }
+
+    private static boolean isSteady(ClusterView cluster) {
+        return cluster.leader() != null
+                && cluster.nodes().stream()
+                        .allMatch(node -> node.reachable()
+                                && (node.hasState(NodeState.LEADING) || node.hasState(NodeState.FOLLOWING)));
     }
 
     private NodeStatistics sampleStats() {
@@ -494,6 +521,7 @@ public final class ClusterMonitor implements AutoCloseable {
         events.read(lastEventId == null ? "" : lastEventId, missed -> {
             subscriber.accept(statusMessage(view()));
             subscribers.addIfAbsent(subscriber);
+            idleDetector.recordActivity();
             operations().stream()
                     .filter(Operation::running)
                     .map(StreamMessage::of)

@@ -16,8 +16,12 @@ import org.slf4j.LoggerFactory;
 public final class VariableReplicator {
     private static final Logger log = LoggerFactory.getLogger(VariableReplicator.class);
 
+    /** Clients set variables through the proxy, which records them at once. An idle engine thus needs few checks. */
+    private static final int IDLE_POLLS_PER_SYNC = 5;
+
     private final RoleExecutor executor;
     private boolean syncInFlight;
+    private int skippedPolls;
 
     public VariableReplicator(RoleExecutor executor) {
         this.executor = executor;
@@ -27,10 +31,11 @@ public final class VariableReplicator {
      * Synchronizes the variables in the background, unless that is already in progress. Call this method on each engine
      * poll.
      */
-    public void poll(Engine engine) {
-        if (syncInFlight) {
+    public void poll(Engine engine, boolean idle) {
+        if (syncInFlight || (idle && ++skippedPolls < IDLE_POLLS_PER_SYNC)) {
             return;
         }
+        skippedPolls = 0;
         syncInFlight = true;
         executor.runBlocking(
                 () -> {

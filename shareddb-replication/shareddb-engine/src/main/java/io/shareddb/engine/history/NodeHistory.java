@@ -10,6 +10,7 @@ import io.shareddb.log.NodeId;
 import io.shareddb.log.archive.LogArchive;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.FailureText;
+import io.shareddb.log.io.IdleDetector;
 import io.shareddb.log.io.RepeatedTask;
 import io.shareddb.log.position.TransactionId;
 import java.io.IOException;
@@ -17,9 +18,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -44,8 +44,8 @@ public final class NodeHistory implements AutoCloseable {
     private final OriginJournal origins;
     private final CommitOutcomes outcomes;
     private final CountDownLatch closed = new CountDownLatch(1);
-    private final ScheduledExecutorService maintenanceExecutor =
-            Executors.newScheduledThreadPool(2, DaemonThreads.factory("history"));
+    private final ScheduledThreadPoolExecutor maintenanceExecutor =
+            new ScheduledThreadPoolExecutor(2, DaemonThreads.factory("history"));
     private final ThreadPoolExecutor queryExecutor = new ThreadPoolExecutor(
             2,
             2,
@@ -73,20 +73,22 @@ public final class NodeHistory implements AutoCloseable {
         origins = new OriginJournal(directory.resolve("origins"));
         outcomes = new CommitOutcomes(localId, archive, transactions, leader, queryExecutor);
         queryExecutor.allowCoreThreadTimeOut(true);
+        maintenanceExecutor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
     /** Starts the tasks that keep the index and the origins up to date. The log must already be started. */
-    public void start() {
-        RepeatedTask.schedule(maintenanceExecutor, MAINTENANCE_INTERVAL, "index the history", () -> {
+    public void start(IdleDetector idleDetector) {
+        RepeatedTask.schedule(maintenanceExecutor, idleDetector, MAINTENANCE_INTERVAL, "index the history", () -> {
             Throttle throttle = new Throttle(() -> archive.committed().logIndex(), closed);
             while (index.update(throttle)) {
                 throttle.run();
             }
         });
-        RepeatedTask.schedule(maintenanceExecutor, MAINTENANCE_INTERVAL, "store the origins of transactions", () -> {
-            origins.deleteBefore(archive.firstSeq());
-            origins.flush();
-        });
+        RepeatedTask.schedule(
+                maintenanceExecutor, idleDetector, MAINTENANCE_INTERVAL, "store the origins of transactions", () -> {
+                    origins.deleteBefore(archive.firstSeq());
+                    origins.flush();
+                });
     }
 
     public TransactionHistory transactions() {

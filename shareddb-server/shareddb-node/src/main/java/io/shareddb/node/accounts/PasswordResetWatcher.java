@@ -5,22 +5,22 @@ import io.shareddb.cluster.peer.AccountClient.PasswordRequest;
 import io.shareddb.cluster.peer.AccountClient.PasswordResult;
 import io.shareddb.cluster.peer.Failures;
 import io.shareddb.log.io.DaemonThreads;
-import io.shareddb.log.io.FailureText;
+import io.shareddb.log.io.IdleDetector;
+import io.shareddb.log.io.RepeatedTask;
 import io.shareddb.node.layout.PasswordInbox;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Polls the node's data directory for password reset requests, executes them and writes the responses. Thread-safe. */
 public final class PasswordResetWatcher implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(PasswordResetWatcher.class);
-    private static final int POLL_INTERVAL_MILLIS = 500;
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
     private static final int TIMEOUT_SECONDS = 25;
 
     private final PasswordInbox inbox;
@@ -32,22 +32,18 @@ public final class PasswordResetWatcher implements AutoCloseable {
     public PasswordResetWatcher(
             PasswordInbox inbox,
             Function<PasswordRequest, CompletionStage<PasswordResult>> resetPassword,
-            AuditWriter audit) {
+            AuditWriter audit,
+            IdleDetector idleDetector) {
         this.audit = audit;
         this.inbox = inbox;
         this.resetPassword = resetPassword;
-        var unused = scheduler.scheduleWithFixedDelay(
-                this::poll, POLL_INTERVAL_MILLIS, POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+        RepeatedTask.schedule(scheduler, idleDetector, POLL_INTERVAL, "answer a password reset request", this::poll);
     }
 
-    private void poll() {
-        try {
-            Optional<PasswordRequest> request = inbox.pollRequest();
-            if (request.isPresent()) {
-                inbox.respond(execute(request.get()));
-            }
-        } catch (IOException | RuntimeException e) {
-            log.warn("cannot answer a password reset request: {}", FailureText.of(e));
+    private void poll() throws IOException {
+        Optional<PasswordRequest> request = inbox.pollRequest();
+        if (request.isPresent()) {
+            inbox.respond(execute(request.get()));
         }
     }
 

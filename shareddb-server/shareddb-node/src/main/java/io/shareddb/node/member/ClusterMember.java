@@ -59,6 +59,8 @@ import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.DurableFiles;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.io.FileIdentity;
+import io.shareddb.log.io.IdleDetector;
+import io.shareddb.log.io.RepeatedTask;
 import io.shareddb.log.raft.LogSettings;
 import io.shareddb.log.raft.RaftReplicatedLog;
 import io.shareddb.log.tls.NodeTls;
@@ -140,6 +142,7 @@ public final class ClusterMember implements AutoCloseable {
     private final ScheduledExecutorService storageThread;
     private final ProbedDisk disk;
     private final FileIdentity logLock;
+    private final IdleDetector idleDetector;
 
     /**
      * Assembles the components. Nothing runs until {@link #start} is called.
@@ -162,12 +165,14 @@ public final class ClusterMember implements AutoCloseable {
             SharedPort port,
             Optional<EngineProcess> engine,
             Clients clients,
+            IdleDetector idleDetector,
             Consumer<Throwable> onFailure,
             Closer opened)
             throws IOException {
         engine.ifPresent(process -> opened.register("engine", process));
         NodeId id = self.id();
         this.localId = id;
+        this.idleDetector = idleDetector;
         this.engine = engine;
         this.startedEmpty = membership.adopted() == null;
         this.onFailure = onFailure;
@@ -187,12 +192,13 @@ public final class ClusterMember implements AutoCloseable {
         DurableFiles.createDirectories(layout.archive());
         EngineProvider provider = config.engineProvider();
         archive = opened.register("archive", new LogArchive(layout.archive(), provider.families(), log, leadership));
+        archive.addObserver((seq, events) -> idleDetector.recordActivity());
         pendingDdlChecks = new PendingDdlChecks(store);
         EngineReplication.Context context =
                 new EngineReplication.Context(config.nodeName(), id, config.engine(), log, archive, transport.loop());
         replication = engine.map(process -> opened.register("replication", provider.replicate(process, context)));
         capabilities().checksummer().ifPresent(checksummer -> checksummer.addDdlListener(pendingDdlChecks::add));
-        poller = new PeerStatusPoller(id, directory, discovery, peers, System::nanoTime, this::onReport);
+        poller = new PeerStatusPoller(id, directory, discovery, peers, System::nanoTime, idleDetector, this::onReport);
         membershipManager = new MembershipManager(
                 self,
                 membership,
@@ -243,7 +249,11 @@ public final class ClusterMember implements AutoCloseable {
         disk = opened.register(
                 "disk",
                 new ProbedDisk(
-                        layout.directory(), layout.diskProbe(), config.nodeName() + "-disk", () -> checkFiles(layout)));
+                        layout.directory(),
+                        layout.diskProbe(),
+                        config.nodeName() + "-disk",
+                        idleDetector,
+                        () -> checkFiles(layout)));
         storage = new StorageManager(
                 config.nodeName(), disk, config.storage(), retention, status, poller::statuses, Clock.systemUTC());
     }
@@ -329,7 +339,7 @@ public final class ClusterMember implements AutoCloseable {
             }
             opened.start(archive);
             logStarted = true;
-            nodeHistory.ifPresent(NodeHistory::start);
+            nodeHistory.ifPresent(history -> history.start(idleDetector));
         } catch (LogCorruptException e) {
             replacement.request(String.valueOf(e.getMessage()));
             throw e;
@@ -435,43 +445,39 @@ public final class ClusterMember implements AutoCloseable {
     /** Starts the engine, the log and the role. Returns immediately. */
     public void start() {
         poller.start(pollThread, PEER_POLL_INTERVAL);
-        var unused = pollThread.scheduleWithFixedDelay(
-                this::maintainMembership,
-                PEER_POLL_INTERVAL.toMillis(),
-                PEER_POLL_INTERVAL.toMillis(),
-                TimeUnit.MILLISECONDS);
+        RepeatedTask.schedule(
+                pollThread, idleDetector, PEER_POLL_INTERVAL, "update the membership", this::maintainMembership);
         role.start();
-        var unusedStoragePoll = storageThread.scheduleWithFixedDelay(
-                () -> runStorageTask(storage::poll), 0, STORAGE_POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        RepeatedTask.schedule(
+                storageThread,
+                idleDetector,
+                STORAGE_POLL_INTERVAL,
+                "check the disk or apply log retention",
+                storage::poll);
         var unusedCheck = storageThread.submit(this::checkFreeSpace);
     }
 
     private void checkFreeSpace() {
-        runStorageTask(storage::checkFreeSpace);
+        try {
+            storage.checkFreeSpace();
+        } catch (RuntimeException e) {
+            logger.warn("cannot check the disk: {}", FailureText.of(e));
+        }
+        if (storage.wasRecentlyFull()) {
+            idleDetector.recordActivity();
+        }
         // After a shutdown, the rejection ends the repetition.
         var unused = storageThread.schedule(
                 this::checkFreeSpace, storage.nextCheckDelay().toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private static void runStorageTask(Runnable task) {
-        try {
-            task.run();
-        } catch (RuntimeException e) { // The log is closing, or a file is unreadable. The next run may succeed.
-            logger.warn("cannot check the disk or apply log retention: {}", FailureText.of(e));
+    private void maintainMembership() throws IOException {
+        membershipManager.tick(recordVoters());
+        replacement.tick();
+        if (storage.shouldStepDown() || (storage.wasRecentlyFull() && retention.isEngineStuck())) {
+            stepDown();
         }
-    }
-
-    private void maintainMembership() {
-        try {
-            membershipManager.tick(recordVoters());
-            replacement.tick();
-            if (storage.shouldStepDown() || (storage.wasRecentlyFull() && retention.isEngineStuck())) {
-                stepDown();
-            }
-            deleteRetiredLog();
-        } catch (RuntimeException | IOException e) {
-            logger.warn("cannot update the membership: {}", FailureText.of(e));
-        }
+        deleteRetiredLog();
     }
 
     /**
