@@ -1,5 +1,8 @@
 package io.shareddb.log.tls;
 
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -36,7 +39,11 @@ public final class NodeTls {
     private static final String[] PROTOCOLS = {"TLSv1.3"};
     private static final String[] CIPHERS = {"TLS_AES_128_GCM_SHA256"};
 
+    private static final String KEY_ALIAS = "node";
+
     private final SSLContext context;
+    private final SslContext nettyClient;
+    private final SslContext nettyServer;
     private final X509ExtendedKeyManager keys;
     private final String troubleshootingHint;
     private final Instant expiresAt;
@@ -44,7 +51,21 @@ public final class NodeTls {
     private NodeTls(
             X509ExtendedKeyManager keys, Set<TrustAnchor> anchors, String troubleshootingHint, Instant expiresAt) {
         this.keys = keys;
-        this.context = context(keys, anchors);
+        PeerTrust trust = new PeerTrust(anchors);
+        this.context = context(keys, trust);
+        PrivateKey key = keys.getPrivateKey(KEY_ALIAS);
+        this.nettyClient = NativeTls.build(
+                SslContextBuilder.forClient()
+                        .keyManager(keys)
+                        .trustManager(trust)
+                        .protocols(PROTOCOLS),
+                key);
+        this.nettyServer = NativeTls.build(
+                SslContextBuilder.forServer(keys)
+                        .trustManager(trust)
+                        .protocols(PROTOCOLS)
+                        .clientAuth(ClientAuth.REQUIRE),
+                key);
         this.troubleshootingHint = troubleshootingHint;
         this.expiresAt = expiresAt;
     }
@@ -124,7 +145,7 @@ public final class NodeTls {
             // The store exists only in memory. PKCS #12 would hash the empty password 20,000 times.
             KeyStore store = KeyStore.getInstance("JKS");
             store.load(null, null);
-            store.setKeyEntry("node", key, noPassword, chain.toArray(new X509Certificate[0]));
+            store.setKeyEntry(KEY_ALIAS, key, noPassword, chain.toArray(new X509Certificate[0]));
             KeyManagerFactory factory = KeyManagerFactory.getInstance("SunX509");
             factory.init(store, noPassword);
             return (X509ExtendedKeyManager) factory.getKeyManagers()[0];
@@ -133,10 +154,10 @@ public final class NodeTls {
         }
     }
 
-    private static SSLContext context(X509ExtendedKeyManager keys, Set<TrustAnchor> anchors) {
+    private static SSLContext context(X509ExtendedKeyManager keys, PeerTrust trust) {
         try {
             SSLContext context = SSLContext.getInstance("TLSv1.3");
-            context.init(new KeyManager[] {keys}, new TrustManager[] {new PeerTrust(anchors)}, null);
+            context.init(new KeyManager[] {keys}, new TrustManager[] {trust}, null);
             return context;
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("this JVM does not support TLS 1.3", e);
@@ -166,18 +187,20 @@ public final class NodeTls {
         return parameters;
     }
 
-    /** Creates the engine for an outbound connection. */
-    public SSLEngine newClientEngine(String host, int port) {
-        return configure(context.createSSLEngine(host, port), true);
+    /** Returns the context for outbound Netty channels, which prefers {@linkplain NativeTls native TLS}. */
+    public SslContext nettyClient() {
+        return nettyClient;
     }
 
-    /** Creates the engine for an inbound connection. The peer must present a certificate. */
+    /** Returns the context for inbound Netty channels. The peer must present a certificate. */
+    public SslContext nettyServer() {
+        return nettyServer;
+    }
+
+    /** Creates the JDK's engine for an inbound connection. The peer must present a certificate. */
     public SSLEngine newServerEngine() {
-        return configure(context.createSSLEngine(), false);
-    }
-
-    private SSLEngine configure(SSLEngine engine, boolean client) {
-        engine.setUseClientMode(client);
+        SSLEngine engine = context.createSSLEngine();
+        engine.setUseClientMode(false);
         engine.setSSLParameters(parameters());
         return engine;
     }
@@ -206,15 +229,19 @@ public final class NodeTls {
         return Optional.ofNullable(tls).map(this::explain);
     }
 
+    /** Recognizes the messages of the JDK and of BoringSSL. */
     private String explain(SSLException failure) {
         String message = String.valueOf(failure.getMessage());
-        if (message.startsWith("Received fatal alert")) {
+        if (message.startsWith("Received fatal alert") || message.contains("_ALERT_")) {
             return explainRejection(message);
         }
-        if (message.contains("SSL message") || message.startsWith("not an SSL/TLS record")) {
+        if (message.contains("SSL message")
+                || message.contains("WRONG_VERSION_NUMBER")
+                || message.startsWith("not an SSL/TLS record")) {
             return "it does not use TLS: it is not a Shared DB node, or has CLUSTER_TLS=off";
         }
-        if (message.startsWith("Empty client certificate chain")) {
+        if (message.startsWith("Empty client certificate chain")
+                || message.contains("PEER_DID_NOT_RETURN_A_CERTIFICATE")) {
             return "it has no certificate: " + troubleshootingHint;
         }
         return "TLS failed: " + message;

@@ -10,6 +10,7 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.PKIXParameters;
 import java.security.cert.TrustAnchor;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Trusts any client or server whose certificate was issued by a trusted CA. Host names and addresses in certificates
- * are ignored, because nodes can move and higher-level protocols identify the trusted peers. Immutable and thread-safe.
+ * are ignored, because nodes can move and higher-level protocols identify the trusted peers. Thread-safe.
  */
 final class PeerTrust extends X509ExtendedTrustManager {
     /** Signals that a peer's certificate was rejected. The message gives the reason and refers to the peer as "it". */
@@ -36,6 +37,9 @@ final class PeerTrust extends X509ExtendedTrustManager {
 
     private final Set<TrustAnchor> anchors;
     private final Set<X509Certificate> anchorCertificates;
+
+    // A follower connects to the leader for each session, and verifying a signature costs more than the handshake.
+    private volatile List<X509Certificate> lastAccepted = List.of();
 
     PeerTrust(Set<TrustAnchor> anchors) {
         this.anchors = Set.copyOf(anchors);
@@ -51,11 +55,15 @@ final class PeerTrust extends X509ExtendedTrustManager {
         List<X509Certificate> path = new ArrayList<>(Arrays.asList(chain));
         // A trust anchor that the peer included is not part of the path.
         path.subList(1, path.size()).removeIf(anchorCertificates::contains);
+        if (path.equals(lastAccepted) && isCurrent(path)) {
+            return;
+        }
         try {
             PKIXParameters parameters = new PKIXParameters(anchors);
             parameters.setRevocationEnabled(false);
             var certificates = CertificateFactory.getInstance("X.509").generateCertPath(path);
             CertPathValidator.getInstance("PKIX").validate(certificates, parameters);
+            lastAccepted = List.copyOf(path);
         } catch (CertPathValidatorException e) {
             X509Certificate invalid = path.get(Math.max(0, e.getIndex()));
             throw new RejectedCertificateException(
@@ -63,6 +71,12 @@ final class PeerTrust extends X509ExtendedTrustManager {
         } catch (GeneralSecurityException e) {
             throw new RejectedCertificateException("its certificate cannot be checked: " + e.getMessage(), e);
         }
+    }
+
+    private static boolean isCurrent(List<X509Certificate> path) {
+        Instant now = Instant.now();
+        return path.stream()
+                .allMatch(certificate -> now.isBefore(certificate.getNotAfter().toInstant()));
     }
 
     private String reason(CertPathValidatorException e, X509Certificate invalid) {

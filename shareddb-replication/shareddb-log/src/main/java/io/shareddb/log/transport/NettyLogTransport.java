@@ -179,7 +179,7 @@ public final class NettyLogTransport implements LogTransport {
     }
 
     private void initInbound(Channel channel) {
-        settings.tls().ifPresent(tls -> addTls(channel, tls.newServerEngine()));
+        settings.tls().ifPresent(tls -> addTls(channel, tls.nettyServer().newEngine(channel.alloc())));
         FrameDecoder decoder = new FrameDecoder(Hello.MAX_BYTES);
         channel.pipeline()
                 .addLast(decoder, new InboundHandler(settings.cluster(), self(), decoder, receiver(), inbound));
@@ -244,7 +244,7 @@ public final class NettyLogTransport implements LogTransport {
                 .handler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        initOutbound(channel, peer, address);
+                        initOutbound(channel, peer);
                     }
                 });
         bootstrap.connect(address).addListener((ChannelFuture future) -> {
@@ -256,7 +256,7 @@ public final class NettyLogTransport implements LogTransport {
         });
     }
 
-    private void initOutbound(Channel channel, Peer peer, InetSocketAddress address) {
+    private void initOutbound(Channel channel, Peer peer) {
         if (port.isPresent()) {
             channel.pipeline().addLast(new ChannelInboundHandlerAdapter() {
                 @Override
@@ -266,8 +266,7 @@ public final class NettyLogTransport implements LogTransport {
                 }
             });
         }
-        settings.tls()
-                .ifPresent(tls -> addTls(channel, tls.newClientEngine(address.getHostString(), address.getPort())));
+        settings.tls().ifPresent(tls -> addTls(channel, tls.nettyClient().newEngine(channel.alloc())));
         OutboundHandler handler = new OutboundHandler(
                 new Hello(settings.cluster(), self(), peer.id()),
                 peer::onConnected,

@@ -3,6 +3,7 @@ package io.shareddb.log.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -24,6 +25,8 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class NodeTlsTest {
     @TempDir
@@ -49,7 +52,22 @@ class NodeTlsTest {
     }
 
     private static Outcome connect(NodeTls client, NodeTls server) {
-        return connect(client.newClientEngine("127.0.0.1", 7072), server.newServerEngine());
+        return connect(jdkClient(client), server.newServerEngine());
+    }
+
+    private static SSLEngine jdkClient(NodeTls tls) {
+        SSLEngine engine = tls.context().createSSLEngine();
+        engine.setUseClientMode(true);
+        engine.setSSLParameters(tls.parameters());
+        return engine;
+    }
+
+    private static SSLEngine nettyClient(NodeTls tls) {
+        return tls.nettyClient().newEngine(ByteBufAllocator.DEFAULT);
+    }
+
+    private static SSLEngine nettyServer(NodeTls tls) {
+        return tls.nettyServer().newEngine(ByteBufAllocator.DEFAULT);
     }
 
     /** One side of a handshake, with its pending output and its failure. */
@@ -80,9 +98,8 @@ class NodeTlsTest {
                         in.compact();
                     }
                 }
-                if (engine.getHandshakeStatus() == HandshakeStatus.NEED_WRAP) {
-                    engine.wrap(ByteBuffer.allocate(0), out);
-                }
+                engine.wrap(
+                        ByteBuffer.allocate(0), out); // BoringSSL reports a failure only in the call after the alert.
                 return read || out.position() > before || engine.getHandshakeStatus() == HandshakeStatus.NEED_TASK;
             } catch (SSLException e) {
                 if (failure.isEmpty()) {
@@ -116,7 +133,7 @@ class NodeTlsTest {
     void nodesWithSameSecretConnect() throws Exception {
         NodeTls one = node("n1", "the secret");
         NodeTls two = node("n2", "the secret");
-        SSLEngine client = two.newClientEngine("127.0.0.1", 1);
+        SSLEngine client = jdkClient(two);
         SSLEngine server = one.newServerEngine();
         assertThat(connect(client, server).succeeded()).isTrue();
         assertThat(client.getSession().getProtocol()).isEqualTo("TLSv1.3");
@@ -137,6 +154,32 @@ class NodeTlsTest {
         assertThat(local.explain(outcome.server().orElseThrow()).orElseThrow())
                 .startsWith("it rejects this node's certificate")
                 .endsWith("is CLUSTER_SECRET the same on all nodes?");
+    }
+
+    @Test
+    void nativeTlsConnectsToItselfAndToTheJdk() {
+        NodeTls one = node("n1", "the secret");
+        NodeTls two = node("n2", "the secret");
+
+        assertThat(connect(nettyClient(two), nettyServer(one)).succeeded()).isTrue();
+        assertThat(connect(jdkClient(two), nettyServer(one)).succeeded()).isTrue();
+        assertThat(connect(nettyClient(two), one.newServerEngine()).succeeded()).isTrue();
+    }
+
+    @Test
+    void nativeTlsRejectsWrongSecretAfterAcceptingAnotherNode() {
+        NodeTls local = node("n1", "the secret");
+        assertThat(connect(nettyClient(node("n2", "the secret")), nettyServer(local))
+                        .succeeded())
+                .isTrue();
+        NodeTls stranger = node("n2", "a guess", "the secret"); // It trusts the local node, but is not trusted.
+
+        Outcome outcome = connect(nettyClient(stranger), nettyServer(local));
+
+        assertThat(local.explain(outcome.server().orElseThrow()).orElseThrow())
+                .startsWith("its certificate (CN=n2 of CN=shareddb authority ");
+        assertThat(stranger.explain(outcome.client().orElseThrow()).orElseThrow())
+                .startsWith("it rejects this node's certificate");
     }
 
     @Test
@@ -172,14 +215,16 @@ class NodeTlsTest {
         assertThat(connect(before.get(0), second.get(0)).succeeded()).isFalse();
     }
 
-    @Test
-    void clientWithoutCertificateIsRejected() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void clientWithoutCertificateIsRejected(boolean nativeTls) throws Exception {
         NodeTls local = node("n1", "the secret");
         SSLContext anonymous = SSLContext.getInstance("TLSv1.3");
         anonymous.init(null, new javax.net.ssl.TrustManager[] {new TrustAllManager()}, null);
         SSLEngine client = anonymous.createSSLEngine("127.0.0.1", 1);
         client.setUseClientMode(true);
-        Outcome outcome = connect(client, local.newServerEngine());
+        Outcome outcome = connect(client, nativeTls ? nettyServer(local) : local.newServerEngine());
+
         assertThat(local.explain(outcome.server().orElseThrow()).orElseThrow()).startsWith("it has no certificate");
     }
 
@@ -205,7 +250,7 @@ class NodeTlsTest {
     @Test
     void olderVersionsOfTlsAreRefused() throws Exception {
         NodeTls local = node("n1", "the secret");
-        SSLEngine client = node("n2", "the secret").newClientEngine("127.0.0.1", 1);
+        SSLEngine client = jdkClient(node("n2", "the secret"));
         SSLParameters older = new SSLParameters();
         older.setProtocols(new String[] {"TLSv1.2"});
         older.setCipherSuites(new String[] {"TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"});

@@ -179,7 +179,7 @@ class TlsIT {
     }
 
     private static ClientTls withPeerTls(NodeTls tls) {
-        return new ClientTls(certificate.context(), false, peerTls(tls).clientContext(), address -> false);
+        return new ClientTls(certificate.context(), false, peerTls(tls).clientContext());
     }
 
     @Test

@@ -1,13 +1,8 @@
 package io.shareddb.node.tls;
 
-import io.netty.handler.ssl.ApplicationProtocolConfig;
-import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.DelegatingSslContext;
-import io.netty.handler.ssl.IdentityCipherSuiteFilter;
-import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.shareddb.log.tls.NodeTls;
-import java.util.Arrays;
 import java.util.List;
 import javax.net.ssl.ExtendedSSLSession;
 import javax.net.ssl.SNIHostName;
@@ -35,17 +30,7 @@ public record PeerTls(NodeTls tls, String user) {
 
     /** Returns the client-side TLS context, which trusts only nodes of the cluster. */
     public SslContext clientContext() {
-        SSLParameters parameters = tls.parameters();
-        SslContext delegate = new JdkSslContext(
-                tls.context(),
-                true,
-                Arrays.asList(parameters.getCipherSuites()),
-                IdentityCipherSuiteFilter.INSTANCE,
-                ApplicationProtocolConfig.DISABLED,
-                ClientAuth.NONE,
-                parameters.getProtocols(),
-                false);
-        return new DelegatingSslContext(delegate) {
+        return new DelegatingSslContext(tls.nettyClient()) {
             @Override
             protected void initEngine(SSLEngine engine) {
                 SSLParameters engineParameters = engine.getSSLParameters();

@@ -1,11 +1,10 @@
 package io.shareddb.node.tls;
 
-import io.netty.handler.ssl.ApplicationProtocolConfig;
-import io.netty.handler.ssl.ClientAuth;
-import io.netty.handler.ssl.IdentityCipherSuiteFilter;
-import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.shareddb.log.io.DaemonThreads;
+import io.shareddb.log.tls.NativeTls;
 import io.shareddb.log.tls.PemFiles;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -38,7 +37,8 @@ public final class ServerCertificate implements AutoCloseable {
 
     private final CertificateFiles files;
     private final CurrentKeyManager keyManager;
-    private final JdkSslContext context;
+    private final SslContext context;
+    private final SSLContext jdkContext;
     private final ScheduledExecutorService scheduler =
             Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory("certificate"));
     private FileTime lastModified;
@@ -48,6 +48,7 @@ public final class ServerCertificate implements AutoCloseable {
         this.lastModified = files.lastModified();
         this.keyManager = new CurrentKeyManager(files.read(), peers.orElse(null));
         this.context = serverContext(keyManager);
+        this.jdkContext = jdkContext(keyManager);
         var unused = scheduler.scheduleWithFixedDelay(
                 this::reloadIfChanged, POLL_INTERVAL_SECONDS, POLL_INTERVAL_SECONDS, TimeUnit.SECONDS);
     }
@@ -109,22 +110,24 @@ public final class ServerCertificate implements AutoCloseable {
     }
 
     /**
-     * Creates the context without Netty's {@code SslContextBuilder}, whose self-test initializes all of Bouncy Castle's
-     * algorithms. The context has no trust manager, because the server requests no client certificates.
+     * Creates the context of the client port, which requests no client certificates and so never uses its trust
+     * manager.
      */
-    private static JdkSslContext serverContext(KeyManager keyManager) throws IOException {
+    private static SslContext serverContext(CurrentKeyManager keyManager) {
+        return NativeTls.build(
+                SslContextBuilder.forServer(keyManager)
+                        .trustManager(
+                                InsecureTrustManagerFactory
+                                        .INSTANCE) // The default would parse all of the JDK's root certificates.
+                        .protocols("TLSv1.3", "TLSv1.2"),
+                keyManager.current().key());
+    }
+
+    private static SSLContext jdkContext(KeyManager keyManager) throws IOException {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(new KeyManager[] {keyManager}, new TrustManager[0], null);
-            return new JdkSslContext(
-                    context,
-                    /* isClient= */ false,
-                    /* ciphers= */ null, // Netty's defaults
-                    IdentityCipherSuiteFilter.INSTANCE,
-                    ApplicationProtocolConfig.DISABLED,
-                    ClientAuth.NONE,
-                    new String[] {"TLSv1.3", "TLSv1.2"},
-                    /* startTls= */ false);
+            return context;
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot set up TLS: " + e.getMessage(), e);
         }
@@ -139,9 +142,9 @@ public final class ServerCertificate implements AutoCloseable {
         return context;
     }
 
-    /** Returns the JDK context that underlies {@link #context()}. */
+    /** Returns a context with the same certificate, for servers that do not use Netty. */
     public SSLContext jdkContext() {
-        return context.context();
+        return jdkContext;
     }
 
     /** Reloads the files if they have changed. Keeps the current certificate if they are invalid. */

@@ -3,9 +3,6 @@ package io.shareddb.proxy.config;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.util.function.Predicate;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
@@ -15,31 +12,22 @@ import org.jspecify.annotations.Nullable;
  * @param context the server-side context; {@code null} if TLS is not offered
  * @param required whether clients without TLS are rejected with error 3159
  * @param peers the client-side context for connections to other nodes' proxies; {@code null} for no TLS
- * @param allowsPlaintext tests whether a peer address may be reached without TLS
  */
 public record ClientTls(
         @Nullable SslContext context,
         boolean required,
-        @Nullable SslContext peers,
-        Predicate<InetAddress> allowsPlaintext) {
+        @Nullable SslContext peers) {
     /** The settings that offer no TLS. */
     public static final ClientTls NONE = of(null, false);
 
     /** Returns settings that use TLS only between clients and this node. */
     public static ClientTls of(@Nullable SslContext context, boolean required) {
-        return new ClientTls(context, required, null, InetAddress::isLoopbackAddress);
+        return new ClientTls(context, required, null);
     }
 
-    /** Returns a copy that uses {@code newPeers} for connections to nodes on other machines. */
+    /** Returns a copy that uses {@code newPeers} for connections to other nodes. */
     public ClientTls withPeers(SslContext newPeers) {
-        return new ClientTls(context, required, newPeers, InetAddress::isLoopbackAddress);
-    }
-
-    /** Returns the context for a connection to the node at {@code address}, or {@code null} for no TLS. */
-    @Nullable
-    public SslContext contextForPeer(InetSocketAddress address) {
-        InetAddress host = address.getAddress();
-        return host != null && allowsPlaintext.test(host) ? null : peers;
+        return new ClientTls(context, required, newPeers);
     }
 
     public ClientTls {

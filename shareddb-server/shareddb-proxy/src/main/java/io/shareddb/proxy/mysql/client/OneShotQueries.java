@@ -54,7 +54,7 @@ public final class OneShotQueries {
      */
     public Destination toPeer(InetSocketAddress address, SessionLogin login, boolean control) {
         ClientLoginConfig config = control ? login.controlConfig(peers) : login.peerConfig(peers, "");
-        ClientLoginConfig secured = config.withTls(node.config().tls().contextForPeer(address));
+        ClientLoginConfig secured = config.withTls(node.config().tls().peers());
         return new Destination(
                 loop -> BackendConnector.connect(loop, address, Bytes.EMPTY, secured, ROUTE, Backend.Owner.NONE));
     }

@@ -190,7 +190,7 @@ final class BackendFactory {
                     owner);
         }
         ClientLoginConfig config = login.peerConfig(peers, attempt.database())
-                .withTls(session.config().tls().contextForPeer(leader));
+                .withTls(session.config().tls().peers());
         return BackendConnector.connect(client.eventLoop(), leader, Bytes.EMPTY, config, attempt.route(), owner);
     }
 
