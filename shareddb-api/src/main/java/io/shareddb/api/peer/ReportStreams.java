@@ -23,15 +23,19 @@ import org.xnio.channels.StreamSinkChannel;
 
 /**
  * Streams this node's report to the peers that watch it, as one line of JSON for each change. While the report does not
- * change, an empty line confirms it every second. Confined to the server's only I/O thread.
+ * change, an empty line confirms it every second, and less often on an idle node. Confined to the server's only I/O
+ * thread.
  */
 final class ReportStreams {
     private static final Logger log = LoggerFactory.getLogger(ReportStreams.class);
     private static final long SAMPLE_INTERVAL_MILLIS = 500;
     private static final long CONFIRMATION_INTERVAL_MILLIS = 1_000;
 
-    /** Once the report has not changed for this long, it is sampled only for each confirmation. */
+    /** Once the report has not changed for this long, each sample is confirmed, and the samples are further apart. */
     private static final long IDLE_AFTER_MILLIS = 10_000;
+
+    /** The interval on an idle node. It leaves two seconds until the peer considers this node unreachable. */
+    private static final long IDLE_INTERVAL_MILLIS = 1_500;
 
     private static final byte[] CONFIRMATION = {'\n'};
 
@@ -86,7 +90,7 @@ final class ReportStreams {
     }
 
     private void scheduleSample(XnioIoThread thread) {
-        long interval = unchangedMillis < IDLE_AFTER_MILLIS ? SAMPLE_INTERVAL_MILLIS : CONFIRMATION_INTERVAL_MILLIS;
+        long interval = unchangedMillis < IDLE_AFTER_MILLIS ? SAMPLE_INTERVAL_MILLIS : IDLE_INTERVAL_MILLIS;
         unchangedMillis += interval;
         WorkerUtils.executeAfter(thread, () -> sample(thread), interval, TimeUnit.MILLISECONDS);
     }
@@ -99,7 +103,7 @@ final class ReportStreams {
                 lastSent = rounded;
                 unchangedMillis = 0;
                 sendToAll(toLine(report));
-            } else if (unchangedMillis % CONFIRMATION_INTERVAL_MILLIS == 0) {
+            } else if (unchangedMillis > IDLE_AFTER_MILLIS || unchangedMillis % CONFIRMATION_INTERVAL_MILLIS == 0) {
                 sendToAll(CONFIRMATION);
             }
         } catch (RuntimeException e) { // The peers repeat their requests, and receive the error if it persists.

@@ -15,7 +15,7 @@ public interface PeerClient {
     CompletionStage<PeerReport> fetchReport(PeerAddress address);
 
     /**
-     * Passes the current report of a node to {@code listener}, at once and then at least every second, until the
+     * Passes the current report of a node to {@code listener}, at once and then at least every 1.5 s, until the
      * listener returns false. The watch may also end after any report, and the caller then starts a new one.
      *
      * @return a stage that completes when the watch ends; it has no timeout, but fails if the node stops responding

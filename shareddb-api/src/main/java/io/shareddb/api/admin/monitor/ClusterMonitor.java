@@ -60,8 +60,8 @@ public final class ClusterMonitor implements AutoCloseable {
     private static final int MAX_OPERATIONS = 50;
     private static final long PEER_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** A peer is polled if it has not confirmed its report for this long. A healthy peer does so every second. */
-    private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(2);
+    /** A peer is polled if it has not confirmed its report for this long. An idle peer does so every 1.5 s. */
+    private static final Duration CONFIRMATION_TIMEOUT = Duration.ofMillis(2_500);
 
     /** The interval at which unchanged reports are fetched while no client subscribes, to measure the round trip. */
     private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(30);

@@ -538,7 +538,7 @@ public final class ClusterMember implements AutoCloseable {
         peerListeners.forEach(listener -> listener.accept(report));
     }
 
-    /** Registers a listener that receives each peer's report at least once a second. It must not block. */
+    /** Registers a listener that receives each peer's report at least every 1.5 s. It must not block. */
     public void addPeerListener(Consumer<PeerReport> listener) {
         peerListeners.add(listener);
     }
