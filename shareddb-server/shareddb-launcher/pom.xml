@@ -121,6 +121,7 @@
               <goal>run</goal>
             </goals>
             <configuration>
+              <skip>${mdep.skip}</skip> <!-- together with the copies of the other libraries -->
               <target>
                 <macrodef name="copy-unsigned">
                   <attribute name="artifact"/>

@@ -2,8 +2,9 @@
 Third-party software in this distribution
 =========================================
 
-Shared DB is licensed under the Apache License 2.0, which is in the file LICENSE. The following components are
-included without changes, and keep their own licenses.
+Shared DB is licensed under the Apache License 2.0, which is in the file LICENSE. The following components keep
+their own licenses. They are included without changes, except that Bouncy Castle's jars lack their manifests and
+signatures.
 
 Engine (engines/)
 -----------------
