@@ -40,7 +40,7 @@
       <artifactId>prometheus-metrics-exposition-textformats</artifactId>
     </dependency>
     <dependency>
-      <!-- BoringSSL: cheaper TLS for clients, forwarded sessions and the log. The JDK serves without it. -->
+      <!-- BoringSSL makes TLS cheaper for clients, forwarded sessions and the log. The fallback is the JDK's TLS. -->
       <groupId>io.netty</groupId>
       <artifactId>netty-tcnative-boringssl-static</artifactId>
       <scope>runtime</scope>

@@ -37,11 +37,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeTls {
     private static final String[] PROTOCOLS = {"TLSv1.3"};
-    private static final String[] CIPHERS = {"TLS_AES_128_GCM_SHA256"};
-
-    private static final String KEY_ALIAS = "node";
+    private static final String[] CIPHERS = {"TLS_AES_128_GCM_SHA256"}; // Netty's channels offer all of TLS 1.3.
 
     private final SSLContext context;
+    private final TlsProvider provider;
     private final SslContext nettyClient;
     private final SslContext nettyServer;
     private final X509ExtendedKeyManager keys;
@@ -49,23 +48,24 @@ public final class NodeTls {
     private final Instant expiresAt;
 
     private NodeTls(
-            X509ExtendedKeyManager keys, Set<TrustAnchor> anchors, String troubleshootingHint, Instant expiresAt) {
+            X509ExtendedKeyManager keys,
+            Set<TrustAnchor> anchors,
+            TlsProvider provider,
+            String troubleshootingHint,
+            Instant expiresAt) {
+        this.provider = provider;
         this.keys = keys;
         PeerTrust trust = new PeerTrust(anchors);
         this.context = context(keys, trust);
-        PrivateKey key = keys.getPrivateKey(KEY_ALIAS);
-        this.nettyClient = NativeTls.build(
-                SslContextBuilder.forClient()
-                        .keyManager(keys)
-                        .trustManager(trust)
-                        .protocols(PROTOCOLS),
-                key);
-        this.nettyServer = NativeTls.build(
-                SslContextBuilder.forServer(keys)
-                        .trustManager(trust)
-                        .protocols(PROTOCOLS)
-                        .clientAuth(ClientAuth.REQUIRE),
-                key);
+
+        this.nettyClient = provider.build(SslContextBuilder.forClient()
+                .keyManager(keys)
+                .trustManager(trust)
+                .protocols(PROTOCOLS));
+        this.nettyServer = provider.build(SslContextBuilder.forServer(keys)
+                .trustManager(trust)
+                .protocols(PROTOCOLS)
+                .clientAuth(ClientAuth.REQUIRE));
         this.troubleshootingHint = troubleshootingHint;
         this.expiresAt = expiresAt;
     }
@@ -86,6 +86,7 @@ public final class NodeTls {
         return new NodeTls(
                 keyManager(keys.getPrivate(), List.of(nodeCertificate)),
                 anchors,
+                TlsProvider.fastest(),
                 "is CLUSTER_SECRET the same on all nodes?",
                 nodeCertificate.getNotAfter().toInstant());
     }
@@ -116,6 +117,7 @@ public final class NodeTls {
         return new NodeTls(
                 keyManager(privateKey, chain),
                 anchors,
+                TlsProvider.JDK, // The keys of the other nodes may be of any type.
                 "is CLUSTER_TLS_CA the same on all nodes, and has it issued their certificates?",
                 chain.get(0).getNotAfter().toInstant());
     }
@@ -145,7 +147,7 @@ public final class NodeTls {
             // The store exists only in memory. PKCS #12 would hash the empty password 20,000 times.
             KeyStore store = KeyStore.getInstance("JKS");
             store.load(null, null);
-            store.setKeyEntry(KEY_ALIAS, key, noPassword, chain.toArray(new X509Certificate[0]));
+            store.setKeyEntry("node", key, noPassword, chain.toArray(new X509Certificate[0]));
             KeyManagerFactory factory = KeyManagerFactory.getInstance("SunX509");
             factory.init(store, noPassword);
             return (X509ExtendedKeyManager) factory.getKeyManagers()[0];
@@ -187,7 +189,12 @@ public final class NodeTls {
         return parameters;
     }
 
-    /** Returns the context for outbound Netty channels, which prefers {@linkplain NativeTls native TLS}. */
+    /** Returns the provider of the Netty contexts. A server that presents {@link #keys} must use it too. */
+    public TlsProvider provider() {
+        return provider;
+    }
+
+    /** Returns the context for outbound Netty channels. */
     public SslContext nettyClient() {
         return nettyClient;
     }

@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.KeyPair;
+import java.security.KeyPairGenerator;
 import java.security.cert.TrustAnchor;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -26,6 +27,7 @@ import javax.net.ssl.SSLParameters;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class NodeTlsTest {
@@ -284,6 +286,20 @@ class NodeTlsTest {
         assertThat(stranger.explain(outcome.client().orElseThrow()).orElseThrow())
                 .contains("CLUSTER_TLS_CA");
         assertThat(connect(node("db4", "the secret"), one).succeeded()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"EC, 521", "Ed25519, 255", "RSA, 2048"})
+    void externallyIssuedKeysOfDifferentTypesConnect(String algorithm, int bits) throws Exception {
+        TestAuthority authority = new TestAuthority("Example CA", directory);
+        KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
+        generator.initialize(bits);
+        TestAuthority.Files files = authority.files("db1", Duration.ofDays(10), generator.generateKeyPair());
+        NodeTls one = NodeTls.ofFiles(files.certificate(), files.key(), files.authority());
+        NodeTls two = authority.node("db2", Duration.ofDays(10));
+
+        assertThat(connect(nettyClient(one), nettyServer(two)).succeeded()).isTrue();
+        assertThat(connect(nettyClient(two), nettyServer(one)).succeeded()).isTrue();
     }
 
     @Test

@@ -43,7 +43,10 @@ final class TestAuthority {
 
     /** Issues a certificate that is valid for {@code validity} from now, and writes the node's files. */
     Files files(String node, Duration validity) throws Exception {
-        KeyPair nodeKeys = CertificateIssuer.generateKeyPair();
+        return files(node, validity, CertificateIssuer.generateKeyPair());
+    }
+
+    Files files(String node, Duration validity, KeyPair nodeKeys) throws Exception {
         X509Certificate issued = CertificateIssuer.issue(
                 certificate.getSubjectX500Principal(),
                 keys.getPrivate(),

@@ -4,8 +4,8 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.shareddb.log.io.DaemonThreads;
-import io.shareddb.log.tls.NativeTls;
 import io.shareddb.log.tls.PemFiles;
+import io.shareddb.log.tls.TlsProvider;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -47,7 +47,8 @@ public final class ServerCertificate implements AutoCloseable {
         this.files = files;
         this.lastModified = files.lastModified();
         this.keyManager = new CurrentKeyManager(files.read(), peers.orElse(null));
-        this.context = serverContext(keyManager);
+        this.context = serverContext(
+                keyManager, peers.map(nodes -> nodes.tls().provider()).orElseGet(TlsProvider::fastest));
         this.jdkContext = jdkContext(keyManager);
         var unused = scheduler.scheduleWithFixedDelay(
                 this::reloadIfChanged, POLL_INTERVAL_SECONDS, POLL_INTERVAL_SECONDS, TimeUnit.SECONDS);
@@ -109,18 +110,13 @@ public final class ServerCertificate implements AutoCloseable {
         return List.copyOf(hosts);
     }
 
-    /**
-     * Creates the context of the client port, which requests no client certificates and so never uses its trust
-     * manager.
-     */
-    private static SslContext serverContext(CurrentKeyManager keyManager) {
-        return NativeTls.build(
-                SslContextBuilder.forServer(keyManager)
-                        .trustManager(
-                                InsecureTrustManagerFactory
-                                        .INSTANCE) // The default would parse all of the JDK's root certificates.
-                        .protocols("TLSv1.3", "TLSv1.2"),
-                keyManager.current().key());
+    /** Creates the context of the client port, which requests no client certificates. */
+    private static SslContext serverContext(KeyManager keyManager, TlsProvider provider) {
+        log.debug("the client port uses TLS from {}", provider);
+        // The trust manager is never used. The default one would parse all of the JDK's root certificates.
+        return provider.build(SslContextBuilder.forServer(keyManager)
+                .trustManager(InsecureTrustManagerFactory.INSTANCE)
+                .protocols("TLSv1.3", "TLSv1.2"));
     }
 
     private static SSLContext jdkContext(KeyManager keyManager) throws IOException {

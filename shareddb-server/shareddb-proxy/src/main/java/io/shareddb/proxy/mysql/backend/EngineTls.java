@@ -2,6 +2,7 @@ package io.shareddb.proxy.mysql.backend;
 
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import javax.net.ssl.SSLException;
 
@@ -17,6 +18,7 @@ final class EngineTls {
     private static SslContext client() {
         try {
             return SslContextBuilder.forClient()
+                    .sslProvider(SslProvider.JDK) // BoringSSL would reject some types of key.
                     .trustManager(InsecureTrustManagerFactory.INSTANCE)
                     .build();
         } catch (SSLException e) {
