@@ -246,7 +246,8 @@ public final class ClusterMonitor implements AutoCloseable {
 
     private NodeStatistics sampleStats() {
         long now = System.nanoTime();
-        pollIntervalSeconds = lastPollNanos == 0 ? 1 : Math.max(0.1, (now - lastPollNanos) / 1e9);
+        // The poll that ends an idle period comes early, and must not turn one commit into a high rate.
+        pollIntervalSeconds = lastPollNanos == 0 ? 1 : Math.max(1, (now - lastPollNanos) / 1e9);
         lastPollNanos = now;
         long reads = counters.reads();
         Histogram commits = counters.commitLatencies();
