@@ -117,7 +117,6 @@ final class ReportStreams {
     }
 
     private void sendToAll(byte[] line) {
-
         watchers.removeIf(watcher -> !watcher.send(line));
     }
 

@@ -148,7 +148,7 @@ public final class StorageManager {
     }
 
     /**
-     * Checks the free space, and cleans up periodically or when space is low. Call this method once per second. Reads
+     * Checks the free space, and cleans up periodically or when space is low. Call this method regularly. Reads
      * and writes files.
      */
     public void poll() {

@@ -1,6 +1,6 @@
 /**
  * Cluster status, events and metrics, available on every node. Each node runs a
- * {@link io.shareddb.api.admin.monitor.ClusterMonitor}, which polls its peers once a second.
+ * {@link io.shareddb.api.admin.monitor.ClusterMonitor}, which keeps a report of each peer.
  */
 @NullMarked
 package io.shareddb.api.admin.monitor;

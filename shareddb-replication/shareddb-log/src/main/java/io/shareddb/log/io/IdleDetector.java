@@ -49,7 +49,7 @@ public final class IdleDetector {
         return idleDelay;
     }
 
-    /** Returns whether the node is idle. If it is, the next activity runs {@code wake} once, on its own thread. */
+    /** Returns whether the node is idle. If it is, the thread that records the next activity runs {@code wake}. */
     synchronized boolean trySleep(Runnable wake) {
         long now = System.nanoTime();
         if (active) {

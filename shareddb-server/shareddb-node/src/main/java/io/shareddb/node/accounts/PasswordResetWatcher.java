@@ -19,7 +19,6 @@ import java.util.function.Function;
 
 /** Polls the node's data directory for password reset requests, executes them and writes the responses. Thread-safe. */
 public final class PasswordResetWatcher implements AutoCloseable {
-
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
     private static final int TIMEOUT_SECONDS = 25;
 

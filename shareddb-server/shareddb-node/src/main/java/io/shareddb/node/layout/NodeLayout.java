@@ -22,7 +22,7 @@ import java.nio.file.Path;
  * engine.account the operator's password on an external engine; readable only by the operator's user
  * engine.owner   the ID of the node from which this node inherited an external engine
  * password.request, password.answer  see {@link PasswordInbox}
- * disk.probe     a line written once per second to test that the disk is writable
+ * disk.probe     a line written regularly to test that the disk is writable
  * settings.json  settings that were changed at runtime
  * events.jsonl   recent cluster events, one JSON object per line
  * audit.spool    audit entries that are not in the database yet
