@@ -39,10 +39,10 @@ public final class PeerStatusPoller implements AutoCloseable {
     private final Discovery discovery;
     private final PeerClient client;
     private final LongSupplier nanoTime;
+    private final IdleDetector idleDetector;
     private final Consumer<PeerReport> listener;
     private final Map<NodeId, LastPoll> lastPolls = new HashMap<>(); // guarded by this
     private final Set<PeerAddress> inFlight = new HashSet<>(); // guarded by this; one request per address at a time
-    private final IdleDetector idleDetector;
     private boolean closed; // guarded by this
 
     /**
