@@ -12,7 +12,8 @@ import java.util.Optional;
  *
  * <p>Only plain reads and DML without comments, variables, backslashes, double quotes and semicolons are normalized,
  * because numbers and strings do not affect their classification. The plain statements that begin and end a transaction
- * are cached by their text. Do not use this cache for sessions with {@code NO_BACKSLASH_ESCAPES}.
+ * are cached by their text. A long statement is normalized only if most of it consists of {@link LiteralRows}. Do not
+ * use this cache for sessions with {@code NO_BACKSLASH_ESCAPES}.
  */
 public final class ClassificationCache {
     private static final int MAX_LENGTH = 2_000; // The unit is characters.
@@ -20,6 +21,7 @@ public final class ClassificationCache {
     private static final int ENTRY_BYTES = 200;
     private static final String NUMBER = "0";
     private static final String STRING = "''";
+    private static final String ROWS = " (...)";
 
     private final Cache<String, Statement> cache = Caffeine.newBuilder()
             .executor(Runnable::run)
@@ -31,13 +33,14 @@ public final class ClassificationCache {
     public static Optional<String> normalize(String sql) {
         // This loop runs for every query, so it avoids the work of the lexer by rejecting comments and escapes.
         int length = sql.length();
-        if (length > MAX_LENGTH || !startsWithCacheableKeyword(sql)) {
+        if (!startsWithCacheableKeyword(sql)) {
             return isTransactionBoundary(sql) ? Optional.of(sql) : Optional.empty();
         }
-        StringBuilder normalizedSql = new StringBuilder(length);
+        StringBuilder normalizedSql = new StringBuilder(Math.min(length, MAX_LENGTH));
         int copied = 0; // The text before this offset has been copied.
         int position = 0;
-        while (position < length) {
+        int limit = MAX_LENGTH; // Skipped rows do not count.
+        while (position < length && position < limit) {
             char c = sql.charAt(position);
             int start = position;
             if (SqlTokens.isWordChar(c)) {
@@ -51,6 +54,14 @@ public final class ClassificationCache {
                 if (digits) {
                     normalizedSql.append(sql, copied, start).append(NUMBER);
                     copied = position;
+                } else if (length > MAX_LENGTH && isWord(sql, start, position, "VALUES")) {
+                    int rowsEnd = LiteralRows.skip(sql, position);
+                    if (rowsEnd > position) {
+                        normalizedSql.append(sql, copied, position).append(ROWS);
+                        limit += rowsEnd - position;
+                        position = rowsEnd;
+                        copied = position;
+                    }
                 }
             } else if (c == '\'' || c == '`') {
                 position = sql.indexOf(c, position + 1) + 1;
@@ -67,7 +78,9 @@ public final class ClassificationCache {
                 position++;
             }
         }
-        return Optional.of(normalizedSql.append(sql, copied, length).toString());
+        return length > limit
+                ? Optional.empty()
+                : Optional.of(normalizedSql.append(sql, copied, length).toString());
     }
 
     private static boolean startsWithCacheableKeyword(String sql) {
@@ -97,8 +110,12 @@ public final class ClassificationCache {
     }
 
     private static boolean hasBackslash(String sql, int start, int end) {
-        int found = sql.indexOf('\\', start);
-        return found >= 0 && found < end;
+        for (int i = start; i < end; i++) {
+            if (sql.charAt(i) == '\\') {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Detects variables, comments, further statements, and text whose tokens depend on the session's SQL mode. */

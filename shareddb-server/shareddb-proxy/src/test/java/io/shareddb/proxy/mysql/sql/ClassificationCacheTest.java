@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.mysql.managed.ManagedEngine;
+import io.shareddb.engine.mysql.sql.SqlTokens;
 import io.shareddb.proxy.mysql.sql.Statement.Kind;
 import io.shareddb.proxy.mysql.sql.Statement.Target;
 import java.util.List;
@@ -191,5 +192,73 @@ class ClassificationCacheTest {
         assertThat(cache.find(prefix + 4_999)).contains(read);
         assertThat(IntStream.range(0, 5_000).filter(i -> cache.find(prefix + i).isPresent()))
                 .hasSizeLessThan(1_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "(1,-2.5,1e-7,3E+4,0x1F,NULL,null)",
+                "( 'it''s' , 'a\\'b', '\\\\', '\\\\\\'', '', ';@a /* \" ')",
+                "(_binary 'a\\0',x'00',b'1')"
+            })
+    void constantRowsOfLongStatementsAreRemoved(String row) {
+        String rows = row + (",\n" + row).repeat(500);
+        assertThat(ClassificationCache.normalize("INSERT INTO `t` VALUES\n" + rows))
+                .contains("INSERT INTO `t` VALUES (...)");
+        assertThat(ClassificationCache.normalize("insert t values" + rows + " ON DUPLICATE KEY UPDATE a = f(7)"))
+                .contains("insert t values (...) ON DUPLICATE KEY UPDATE a = f(0)");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "(GET_LOCK('a', 1))",
+                "(1f(2))",
+                "(NULLIF(1, 2))",
+                "((SELECT 1))",
+                "(@a)",
+                "(1--1)",
+                "(1/*)*/)",
+                "(\"a\")",
+                "(1); COMMIT; DO (1)",
+                "('a\\\\'); COMMIT; DO ('a')"
+            })
+    void otherRowsPreventTheNormalizationOfLongStatements(String row) {
+        String rows = "(1,'a'),".repeat(500);
+        assertThat(ClassificationCache.normalize("INSERT INTO t VALUES " + rows + row + "," + rows + "(1,'a')"))
+                .isEmpty();
+    }
+
+    /** The lexer must agree that the skipped text ends between two tokens and contains nothing but constants. */
+    @Test
+    void skippedRowsContainOnlyConstants() {
+        List<String> pieces = List.of(
+                "(", ")", "),(", "),(", ",", ",", "'", "'", "'a'", "\\", "1", "1", "-", ".", "e", "x", "0x", "NULL",
+                " ", "f", ";", "@", "/*", "#", "_binary");
+        long seed = System.nanoTime();
+        Random random = new Random(seed);
+        int skipped = 0;
+        for (int i = 0; i < 200_000; i++) {
+            StringBuilder text = new StringBuilder("(");
+            for (int count = random.nextInt(9); count >= 0; count--) {
+                text.append(pieces.get(random.nextInt(pieces.size())));
+            }
+            String sql = text.append(")").toString();
+            int end = LiteralRows.skip(sql, 0);
+            StringBuilder shape = new StringBuilder();
+            SqlTokens tokens = new SqlTokens(sql, true);
+            while (tokens.mark() < end && tokens.advanceWithComments() != SqlTokens.Kind.END) {
+                shape.append(
+                        tokens.kind() == SqlTokens.Kind.STRING ? "S" : sql.substring(tokens.begin(), tokens.mark()));
+            }
+            if (end > 0) {
+                skipped++;
+                assertThat(tokens.mark()).as("seed %d: %s", seed, sql).isEqualTo(end);
+                assertThat(shape.toString())
+                        .as("seed %d: %s", seed, sql)
+                        .matches("(,?\\((,?(NULL|(x|_binary)?S|-?\\d[-.xef\\d]*))+\\))+");
+            }
+        }
+        assertThat(skipped).isGreaterThan(1_000);
     }
 }
