@@ -78,6 +78,8 @@ public final class RowValue {
     static void skip(ByteBuf row, RowColumn column) {
         int meta = column.meta();
         switch (column.type()) {
+            case ColumnType.LONG -> Fields.skip(row, 4);
+            case ColumnType.LONGLONG -> Fields.skip(row, 8);
             case ColumnType.NEWDECIMAL -> Fields.skip(row, DecimalValue.size(meta & 0xff, meta >> 8));
             case ColumnType.DATE -> Fields.skip(row, 3);
             case RowColumn.TIME2 -> Fields.skip(row, 3L + (meta + 1) / 2);

@@ -212,8 +212,9 @@ public final class RowsEvent {
 
         int count() {
             int count = 0;
-            for (int i = 0; i < size; i++) {
-                count += get(i) ? 1 : 0;
+            for (int first = 0; first < size; first += 8) {
+                int usedBits = (1 << Math.min(8, size - first)) - 1;
+                count += Integer.bitCount(bytes.getByte(bytes.readerIndex() + first / 8) & usedBits);
             }
             return count;
         }

@@ -9,6 +9,9 @@ import io.shareddb.engine.mysql.sql.Quoting;
  * @param engine the storage engine; empty for a view
  */
 public record TableName(String database, String name, String type, String engine) {
+    /** The prefix of the databases in which a restore fills its copies of tables. */
+    public static final String STAGING_PREFIX = "shareddb_restore_";
+
     /** Returns the qualified name, quoted for use in SQL statements. */
     public String quoted() {
         return Quoting.qualified(database, name);

@@ -5,6 +5,7 @@ import io.shareddb.engine.history.changes.ChangeDecoder;
 import io.shareddb.engine.history.changes.ChangeStream;
 import io.shareddb.engine.history.changes.RowChange;
 import io.shareddb.engine.history.changes.TransactionOverview;
+import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.changes.BinlogChangeStream;
 import io.shareddb.log.archive.TransactionRecord;
 import io.shareddb.protocol.binlog.row.TableMapEvent;
@@ -80,6 +81,11 @@ public final class BinlogDecoder implements ChangeDecoder {
     @Override
     public boolean isSystemTable(String table) {
         return TransactionUndo.isSystemTable(table);
+    }
+
+    @Override
+    public boolean isStagingTable(String table) {
+        return table.startsWith(TableName.STAGING_PREFIX);
     }
 
     @Override

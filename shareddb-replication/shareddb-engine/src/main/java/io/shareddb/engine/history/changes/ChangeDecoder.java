@@ -69,6 +69,9 @@ public interface ChangeDecoder {
     /** Returns whether {@code table} belongs to a database that holds permissions or audit records. */
     boolean isSystemTable(String table);
 
+    /** Returns whether {@code table} is a copy that a restore fills, and then renames or drops. */
+    boolean isStagingTable(String table);
+
     /**
      * Creates the decoder for one reader of the change stream.
      *

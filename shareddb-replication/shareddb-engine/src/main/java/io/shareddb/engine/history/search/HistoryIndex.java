@@ -161,18 +161,20 @@ public final class HistoryIndex {
          */
         void add(TransactionRecord transaction, ChangeDecoder decoder, Runnable throttle) {
             int postingLimit = postingCount + MAX_KEYS_PER_TRANSACTION;
-            Set<String> overflowedTables = new HashSet<>();
+            Set<String> unindexedTables = new HashSet<>();
             Predicate<String> wantsKeys = table -> {
                 throttle.run();
-                if (postingCount >= postingLimit) {
-                    overflowedTables.add(table);
+                // A restore writes every row to a staging table, but users search under the table's final name.
+                boolean indexed = postingCount < postingLimit && !decoder.isStagingTable(table);
+                if (!indexed) {
+                    unindexedTables.add(table);
                 }
-                return postingCount < postingLimit;
+                return indexed;
             };
             ChangeDecoder.Scan scan =
                     decoder.scan(transaction, wantsKeys, (table, key) -> addPosting(IndexTerms.key(table, key)));
             TransactionOverview overview = scan.overview();
-            overflowedTables.forEach(table -> addPosting(IndexTerms.anyKey(table)));
+            unindexedTables.forEach(table -> addPosting(IndexTerms.anyKey(table)));
             IndexTerms.of(overview).forEach(this::addPosting);
             scan.marker().ifPresent(marker -> addPosting(IndexTerms.marker(marker)));
             if (overview.bytes() >= LARGE_TRANSACTION_BYTES
