@@ -15,7 +15,8 @@ import statistics
 
 GRAY = "#768390"  # These colors are readable on both a white and a dark page.
 COLORS = {"semisync": "#d18616", "leader": "#2f81f7", "follower": "#2da58d"}
-COMPARISONS = (("leader", "semisync"), ("follower", "leader"), ("hop", "leader"))
+COMPARISONS = (("leader", "semisync"), ("follower", "leader"), ("hop", "leader"), ("netty-hop", "leader"),
+               ("netty-semisync", "semisync"))
 
 
 def label(target, delay_ms):

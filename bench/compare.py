@@ -10,6 +10,8 @@ targets:
   semisync              a durable MariaDB with two semi-synchronous replicas that do not sync, behind HAProxy
   leader, follower      that node of a three-node cluster
   hop                   the leader's node behind HAProxy, which is the upper limit for a follower
+  netty-semisync        semisync with a minimal Netty relay (Relay.java) instead of HAProxy
+  netty-hop             the leader's node behind that relay, with TLS between the two
   baseline-leader, baseline-follower
                         the same for the checkout that --baseline names
 
@@ -33,7 +35,7 @@ import sys
 import time
 
 import chart
-from harness import Cluster, Engine, Network, Testbed, cpu_seconds, run, say
+from harness import Cluster, Engine, NettyRelay, Network, Testbed, cpu_seconds, run, say
 from targets import NAMES, start_targets
 
 ATTEMPTS = 3
@@ -44,7 +46,7 @@ def parse_options():
     option = parser.add_argument
     option("--rounds", type=int, default=3, help="default: 3")
     option("--seconds", type=int, default=5, help="the duration of one run; default: 5")
-    option("--warm-up", type=int, default=20, metavar="SECONDS", help="for each Shared DB target; default: 20")
+    option("--warm-up", type=int, default=20, metavar="SECONDS", help="for each target that runs on a JVM; default: 20")
     option("--threads", type=lambda text: [int(count) for count in text.split()], default="1 16 64",
            help='the numbers of connections; default: "%(default)s"')
     option("--workloads", type=str.split, default="point_select read_write write_only insert",
@@ -67,9 +69,9 @@ def possible_targets(options):
     if not options.baseline:
         excluded |= {"baseline-leader", "baseline-follower"}
     if not shutil.which("haproxy"):
-        excluded |= {"haproxy", "semisync", "hop"}
+        excluded |= {"haproxy", "semisync", "netty-semisync", "hop"}
     if options.engine_binary and "MariaDB" not in run(options.engine_binary, "--version"):
-        excluded.add("semisync")
+        excluded |= {"semisync", "netty-semisync"}
     return [name for name in NAMES if name not in excluded]
 
 
@@ -95,7 +97,7 @@ def warm_up(target, options):
     """Lets the JVMs compile the code for every cell. The other targets only need to start their threads."""
     cells = list(itertools.product(options.workloads, options.threads))
     seconds = math.ceil(options.warm_up / len(cells))
-    if not isinstance(target.system, Cluster) or target.proxy:
+    if not isinstance(target.proxy or target.system, Cluster | NettyRelay):
         cells, seconds = cells[-1:], min(seconds, 1)
     for workload, threads in cells if seconds else ():  # sysbench would take 0 seconds as unlimited
         with_retries(target, lambda: target.run(workload, threads, seconds))

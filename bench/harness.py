@@ -338,6 +338,18 @@ class HAProxy:
         testbed.wait_for("HAProxy", lambda: is_listening(self.port))
 
 
+class NettyRelay:
+    """Relay.java in front of one server, with an operator's JVM flags. With `tls`, it encrypts the server's side."""
+
+    def __init__(self, testbed, server_port, tls=False):
+        self.port = testbed.next_port()
+        target = CHECKOUT / "shareddb-server/shareddb-launcher/target"
+        self.pid = testbed.spawn(f"relay-{self.port}", [
+            "java", f"@{target}/operator.jvm", "-cp", f"{target}/lib/*", BENCH / "Relay.java", self.port, server_port,
+            *(["tls"] if tls else [])]).pid
+        testbed.wait_for("the relay", lambda: is_listening(self.port))
+
+
 class SemiSync:
     """MariaDB's own replication behind HAProxy: a durable source, and two semi-synchronous replicas that do not sync.
 

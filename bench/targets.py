@@ -4,9 +4,10 @@ import functools
 import pathlib
 import typing
 
-from harness import CHECKOUT, Cluster, Engine, HAProxy, SemiSync, load_tables, say, sysbench
+from harness import CHECKOUT, Cluster, Engine, HAProxy, NettyRelay, SemiSync, load_tables, say, sysbench
 
-NAMES = ("plain", "haproxy", "semisync", "baseline-leader", "leader", "baseline-follower", "follower", "hop")
+NAMES = ("plain", "haproxy", "semisync", "netty-semisync", "baseline-leader", "leader", "baseline-follower", "follower",
+         "hop", "netty-hop")
 
 
 class Target(typing.NamedTuple):
@@ -16,10 +17,10 @@ class Target(typing.NamedTuple):
     system: Engine | SemiSync | Cluster
     port: typing.Callable[[], int]
     source_port: typing.Callable[[], int]  # the endpoint of the same system that is nearest to the writable engine
-    proxy: HAProxy | None = None  # a proxy that is not part of the system
+    proxy: HAProxy | NettyRelay | None = None  # a proxy that is not part of the system
 
     def processes(self):
-        return self.system.processes() | ({"haproxy": self.proxy.pid} if self.proxy else {})
+        return self.system.processes() | ({"extra proxy": self.proxy.pid} if self.proxy else {})
 
     def create_tables(self, workloads):
         """Inserts get their own tables, which start empty. The tables of the other workloads thus keep their size."""
@@ -53,7 +54,7 @@ def start_targets(testbed, names, engine_binary=None, baseline=None, network=Non
 
     def binary():
         packaged = sorted(pathlib.Path.home().glob(".cache/shareddb/mariadb-*/bin/mariadbd"))
-        if engine_binary or (packaged and not {"leader", "follower", "hop"} & set(names)):
+        if engine_binary or (packaged and not {"leader", "follower", "hop", "netty-hop"} & set(names)):
             return engine_binary or packaged[-1]
         return cluster("cluster").engine_binary()
 
@@ -61,15 +62,22 @@ def start_targets(testbed, names, engine_binary=None, baseline=None, network=Non
     def plain():
         return Engine(testbed, binary())
 
+    @functools.cache
+    def semisync():
+        return SemiSync(testbed, binary(), network)
+
     def target(name):
-        if name in ("plain", "haproxy", "semisync"):
-            system = SemiSync(testbed, binary(), network) if name == "semisync" else plain()
+        if name in ("plain", "haproxy", "semisync", "netty-semisync"):
+            system = semisync() if name.endswith("semisync") else plain()
             proxy = HAProxy(testbed, system.port) if name == "haproxy" else None
+            if name == "netty-semisync":
+                proxy = NettyRelay(testbed, system.source.port)
             port = (proxy or system).port
             return Target(name, system, lambda: port, lambda: port, proxy)
         system = cluster("baseline" if name.startswith("baseline-") else "cluster")
-        if name == "hop":
-            proxy = HAProxy(testbed, system.leader().port)
+        if name.endswith("hop"):
+            port = system.leader().port
+            proxy = HAProxy(testbed, port) if name == "hop" else NettyRelay(testbed, port, tls=True)
             return Target(name, system, lambda: proxy.port, lambda: system.leader().port, proxy)
         node = system.leader if name.endswith("leader") else system.follower
         return Target(name, system, lambda: node().port, lambda: system.leader().port)
