@@ -41,7 +41,7 @@ def operate(path, on_phase=lambda phase: None, **body):
     operation = call(path, body).get("operation", {"state": "done"})
     while operation["state"] == "running":
         on_phase(operation.get("phase"))
-        time.sleep(0.2)
+        time.sleep(1)
         operation = call("/v1/operations/" + operation["id"])
     assert operation["state"] == "done", operation
     return time.monotonic() - began
