@@ -191,7 +191,7 @@ final class Elections {
         Duration timeout = clock.leaderTimeout();
         if (timeout.compareTo(lowestTimeout) < 0) {
             lowestTimeout = timeout;
-        } else if (timeout.compareTo(lowestTimeout.multipliedBy(2)) >= 0) {
+        } else if (timeout.toNanos() >= 2 * lowestTimeout.toNanos()) {
             lowestTimeout = timeout;
             log.info(
                     "{} extends the leader timeout to {}ms, because heartbeats have been late",
