@@ -27,16 +27,19 @@ import io.shareddb.log.NodeId;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.tls.NodeTls;
+import java.io.BufferedReader;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodySubscribers;
 import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -57,11 +60,16 @@ public final class HttpPeerClient
     private static final Duration SNAPSHOT_START_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration SNAPSHOT_READ_TIMEOUT = Duration.ofSeconds(60);
 
+    /** A watched peer is unreachable after this time without a line. */
+    private static final Duration SILENCE_TIMEOUT = Duration.ofMillis(3_500);
+
+    private final NodeId self;
     private final Optional<NodeTls> tls;
+    private final Duration silenceTimeout;
     private final ExecutorService executor;
     private final ScheduledExecutorService timer;
     private final HttpClient client;
-    private final Set<ReportWatch> watches = ConcurrentHashMap.newKeySet();
+    private final Set<ReportConnection> watches = ConcurrentHashMap.newKeySet();
 
     /**
      * Creates a client without connecting to any node.
@@ -70,7 +78,13 @@ public final class HttpPeerClient
      * @param tls authenticates nodes, as in {@link ClusterServer}
      */
     public HttpPeerClient(NodeId self, Optional<NodeTls> tls) {
+        this(self, tls, SILENCE_TIMEOUT);
+    }
+
+    HttpPeerClient(NodeId self, Optional<NodeTls> tls, Duration silenceTimeout) {
+        this.self = self;
         this.tls = tls;
+        this.silenceTimeout = silenceTimeout;
         this.executor = Executors.newFixedThreadPool(2, DaemonThreads.factory(self + "-peer-client"));
         this.timer = Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory(self + "-peer-timer"));
         HttpClient.Builder builder = HttpClient.newBuilder()
@@ -86,38 +100,72 @@ public final class HttpPeerClient
         return send(address, "GET", "/v1/node", new byte[0], RESPONSE_TIMEOUT, PeerReport.class);
     }
 
-    /** An older node ignores the query, and ends its response after the first report. */
+    /** Each watch has its own thread. An older node ignores the query, and ends its response after the first report. */
     @Override
     public CompletionStage<Void> watchReports(PeerAddress address, Predicate<PeerReport> listener) {
-        HttpRequest request =
-                newRequest(address, "GET", "/v1/node?watch", new byte[0]).build();
-        ReportWatch watch = new ReportWatch(
-                line -> parse(address, line.getBytes(StandardCharsets.UTF_8), PeerReport.class), listener);
-        watches.add(watch);
-        CompletableFuture<HttpResponse<byte[]>> exchange = client.sendAsync(
-                request,
-                response -> response.statusCode() == 200
-                        ? BodySubscribers.fromLineSubscriber(watch, ended -> new byte[0], StandardCharsets.UTF_8, "\n")
-                        : BodySubscribers.ofByteArray());
-        var unused = exchange.whenComplete((response, failure) -> {
-            if (failure == null) {
-                if (response.statusCode() != 200) {
-                    watch.ended().completeExceptionally(toException(address, response.statusCode(), response.body()));
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        CompletableFuture<Void> answered = new CompletableFuture<>();
+        ReportConnection connection = new ReportConnection();
+        watches.add(connection);
+        // The socket's timeouts do not cover the lookup of the host name.
+        var unused = answered.orTimeout(silenceTimeout.toMillis(), TimeUnit.MILLISECONDS)
+                .whenComplete((result, failure) -> {
+                    if (failure != null) {
+                        ended.completeExceptionally(timedOut(address));
+                    }
+                });
+        DaemonThreads.start(self + "-peer-watch", () -> {
+            try {
+                readReports(address, connection, report -> {
+                    answered.complete(null);
+                    return !ended.isDone() && listener.test(report);
+                });
+                ended.complete(null);
+            } catch (RuntimeException | Error e) {
+                ended.completeExceptionally(e);
+            }
+        });
+        if (executor.isShutdown()) {
+            connection.close();
+        }
+        return ended.whenComplete((result, failure) -> {
+            watches.remove(connection);
+            connection.close();
+        });
+    }
+
+    /** Passes a report to {@code listener} for each line, until it returns false or the connection ends. */
+    private void readReports(PeerAddress address, ReportConnection connection, Predicate<PeerReport> listener) {
+        PeerReport report = null;
+        try {
+            ReportConnection.Response response = connection.request(address, tls, CONNECT_TIMEOUT, silenceTimeout);
+            BufferedReader body = response.body();
+            if (response.status() != 200) {
+                String problem = Objects.requireNonNullElse(body.readLine(), "");
+                throw toException(address, response.status(), problem.getBytes(StandardCharsets.UTF_8));
+            }
+            for (String line = body.readLine(); line != null; line = body.readLine()) {
+                if (!line.isEmpty()) {
+                    report = parse(address, line.getBytes(StandardCharsets.UTF_8), PeerReport.class);
                 }
-            } else if (watch.hasReceivedReport()) {
-                watch.ended().complete(null); // The next request shows whether the node is still there.
-            } else {
-                watch.ended().completeExceptionally(unreachable(address, failure));
+                if (report != null && !listener.test(report)) {
+                    return;
+                }
             }
-        });
-        watch.failWhenSilent(
-                RESPONSE_TIMEOUT, timer, () -> unreachable(address, new HttpTimeoutException("request timed out")));
-        return watch.ended().whenComplete((result, failure) -> {
-            watches.remove(watch);
-            if (!watch.isResponseComplete()) {
-                exchange.cancel(true);
+            if (report == null) {
+                throw new EOFException();
             }
-        });
+        } catch (SocketTimeoutException e) {
+            throw timedOut(address);
+        } catch (IOException e) {
+            if (report == null) { // Otherwise, the next request shows whether the node is still there.
+                throw unreachable(address, e);
+            }
+        }
+    }
+
+    private PeerException timedOut(PeerAddress address) {
+        return unreachable(address, new HttpTimeoutException("request timed out"));
     }
 
     @Override
@@ -269,8 +317,8 @@ public final class HttpPeerClient
     /** Closes the client. Requests in flight fail. */
     @Override
     public void close() {
-        watches.forEach(watch -> watch.ended().complete(null));
-        executor.shutdownNow();
+        executor.shutdownNow(); // Comes first, so that a watch that starts now closes itself.
+        watches.forEach(ReportConnection::close);
         timer.shutdownNow();
     }
 }

@@ -67,9 +67,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -308,15 +306,34 @@ class ClusterServerTest {
 
     @Test
     void watchFailsWhenTheLinesStop() {
-        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-        try {
-            ReportWatch watch = new ReportWatch(line -> service.report(), report -> true);
-            PeerException silence = new PeerException(PeerException.Reason.UNREACHABLE, "request timed out");
-            watch.onNext("{}");
-            watch.failWhenSilent(Duration.ZERO, timer, () -> silence);
-            assertThat(awaitFailure(watch.ended())).isSameAs(silence);
-        } finally {
-            timer.shutdownNow();
+        // An unchanged report is confirmed only after a second.
+        try (HttpPeerClient impatient = new HttpPeerClient(CALLER, TLS, Duration.ofMillis(400))) {
+            PeerException failure = awaitFailure(impatient.watchReports(address, report -> true));
+            assertThat(failure.reason()).isEqualTo(PeerException.Reason.UNREACHABLE);
+            assertThat(failure).hasMessageContaining("timed out");
+        }
+    }
+
+    @Test
+    void watchEndsWhenTheClientIsClosed() throws InterruptedException {
+        CountDownLatch watching = new CountDownLatch(1);
+        CompletionStage<Void> watch;
+        try (HttpPeerClient closing = new HttpPeerClient(CALLER, TLS)) {
+            watch = closing.watchReports(address, report -> {
+                watching.countDown();
+                return true;
+            });
+            assertThat(watching.await(30, TimeUnit.SECONDS)).isTrue();
+        }
+        await(watch);
+    }
+
+    @Test
+    void watchWithTheWrongSecretIsRefused() {
+        try (HttpPeerClient untrusted = new HttpPeerClient(CALLER, tls("node3", "other"))) {
+            assertThat(awaitFailure(untrusted.watchReports(address, report -> true))
+                            .reason())
+                    .isEqualTo(PeerException.Reason.REFUSED);
         }
     }
 

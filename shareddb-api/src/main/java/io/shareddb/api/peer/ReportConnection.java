@@ -1,0 +1,83 @@
+package io.shareddb.api.peer;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.shareddb.cluster.member.PeerAddress;
+import io.shareddb.log.tls.NodeTls;
+import java.io.BufferedReader;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.InetSocketAddress;
+import java.net.ProtocolException;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLSocket;
+import org.jspecify.annotations.Nullable;
+import org.xnio.IoUtils;
+
+/**
+ * The connection on which a node reads the lines that a peer's {@link ReportStreams} sends. Not thread-safe, except for
+ * {@link #close}.
+ *
+ * <p>The connection is a blocking socket, because a line then wakes one thread once. The JDK's HTTP client passes each
+ * line through several threads, which is a large part of an idle node's work. The request uses HTTP/1.0, so that the
+ * response has no framing and ends with the connection.
+ */
+final class ReportConnection implements AutoCloseable {
+    private static final Pattern STATUS_LINE = Pattern.compile("HTTP/1\\.[01] (\\d{3})\\b.*");
+
+    private final Socket socket = new Socket();
+
+    /**
+     * A response whose headers have been read.
+     *
+     * @param body throws a {@code SocketTimeoutException} if the peer stays silent for the read timeout
+     */
+    record Response(int status, BufferedReader body) {}
+
+    /** Connects to the peer and requests its reports. Call this method only once. */
+    Response request(PeerAddress address, Optional<NodeTls> tls, Duration connectTimeout, Duration readTimeout)
+            throws IOException {
+        socket.connect(new InetSocketAddress(address.host(), address.port()), (int) connectTimeout.toMillis());
+        socket.setSoTimeout((int) readTimeout.toMillis());
+        socket.setTcpNoDelay(true);
+        Socket stream = tls.isPresent() ? secure(address, tls.get()) : socket;
+        String request = "GET /v1/node?watch HTTP/1.0\r\nHost: " + address.authority() + "\r\n\r\n";
+        stream.getOutputStream().write(request.getBytes(US_ASCII));
+        BufferedReader reader = new BufferedReader(new InputStreamReader(stream.getInputStream(), UTF_8));
+        String line = requireLine(reader.readLine());
+        Matcher status = STATUS_LINE.matcher(line);
+        if (!status.matches()) {
+            throw new ProtocolException("the response is not HTTP");
+        }
+        while (!line.isEmpty()) {
+            line = requireLine(reader.readLine());
+        }
+        return new Response(Integer.parseInt(status.group(1)), reader);
+    }
+
+    private Socket secure(PeerAddress address, NodeTls tls) throws IOException {
+        SSLSocket secure =
+                (SSLSocket) tls.context().getSocketFactory().createSocket(socket, address.host(), address.port(), true);
+        secure.setSSLParameters(tls.parameters());
+        return secure;
+    }
+
+    private static String requireLine(@Nullable String line) throws EOFException {
+        if (line == null) {
+            throw new EOFException("the connection was closed");
+        }
+        return line;
+    }
+
+    /** Closes the connection without blocking. A read in progress fails. */
+    @Override
+    public void close() {
+        IoUtils.safeClose(socket);
+    }
+}
