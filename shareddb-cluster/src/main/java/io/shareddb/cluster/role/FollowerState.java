@@ -171,9 +171,9 @@ final class FollowerState {
         return health.detectIdle(following) && dataState == DataState.VERIFIED;
     }
 
-    /** Returns whether this poll of an idle engine may be skipped. */
-    boolean trySkipPoll() {
-        return health.trySkipPoll();
+    /** Skips polls of an idle engine. Returns the time until the next poll is due, or zero if it is due now. */
+    Duration skipPolls() {
+        return health.skipPolls();
     }
 
     /**

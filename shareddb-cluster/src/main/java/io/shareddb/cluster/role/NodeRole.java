@@ -55,8 +55,10 @@ public final class NodeRole implements Role {
     private final RoleStateMachine stateMachine;
     private final RoleViewBuilder viewBuilder;
     private final AtomicBoolean stepQueued = new AtomicBoolean();
+    private final Runnable resumePolling = this::pollSoon; // One instance, so that it is registered only once.
 
     private boolean idle; // Whether the engine was idle at the last poll. Role thread only.
+    private long nextPoll; // Identifies the only scheduled poll that may run. Role thread only.
 
     /**
      * Creates a role, which is inactive until {@link #start} is called.
@@ -251,15 +253,14 @@ public final class NodeRole implements Role {
             return;
         }
         boolean running = supervisor.isReady() && !reseeding.isPending();
-        boolean following = follower.isReconciled() && !leader.stoppedFollowing();
-        idle = running && follower.detectIdle(following) && !leader.mustResumeSyncing();
+        idle = running && follower.detectIdle(isFollowing()) && !leader.mustResumeSyncing();
         dependencies.engine().setIdle(idle);
-        if (running && !(idle && follower.trySkipPoll())) {
+        if (running && (!idle || follower.skipPolls().isZero())) {
             // The engine must answer a poll before it can be told to sync again, so commits alone do not suffice then.
             if (leader.isWritable() && !leader.mustResumeSyncing()) {
                 follower.observeCommits();
             }
-            follower.poll(following, this::onEngineResponse);
+            follower.poll(isFollowing(), this::onEngineResponse);
             if (follower.isUnresponsive()
                     || follower.isHung()
                     || follower.isStalled()
@@ -271,10 +272,33 @@ public final class NodeRole implements Role {
         if (inputs.snapshot().lastMissingIndex() > 0) {
             wake(); // A node that has the missing log entries may have returned.
         }
-        executor.schedule(settings.pollInterval(), this::poll);
+        // A commit or a change of a peer is activity, so an idle node has nothing to check between two engine polls.
+        boolean sleeping = idle && dependencies.idleDetector().trySleep(resumePolling);
+        schedulePoll(sleeping ? follower.skipPolls() : settings.pollInterval());
+    }
+
+    /** Schedules the next poll in place of the one that is already scheduled. */
+    private void schedulePoll(Duration delay) {
+        long number = ++nextPoll;
+        executor.schedule(delay, () -> {
+            if (number == nextPoll) {
+                poll();
+            }
+        });
+    }
+
+    private void pollSoon() {
+        executor.execute(this::poll);
+    }
+
+    private boolean isFollowing() {
+        return follower.isReconciled() && !leader.stoppedFollowing();
     }
 
     private void onEngineResponse() {
+        if (idle && !follower.detectIdle(isFollowing())) { // The response shows a problem with the applier.
+            schedulePoll(settings.pollInterval());
+        }
         if (supervisor.isReady() && !reseeding.isPending()) {
             variables.poll(supervisor.engine(), idle);
         }

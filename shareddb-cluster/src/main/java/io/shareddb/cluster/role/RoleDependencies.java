@@ -10,6 +10,7 @@ import io.shareddb.engine.role.Clients;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.ReplicatedLog;
 import io.shareddb.log.archive.TransactionArchive;
+import io.shareddb.log.io.IdleDetector;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -30,6 +31,7 @@ import java.util.function.Supplier;
  * @param store persists the role's state
  * @param peers supplies the last known status of the other members
  * @param clients the client sessions on this node's engine
+ * @param idleDetector must be notified of each commit and of each change of {@code peers}
  * @param adopted the node whose database starts the history, or empty if the cluster started without data
  * @param bootId an id that changes with each boot of the machine; empty if it is unknown, or if a leader's engine must
  *     sync each commit
@@ -46,5 +48,6 @@ public record RoleDependencies(
         StateStore store,
         Supplier<List<PeerStatus>> peers,
         Clients clients,
+        IdleDetector idleDetector,
         Optional<NodeId> adopted,
         String bootId) {}

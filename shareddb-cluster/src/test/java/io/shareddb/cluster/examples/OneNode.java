@@ -31,6 +31,7 @@ import io.shareddb.log.NodeId;
 import io.shareddb.log.ReplicatedLog;
 import io.shareddb.log.archive.LeadershipListener;
 import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.io.IdleDetector;
 import io.shareddb.log.raft.RaftReplicatedLog;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -93,6 +94,8 @@ public final class OneNode {
             Consumer<RoleView> proxy) {
         Leadership leadership = new Leadership();
         LogArchive archive = new LogArchive(directory.resolve("archive"), List.of(engine.family()), log, leadership);
+        IdleDetector idleDetector = new IdleDetector();
+        archive.addObserver((seq, events) -> idleDetector.recordActivity());
         RoleDependencies dependencies = new RoleDependencies(
                 own.id(),
                 engine,
@@ -105,6 +108,7 @@ public final class OneNode {
                 store,
                 peers,
                 clients,
+                idleDetector,
                 Optional.ofNullable(membership.adopted()),
                 ""); // Without a boot id, a leading engine syncs each commit.
         NodeRole role = new NodeRole(dependencies, RoleSettings.defaults(), new SingleThreadRoleExecutor("node1"));

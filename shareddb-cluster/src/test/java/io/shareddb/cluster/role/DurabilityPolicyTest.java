@@ -30,6 +30,7 @@ class DurabilityPolicyTest {
         Member member = new Member(other, other.value(), "127.0.0.1", 3308, 7072, 8009);
         NodeStatus status = new NodeStatus(state, "", 1, null, false, true, 0, 0, 0, 1, null, null, null);
         node.peers.add(new PeerStatus(member, true, status, Duration.ZERO, ""));
+        node.idleDetector.recordActivity(); // The poller of a real node does the same.
     }
 
     private void makeAllPeersFollow() {
@@ -69,7 +70,7 @@ class DurabilityPolicyTest {
     void idleLeaderResumesSyncingWithinOnePollInterval(int phase) {
         Duration interval = RoleSettings.defaults().pollInterval();
         leadUnsynced();
-        node.executor.advance(Duration.ofSeconds(10).plus(interval.multipliedBy(phase)));
+        node.executor.advance(Duration.ofSeconds(20).plus(interval.multipliedBy(phase)));
         assertThat(node.engine.idle).isTrue();
         setPeerState(THIRD, NodeState.STARTING);
         node.executor.advance(interval);

@@ -26,11 +26,17 @@ final class FakeArchive implements TransactionArchive {
     private final ToyFamily family = new ToyFamily();
     private final List<String> history = new ArrayList<>();
     private final NavigableMap<Long, CompletableFuture<Void>> waiters = new TreeMap<>();
+    private final Runnable onCommit;
     private long epoch;
     private long firstSeq = 1;
     private String leader = "another";
 
+    FakeArchive(Runnable onCommit) {
+        this.onCommit = onCommit;
+    }
+
     void commit(String... gtids) {
+        onCommit.run();
         history.addAll(List.of(gtids));
         waiters.headMap((long) history.size(), true).values().forEach(waiter -> waiter.complete(null));
     }

@@ -18,6 +18,9 @@ final class ManualRoleExecutor implements RoleExecutor {
     private long nowNanos = 1_000_000_000L;
     private long nextSequence;
 
+    /** The number of tasks and jobs that were scheduled with a delay. */
+    int timerCount;
+
     /** The time that passes before each blocking job runs. */
     Duration jobDelay = Duration.ZERO;
 
@@ -28,6 +31,7 @@ final class ManualRoleExecutor implements RoleExecutor {
 
     @Override
     public void schedule(Duration delay, Runnable task) {
+        timerCount += delay.isZero() ? 0 : 1;
         tasks.add(new Task(nowNanos + delay.toNanos(), nextSequence++, task));
     }
 

@@ -246,18 +246,41 @@ class NodeRoleTest {
         assertThat(node.engine.idle).isTrue();
 
         node.archive.commit("0-1-1");
+        assertThat(countPolls(Duration.ZERO)).isEqualTo(1);
         assertThat(countPolls(Duration.ofSeconds(10))).isEqualTo(50); // The engine does not apply the transaction.
         assertThat(node.engine.idle).isFalse();
     }
 
+    @Test
+    void roleOfAnIdleNodeWakesOnlyToPollTheEngine() {
+        node.start();
+        node.awaitFollowing();
+        node.executor.advance(Duration.ofSeconds(30));
+        int before = node.executor.timerCount;
+        assertThat(countPolls(Duration.ofSeconds(10))).isEqualTo(10);
+        assertThat(node.executor.timerCount - before).isEqualTo(10);
+    }
+
+    @Test
+    void idleNodeIsPolledAtTheFullRateOnceItsApplierIsNotRunning() {
+        node.start();
+        node.awaitFollowing();
+        node.executor.advance(Duration.ofSeconds(30));
+        node.engine.following = false;
+        int before = node.engine.stateQueries;
+        assertThat(node.executor.advanceUntil(() -> node.engine.stateQueries > before, Duration.ofSeconds(1)))
+                .isTrue();
+        assertThat(countPolls(Duration.ofSeconds(1))).isEqualTo(5);
+    }
+
+    /** The engine is idle after 5 s, and the whole node after 20 s. The cases cover each phase of the polls. */
     @ParameterizedTest
-    @ValueSource(ints = {0, 1, 2, 3, 4})
-    void hangOfAnIdleEngineIsDetectedWithinTheFailoverTimeout(int phase) {
+    @ValueSource(ints = {5_000, 5_200, 5_400, 5_600, 5_800, 20_000, 20_200, 20_400, 20_600, 20_800})
+    void hangOfAnIdleEngineIsDetectedWithinTheFailoverTimeout(int idleMillis) {
         RoleSettings settings = RoleSettings.defaults();
         node.start();
         node.awaitFollowing();
-        node.executor.advance(
-                Duration.ofSeconds(10).plus(settings.pollInterval().multipliedBy(phase)));
+        node.executor.advance(Duration.ofMillis(idleMillis));
         node.engine.unresponsive = true;
         node.executor.advance(settings.failoverTimeout().minusSeconds(1));
         assertThat(node.role.view().readable()).isTrue();

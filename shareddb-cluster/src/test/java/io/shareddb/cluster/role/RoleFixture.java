@@ -14,6 +14,7 @@ import io.shareddb.engine.role.Clients;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
+import io.shareddb.log.io.IdleDetector;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -31,7 +32,8 @@ final class RoleFixture {
     static final Duration LONG_TIMEOUT = Duration.ofMinutes(2);
 
     final ManualRoleExecutor executor = new ManualRoleExecutor();
-    final FakeArchive archive = new FakeArchive();
+    final IdleDetector idleDetector = new IdleDetector(executor::nanoTime);
+    final FakeArchive archive = new FakeArchive(idleDetector::recordActivity);
     final FakeLog log = new FakeLog();
     final FakeEngine engine = new FakeEngine(archive, executor);
     final MemoryStateStore store = new MemoryStateStore();
@@ -89,6 +91,7 @@ final class RoleFixture {
                 store,
                 () -> peers,
                 clients,
+                idleDetector,
                 adopted,
                 bootId);
         role = new NodeRole(dependencies, RoleSettings.defaults(), executor);

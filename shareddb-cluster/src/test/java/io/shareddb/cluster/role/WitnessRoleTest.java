@@ -36,7 +36,11 @@ class WitnessRoleTest {
                 FakeLog.LOCAL_ID, new LeaderlessTimer(executor::nanoTime), Optional.empty(), Optional::empty, List::of);
         role = new WitnessRole(
                 new WitnessRole.Dependencies(
-                        FakeLog.LOCAL_ID, log, () -> startedComponents.add("log"), new FakeArchive(), () -> peers),
+                        FakeLog.LOCAL_ID,
+                        log,
+                        () -> startedComponents.add("log"),
+                        new FakeArchive(() -> {}),
+                        () -> peers),
                 RoleSettings.defaults(),
                 executor,
                 staleReadPolicy);

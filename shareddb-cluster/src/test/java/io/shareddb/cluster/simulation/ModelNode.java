@@ -375,6 +375,8 @@ final class ModelNode {
             log = new RaftReplicatedLog(settings, disk, transport, Runnable::run, environment.random());
             archive = new LogArchive(
                     environment.directory().resolve(localMember.id().value()), List.of(new ToyFamily()), log, this);
+            IdleDetector idleDetector = new IdleDetector(environment.time()::nanos);
+            archive.addObserver((seq, events) -> idleDetector.recordActivity());
             directory = new MemberDirectory(formation, localMember, store);
             poller = new PeerStatusPoller(
                     localMember.id(),
@@ -382,7 +384,7 @@ final class ModelNode {
                     Set::of,
                     peers,
                     environment.time()::nanos,
-                    new IdleDetector(),
+                    idleDetector,
                     this::onReport);
             membership = new MembershipManager(
                     localMember,
@@ -412,6 +414,7 @@ final class ModelNode {
                     store,
                     poller::statuses,
                     proxy,
+                    idleDetector,
                     Optional.empty(),
                     "boot-" + bootCount);
             role = new NodeRole(

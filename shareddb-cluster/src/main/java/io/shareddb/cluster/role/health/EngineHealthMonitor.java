@@ -32,8 +32,8 @@ public final class EngineHealthMonitor {
     /** The engine is idle once it has had nothing to commit or to apply for this long. */
     private static final Duration IDLE_AFTER = Duration.ofSeconds(2);
 
-    /** The number of polls that are skipped between two polls of an idle engine. */
-    private static final int MAX_SKIPPED_POLLS = 4;
+    /** An idle engine is polled once in this many poll intervals. */
+    private static final int IDLE_POLL_INTERVALS = 5;
 
     private record PollResult(EngineState state, Progress progress) {}
 
@@ -58,7 +58,7 @@ public final class EngineHealthMonitor {
     private boolean errant;
     private @Nullable CommitPoint lastCommitted;
     private long lastActiveNanos;
-    private int skippedPolls;
+    private boolean skipping; // Whether polls were skipped since the last one.
 
     public EngineHealthMonitor(RoleExecutor executor, TransactionArchive archive, Duration pollInterval) {
         this.pollInterval = pollInterval;
@@ -161,7 +161,7 @@ public final class EngineHealthMonitor {
         onFollowStarted();
         pollInFlight = false;
         resetSilence();
-        skippedPolls = 0;
+        skipping = false;
         appliedSeq = new AppliedSeq(archive);
         progress = Progress.NONE;
     }
@@ -183,15 +183,22 @@ public final class EngineHealthMonitor {
     }
 
     /**
-     * Returns whether this poll of an idle engine may be skipped. If the next poll gets no response, the skipped ones
-     * count as unanswered too, so skipping does not delay the detection of a hung engine.
+     * Skips polls of an idle engine. If the next poll gets no response, the skipped ones count as unanswered too, so
+     * skipping does not delay the detection of a hung engine.
+     *
+     * @return the time until the next poll is due, or zero if it is due now
      */
-    public boolean trySkipPoll() {
-        if (skippedPolls == MAX_SKIPPED_POLLS) {
-            return false;
-        }
-        skippedPolls++;
-        return true;
+    public Duration skipPolls() {
+        skipping = true;
+        long dueNanos = lastPollNanos + IDLE_POLL_INTERVALS * pollInterval.toNanos();
+        return Duration.ofNanos(Math.max(0, dueNanos - executor.nanoTime()));
+    }
+
+    /** Returns the time that the skipped polls would have covered. */
+    private long skippedNanos() {
+        long intervalNanos = pollInterval.toNanos();
+        long gapNanos = Math.min(executor.nanoTime() - lastPollNanos, IDLE_POLL_INTERVALS * intervalNanos);
+        return skipping ? Math.max(0, gapNanos - intervalNanos) : 0;
     }
 
     /**
@@ -202,16 +209,16 @@ public final class EngineHealthMonitor {
      * @param wake runs when the role must take action
      */
     public void poll(Engine engine, boolean following, Runnable onResponse, Runnable wake) {
+        long skippedNanos = unanswered ? 0 : skippedNanos();
+        skipping = false;
         measureSilence();
         if (pollInFlight) {
             return;
         }
         pollInFlight = true;
         unanswered = true;
-        long skippedNanos = skippedPolls * pollInterval.toNanos();
         unansweredNanos += skippedNanos;
         inactiveNanos += skippedNanos;
-        skippedPolls = 0;
         int generation = applierGeneration;
         long nowMillis = executor.currentTimeMillis();
         AppliedSeq applied = appliedSeq;

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongSupplier;
 
 /**
  * Detects that a node has had nothing to do for a while, so that its {@linkplain RepeatedTask periodic tasks} can run
@@ -13,6 +14,7 @@ public final class IdleDetector {
     private static final Duration IDLE_AFTER = Duration.ofSeconds(10);
     private static final Duration IDLE_DELAY = Duration.ofSeconds(4);
 
+    private final LongSupplier nanoTime;
     private final Duration idleAfter;
     private final Duration idleDelay;
     private final Set<Runnable> sleepers = new LinkedHashSet<>(); // guarded by this; at most one for each task
@@ -22,10 +24,16 @@ public final class IdleDetector {
 
     /** Creates a detector that considers a node idle after 10 s without activity, and then runs tasks every 4 s. */
     public IdleDetector() {
-        this(IDLE_AFTER, IDLE_DELAY);
+        this(System::nanoTime);
     }
 
-    IdleDetector(Duration idleAfter, Duration idleDelay) {
+    /** Creates the same detector on another monotonic clock, which counts nanoseconds. */
+    public IdleDetector(LongSupplier nanoTime) {
+        this(nanoTime, IDLE_AFTER, IDLE_DELAY);
+    }
+
+    IdleDetector(LongSupplier nanoTime, Duration idleAfter, Duration idleDelay) {
+        this.nanoTime = nanoTime;
         this.idleAfter = idleAfter;
         this.idleDelay = idleDelay;
     }
@@ -49,9 +57,13 @@ public final class IdleDetector {
         return idleDelay;
     }
 
-    /** Returns whether the node is idle. If it is, the thread that records the next activity runs {@code wake}. */
-    synchronized boolean trySleep(Runnable wake) {
-        long now = System.nanoTime();
+    /**
+     * Returns whether the node is idle. If it is, the thread that records the next activity runs {@code wake}.
+     *
+     * @param wake must not block; a task must pass the same instance each time
+     */
+    public synchronized boolean trySleep(Runnable wake) {
+        long now = nanoTime.getAsLong();
         if (active) {
             active = false;
             quietSinceNanos = now;

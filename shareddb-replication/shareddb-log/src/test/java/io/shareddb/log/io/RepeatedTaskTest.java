@@ -15,7 +15,7 @@ class RepeatedTaskTest {
     private static final Duration DELAY = Duration.ofMillis(1);
 
     private final ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1);
-    private final IdleDetector idleAtOnce = new IdleDetector(Duration.ZERO, Duration.ofDays(1));
+    private final IdleDetector idleAtOnce = new IdleDetector(System::nanoTime, Duration.ZERO, Duration.ofDays(1));
     private final Semaphore runs = new Semaphore(0);
 
     @AfterEach

@@ -293,6 +293,7 @@ public final class ClusterMember implements AutoCloseable {
                 store,
                 poller::statuses,
                 clients,
+                idleDetector,
                 Optional.ofNullable(membership.adopted()),
                 config.cluster().engineSyncsCommits() ? "" : MachineBoot.id());
     }
