@@ -1,8 +1,6 @@
 package io.shareddb.api.peer;
 
 import io.shareddb.api.admin.Json;
-import io.shareddb.cluster.peer.NodeStatus;
-import io.shareddb.cluster.peer.NodeStatus.DiskStatus;
 import io.shareddb.cluster.peer.PeerReport;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.Headers;
@@ -37,12 +35,19 @@ final class ReportStreams {
     /** The interval on an idle node. It leaves two seconds until the peer considers this node unreachable. */
     private static final long IDLE_INTERVAL_MILLIS = 1_500;
 
+    /**
+     * An unchanged report is repeated at this interval, to update the free disk space. A difference in free space does
+     * not count as a change, because other programs cause one all the time.
+     */
+    private static final long REPEAT_INTERVAL_MILLIS = 15_000;
+
     private static final byte[] CONFIRMATION = {'\n'};
 
     private final Supplier<PeerReport> reports;
     private final List<Watcher> watchers = new ArrayList<>();
-    private @Nullable PeerReport lastSent; // Rounded. Null if the watchers hold different reports.
+    private @Nullable PeerReport lastSent; // Without the free space. Null if the watchers hold different reports.
     private long unchangedMillis; // The sum of the sample intervals since the last change.
+    private long repeatedAtMillis; // The value of unchangedMillis when the report was last sent.
 
     private record Watcher(HttpServerExchange exchange, StreamSinkChannel channel) {
         /** Sends a line and returns true, or closes the stream if the peer has gone or does not read. */
@@ -98,10 +103,14 @@ final class ReportStreams {
     private void sample(XnioIoThread thread) {
         try {
             PeerReport report = reports.get();
-            PeerReport rounded = withRoundedFreeSpace(report);
-            if (!rounded.equals(lastSent)) {
-                lastSent = rounded;
+            PeerReport comparable = report.withStatus(report.status().withoutFreeSpace());
+            boolean changed = !comparable.equals(lastSent);
+            if (changed) {
                 unchangedMillis = 0;
+            }
+            if (changed || unchangedMillis - repeatedAtMillis >= REPEAT_INTERVAL_MILLIS) {
+                lastSent = comparable;
+                repeatedAtMillis = unchangedMillis;
                 sendToAll(toLine(report));
             } else if (unchangedMillis > IDLE_AFTER_MILLIS || unchangedMillis % CONFIRMATION_INTERVAL_MILLIS == 0) {
                 sendToAll(CONFIRMATION);
@@ -122,17 +131,5 @@ final class ReportStreams {
 
     private static byte[] toLine(PeerReport report) {
         return (Json.toText(report) + "\n").getBytes(StandardCharsets.UTF_8);
-    }
-
-    /** Rounds the free disk space to 0.1%, because other programs change the exact value all the time. */
-    private static PeerReport withRoundedFreeSpace(PeerReport report) {
-        NodeStatus status = report.status();
-        DiskStatus disk = status.disk();
-        if (disk == null) {
-            return report;
-        }
-        long step = Math.max(1, Long.highestOneBit(disk.freeBytes()) >> 10);
-        return report.withStatus(status.withDisk(
-                new DiskStatus(disk.level(), disk.freeBytes() / step * step, disk.totalBytes(), disk.logBytes())));
     }
 }

@@ -163,6 +163,11 @@ public record NodeStatus(
         return copy(reason, diskStatus, conditions);
     }
 
+    /** Returns a copy for comparisons that ignore the free disk space, which other programs change all the time. */
+    public NodeStatus withoutFreeSpace() {
+        return disk == null ? this : withDisk(new DiskStatus(disk.level(), 0, disk.totalBytes(), disk.logBytes()));
+    }
+
     private NodeStatus copy(String newReason, @Nullable DiskStatus newDisk, Set<Condition> newConditions) {
         return new NodeStatus(
                 state,

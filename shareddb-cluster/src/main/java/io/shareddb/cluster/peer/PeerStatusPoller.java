@@ -49,7 +49,7 @@ public final class PeerStatusPoller implements AutoCloseable {
      * Creates a poller. No request is sent until {@link #start} or {@link #poll} is called.
      *
      * @param nanoTime a monotonic clock, in nanoseconds
-     * @param idleDetector is notified when a peer's status changes or a request ends
+     * @param idleDetector is notified when a request ends, or a peer's status changes in more than its free disk space
      * @param listener receives the reports from members of this cluster or of its successor; must not block
      */
     public PeerStatusPoller(
@@ -159,7 +159,7 @@ public final class PeerStatusPoller implements AutoCloseable {
         synchronized (this) {
             LastPoll previous = lastPolls.put(id, new LastPoll(report.status(), nanoTime.getAsLong(), true, ""));
             recovered = previous != null && !previous.reachable();
-            changed = previous == null || !report.status().equals(previous.status());
+            changed = previous == null || isActivity(previous.status(), report.status());
         }
         if (changed) {
             idleDetector.recordActivity();
@@ -167,6 +167,10 @@ public final class PeerStatusPoller implements AutoCloseable {
         if (recovered) {
             log.info("{} is reachable", report.member().describe());
         }
+    }
+
+    private static boolean isActivity(@Nullable NodeStatus before, NodeStatus now) {
+        return before == null || !(now.equals(before) || now.withoutFreeSpace().equals(before.withoutFreeSpace()));
     }
 
     /** Sends this node's address to a member whose report lists an outdated one. */

@@ -7,6 +7,8 @@ import io.shareddb.cluster.member.MemberDirectory;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.MemoryStateStore;
 import io.shareddb.cluster.member.PeerAddress;
+import io.shareddb.cluster.peer.NodeStatus.DiskLevel;
+import io.shareddb.cluster.peer.NodeStatus.DiskStatus;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
@@ -31,6 +33,7 @@ class PeerStatusPollerTest {
     private final List<PeerReport> receivedReports = new ArrayList<>();
     private final Map<PeerAddress, Member> announced = new HashMap<>();
     private long nanos;
+    private final IdleDetector idleDetector = new IdleDetector(() -> nanos);
     private boolean streamsReports;
     private final List<Predicate<PeerReport>> watchers = new ArrayList<>();
     private final CompletableFuture<Void> watchEnded = new CompletableFuture<>();
@@ -72,7 +75,7 @@ class PeerStatusPollerTest {
             () -> Set.of(new PeerAddress("127.0.0.1", 7001), new PeerAddress("127.0.0.1", 7009)),
             client,
             () -> nanos,
-            new IdleDetector(),
+            idleDetector,
             receivedReports::add);
 
     private static Member member(String id, int apiPort) {
@@ -138,6 +141,25 @@ class PeerStatusPollerTest {
         assertThat(poller.statuses().get(0).reachable()).isFalse();
         poller.poll();
         assertThat(poller.statuses().get(0).reachable()).isTrue();
+    }
+
+    @Test
+    void changeOfFreeSpaceAloneIsNoActivity() {
+        Predicate<PeerReport> watcher = startWatch();
+        watcher.test(reportWithDisk(DiskLevel.OK, 900));
+        Runnable wake = () -> {};
+        assertThat(idleDetector.trySleep(wake)).isFalse();
+        nanos += Duration.ofMinutes(1).toNanos();
+
+        watcher.test(reportWithDisk(DiskLevel.OK, 800));
+        assertThat(idleDetector.trySleep(wake)).isTrue();
+        watcher.test(reportWithDisk(DiskLevel.WARN, 100));
+        assertThat(idleDetector.trySleep(wake)).isFalse();
+    }
+
+    private PeerReport reportWithDisk(DiskLevel level, long freeBytes) {
+        PeerReport report = report(other, membership, 7);
+        return report.withStatus(report.status().withDisk(new DiskStatus(level, freeBytes, 1_000, 0)));
     }
 
     @Test
