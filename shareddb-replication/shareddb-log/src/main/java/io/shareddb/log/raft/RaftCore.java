@@ -128,6 +128,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
                 settings.heartbeat(),
                 this::scheduleElectionTimeout,
                 this::currentTransfer,
+                this::tick,
                 this::afterTask);
         ScaledClock clock = new ScaledClock(transport.thread(), settings.heartbeat(), settings.leaderTimeout());
         this.outbox = new Outbox(transport, codec, segments, this::isPrematurePreVote, this::fail);
@@ -192,7 +193,6 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         }
         publishMembers();
         afterTask();
-        transport.thread().schedule(this::tick, settings.heartbeat());
     }
 
     private static Throwable cause(CompletableFuture<?> failed) {
@@ -306,13 +306,8 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
     }
 
     private void tick() {
-        if (stopped) {
-            return;
-        }
         elections.tick();
         catchUp.tick();
-        afterTask();
-        transport.thread().schedule(this::tick, settings.heartbeat());
     }
 
     // --- Calls from the application

@@ -2,6 +2,7 @@ package io.shareddb.log.raft;
 
 import io.microraft.executor.RaftNodeExecutor;
 import io.microraft.impl.state.LeadershipTransferState;
+import io.microraft.impl.task.HeartbeatTask;
 import io.microraft.impl.task.LeaderElectionTimeoutTask;
 import io.microraft.impl.task.TransferLeadershipTask;
 import io.shareddb.log.transport.LogThread;
@@ -24,6 +25,7 @@ final class RaftThread implements RaftNodeExecutor {
     private final long heartbeatNanos;
     private final BiConsumer<Runnable, Duration> electionTimer;
     private final Supplier<@Nullable LeadershipTransferState> currentTransfer;
+    private final Runnable tick;
     private final Runnable afterTask;
     private boolean runNextInline;
     private @Nullable Runnable inlineTask;
@@ -34,6 +36,7 @@ final class RaftThread implements RaftNodeExecutor {
      *
      * @param electionTimer schedules the timeout of a candidacy, after a delay in real time
      * @param currentTransfer supplies the leadership transfer that is in progress
+     * @param tick runs once per heartbeat, together with MicroRaft's own periodic task, which saves a wake-up
      * @param afterTask runs after every queued task
      */
     RaftThread(
@@ -41,11 +44,13 @@ final class RaftThread implements RaftNodeExecutor {
             Duration heartbeat,
             BiConsumer<Runnable, Duration> electionTimer,
             Supplier<@Nullable LeadershipTransferState> currentTransfer,
+            Runnable tick,
             Runnable afterTask) {
         this.currentTransfer = currentTransfer;
         this.thread = thread;
         this.heartbeatNanos = heartbeat.toNanos();
         this.electionTimer = electionTimer;
+        this.tick = tick;
         this.afterTask = afterTask;
     }
 
@@ -89,7 +94,9 @@ final class RaftThread implements RaftNodeExecutor {
     @Override
     public void schedule(Runnable task, long delay, TimeUnit unit) {
         Duration realDelay = Duration.ofNanos((long) (unit.toNanos(delay) / 1e9 * heartbeatNanos));
-        if (task instanceof LeaderElectionTimeoutTask) {
+        if (task instanceof HeartbeatTask) { // The task schedules itself again, in every role.
+            thread.schedule(() -> runHeartbeat(task), realDelay);
+        } else if (task instanceof LeaderElectionTimeoutTask) {
             electionTimer.accept(task, realDelay);
         } else if (task.getClass().getNestHost() == TransferLeadershipTask.class) { // The task is a lambda.
             LeadershipTransferState transfer = currentTransfer.get();
@@ -97,6 +104,11 @@ final class RaftThread implements RaftNodeExecutor {
         } else {
             thread.schedule(() -> run(task), realDelay);
         }
+    }
+
+    private void runHeartbeat(Runnable task) {
+        run(task);
+        run(tick);
     }
 
     /** Skips the retry of a transfer that has ended, because MicroRaft would log an error or disturb a later one. */
