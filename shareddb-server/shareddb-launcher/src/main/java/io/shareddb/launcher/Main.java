@@ -1,5 +1,7 @@
 package io.shareddb.launcher;
 
+import static io.shareddb.launcher.ServerCommand.STOP_WITH_STANDARD_INPUT;
+
 import io.shareddb.launcher.admin.CommandGroup;
 import io.shareddb.launcher.admin.ManagementCommands;
 import io.shareddb.launcher.terminal.CommandException;
@@ -12,6 +14,7 @@ import java.io.PrintWriter;
 import java.nio.charset.Charset;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
@@ -30,11 +33,24 @@ public final class Main {
 
     /** Runs one command and exits with its code. */
     public static void main(String[] arguments) {
+        // Picocli would take a tenth of a second to parse the usual command lines of a node.
+        List<String> words = List.of(arguments);
+        if (words.equals(List.of("server")) || words.equals(List.of("server", STOP_WITH_STANDARD_INPUT))) {
+            System.exit(runServer(words.contains(STOP_WITH_STANDARD_INPUT)));
+        }
         // Unlike picocli's own writer, this one reports a closed pipe.
         PrintWriter out = new PrintWriter(System.out, true, Charset.defaultCharset());
         // Reading the annotations of all commands would take a tenth of a node's start-up time.
         boolean isServerCommand = arguments.length > 0 && arguments[0].equals("server");
         System.exit(commandLine(!isServerCommand).setOut(out).execute(arguments));
+    }
+
+    private static int runServer(boolean stopWithStandardInput) {
+        try {
+            return new ServerCommand(Distribution.of(Main.class)).serve(Map.of(), stopWithStandardInput);
+        } catch (RuntimeException e) {
+            return reportFailure(e, new PrintWriter(System.err, true, Charset.defaultCharset()));
+        }
     }
 
     static CommandLine commandLine() {

@@ -12,12 +12,14 @@ import io.shareddb.node.InitialDataException;
 import io.shareddb.node.SharedDbNode;
 import io.shareddb.node.config.NodeConfig;
 import io.shareddb.node.config.Ports;
+import io.shareddb.node.config.Setting;
 import io.shareddb.node.layout.PidFile.DirectoryInUseException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.security.Security;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -63,9 +65,14 @@ final class ServerCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        return serve(SettingOptions.specifiedValues(spec.commandLine().getParseResult()), stopWithStandardInput);
+    }
+
+    /** Runs the node with the settings of the command line, and returns the exit code. */
+    int serve(Map<Setting, String> options, boolean stopWithInput) {
         shortenDnsCache();
         LoggingSetup.suppressDebugMessages();
-        NodeConfig config = readConfig();
+        NodeConfig config = readConfig(options);
         LoggingSetup.apply(config.logging());
         Logger log = LoggerFactory.getLogger(ServerCommand.class);
         CompletableFuture<Void> stopRequested = new CompletableFuture<>();
@@ -83,7 +90,7 @@ final class ServerCommand implements Callable<Integer> {
                 },
                 "stop");
         Runtime.getRuntime().addShutdownHook(hook);
-        if (stopWithStandardInput) {
+        if (stopWithInput) {
             stopWhenStandardInputCloses(stopRequested);
         }
         try {
@@ -159,10 +166,8 @@ final class ServerCommand implements Callable<Integer> {
                 NetUtil.toSocketAddressString(ports.advertiseHost(), ports.admin()));
     }
 
-    private NodeConfig readConfig() {
-        NodeConfig config = NodeConfig.read(
-                System.getenv(),
-                SettingOptions.specifiedValues(spec.commandLine().getParseResult()));
+    private NodeConfig readConfig(Map<Setting, String> options) {
+        NodeConfig config = NodeConfig.read(System.getenv(), options);
         return config.engine().jar().isPresent()
                 ? config
                 : config.withEngineJar(distribution.engineJar(config.engineProvider()));
