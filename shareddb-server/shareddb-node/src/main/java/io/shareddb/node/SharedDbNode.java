@@ -39,6 +39,7 @@ import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.node.layout.PasswordInbox;
 import io.shareddb.node.layout.PidFile;
 import io.shareddb.node.lifecycle.Closer;
+import io.shareddb.node.lifecycle.Preloader;
 import io.shareddb.node.management.ManagementApi;
 import io.shareddb.node.member.ClusterMember;
 import io.shareddb.node.member.CurrentMember;
@@ -234,6 +235,7 @@ public final class SharedDbNode implements AutoCloseable {
      * @throws IOException if the directory or a port is unavailable; the message names it
      */
     public static SharedDbNode start(NodeConfig config) throws IOException {
+        Preloader.start(config.nodeName(), config.trust().tls());
         SharedDbNode node;
         try {
             node = new SharedDbNode(config);
