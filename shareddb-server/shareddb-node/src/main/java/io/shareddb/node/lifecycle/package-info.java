@@ -1,4 +1,4 @@
-/** Closes the parts of a node in the reverse order of their creation. */
+/** Preloads libraries for a node, and closes its parts in the reverse order of their creation. */
 @NullMarked
 package io.shareddb.node.lifecycle;
 
