@@ -27,7 +27,6 @@ import io.shareddb.log.NodeId;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.tls.NodeTls;
-import java.io.BufferedReader;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -39,7 +38,6 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -138,14 +136,15 @@ public final class HttpPeerClient
     private void readReports(PeerAddress address, ReportConnection connection, Predicate<PeerReport> listener) {
         PeerReport report = null;
         try {
-            ReportConnection.Response response = connection.request(address, tls, CONNECT_TIMEOUT, silenceTimeout);
-            BufferedReader body = response.body();
-            if (response.status() != 200) {
-                String problem = Objects.requireNonNullElse(body.readLine(), "");
-                throw toException(address, response.status(), problem.getBytes(StandardCharsets.UTF_8));
+            int status = connection.request(address, tls, CONNECT_TIMEOUT, silenceTimeout);
+            if (status != 200) {
+                throw toException(address, status, connection.readLine().getBytes(StandardCharsets.UTF_8));
             }
-            for (String line = body.readLine(); line != null; line = body.readLine()) {
-                if (!line.isEmpty()) {
+            for (String line = connection.readLine(); !line.isEmpty(); line = connection.readLine()) {
+                if (report != null && !line.endsWith("\n")) {
+                    return; // The connection broke. Only the single report of an older node has no line feed.
+                }
+                if (!line.isBlank()) {
                     report = parse(address, line.getBytes(StandardCharsets.UTF_8), PeerReport.class);
                 }
                 if (report != null && !listener.test(report)) {
@@ -317,7 +316,7 @@ public final class HttpPeerClient
     /** Closes the client. Requests in flight fail. */
     @Override
     public void close() {
-        executor.shutdownNow(); // Comes first, so that a watch that starts now closes itself.
+        executor.shutdownNow(); // The executor stops first, so that a watch that starts now closes itself.
         watches.forEach(ReportConnection::close);
         timer.shutdownNow();
     }

@@ -5,10 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.shareddb.cluster.member.PeerAddress;
 import io.shareddb.log.tls.NodeTls;
-import java.io.BufferedReader;
+import java.io.BufferedInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStreamReader;
+import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.ProtocolException;
 import java.net.Socket;
@@ -17,7 +18,6 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLSocket;
-import org.jspecify.annotations.Nullable;
 import org.xnio.IoUtils;
 
 /**
@@ -31,17 +31,14 @@ import org.xnio.IoUtils;
 final class ReportConnection implements AutoCloseable {
     private static final Pattern STATUS_LINE = Pattern.compile("HTTP/1\\.[01] (\\d{3})\\b.*");
 
+    /** A report lists the members, which take a few hundred bytes each. */
+    private static final int MAX_LINE_BYTES = 1 << 20;
+
     private final Socket socket = new Socket();
+    private InputStream in = InputStream.nullInputStream();
 
-    /**
-     * A response whose headers have been read.
-     *
-     * @param body throws a {@code SocketTimeoutException} if the peer stays silent for the read timeout
-     */
-    record Response(int status, BufferedReader body) {}
-
-    /** Connects to the peer and requests its reports. Call this method only once. */
-    Response request(PeerAddress address, Optional<NodeTls> tls, Duration connectTimeout, Duration readTimeout)
+    /** Connects to the peer, requests its reports, and returns the HTTP status. Call this method only once. */
+    int request(PeerAddress address, Optional<NodeTls> tls, Duration connectTimeout, Duration readTimeout)
             throws IOException {
         socket.connect(new InetSocketAddress(address.host(), address.port()), (int) connectTimeout.toMillis());
         socket.setSoTimeout((int) readTimeout.toMillis());
@@ -49,16 +46,34 @@ final class ReportConnection implements AutoCloseable {
         Socket stream = tls.isPresent() ? secure(address, tls.get()) : socket;
         String request = "GET /v1/node?watch HTTP/1.0\r\nHost: " + address.authority() + "\r\n\r\n";
         stream.getOutputStream().write(request.getBytes(US_ASCII));
-        BufferedReader reader = new BufferedReader(new InputStreamReader(stream.getInputStream(), UTF_8));
-        String line = requireLine(reader.readLine());
+        in = new BufferedInputStream(stream.getInputStream());
+        String line = readHeaderLine();
         Matcher status = STATUS_LINE.matcher(line);
         if (!status.matches()) {
             throw new ProtocolException("the response is not HTTP");
         }
         while (!line.isEmpty()) {
-            line = requireLine(reader.readLine());
+            line = readHeaderLine();
         }
-        return new Response(Integer.parseInt(status.group(1)), reader);
+        return Integer.parseInt(status.group(1));
+    }
+
+    /**
+     * Returns the next line with its line feed. At the end of the response, the result lacks one and may be empty.
+     *
+     * @throws java.net.SocketTimeoutException if the peer stays silent for the read timeout
+     */
+    String readLine() throws IOException {
+        ByteArrayOutputStream line = new ByteArrayOutputStream();
+        for (int octet = in.read(); octet >= 0; octet = in.read()) {
+            line.write(octet);
+            if (octet == '\n') {
+                break;
+            } else if (line.size() > MAX_LINE_BYTES) {
+                throw new ProtocolException("the response has a line of more than " + MAX_LINE_BYTES + " bytes");
+            }
+        }
+        return line.toString(UTF_8);
     }
 
     private Socket secure(PeerAddress address, NodeTls tls) throws IOException {
@@ -68,11 +83,12 @@ final class ReportConnection implements AutoCloseable {
         return secure;
     }
 
-    private static String requireLine(@Nullable String line) throws EOFException {
-        if (line == null) {
+    private String readHeaderLine() throws IOException {
+        String line = readLine();
+        if (!line.endsWith("\n")) {
             throw new EOFException("the connection was closed");
         }
-        return line;
+        return line.strip();
     }
 
     /** Closes the connection without blocking. A read in progress fails. */

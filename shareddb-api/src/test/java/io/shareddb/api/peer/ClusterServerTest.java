@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.shareddb.api.admin.Json;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.api.http.HttpServer;
@@ -302,6 +303,34 @@ class ClusterServerTest {
                     new PeerAddress("127.0.0.1", older.address().getPort()), received::add));
         }
         assertThat(received).containsExactly(service.report());
+    }
+
+    @Test
+    void watchIgnoresATruncatedLine() {
+        List<PeerReport> received = new CopyOnWriteArrayList<>();
+        try (HttpServer peer = peerThatSends(Json.toText(service.report()) + "\n{\"member\":")) {
+            await(client.watchReports(
+                    new PeerAddress("127.0.0.1", peer.address().getPort()), received::add));
+        }
+        assertThat(received).containsExactly(service.report());
+    }
+
+    @Test
+    void watchRejectsAnEndlessLine() {
+        try (HttpServer peer = peerThatSends(" ".repeat(2 << 20))) {
+            PeerAddress watched = new PeerAddress("127.0.0.1", peer.address().getPort());
+            assertThat(awaitFailure(client.watchReports(watched, report -> true)))
+                    .hasMessageContaining("a line of more than");
+        }
+    }
+
+    private static HttpServer peerThatSends(String body) {
+        return HttpServer.startForNodes(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                false,
+                TLS,
+                "node1",
+                exchange -> exchange.getResponseSender().send(body));
     }
 
     @Test
