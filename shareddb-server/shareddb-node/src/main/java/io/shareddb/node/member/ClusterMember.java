@@ -424,21 +424,17 @@ public final class ClusterMember implements AutoCloseable {
 
         @Override
         public void onFatal(Throwable cause) {
+            if (cause instanceof RemovedException && replacement.isRequested()) {
+                replacement.onRemoved(); // The node has asked for this removal, so its role must not report a failure.
+                return;
+            }
             notifyRole(target -> target.onFatal(cause));
             if (cause instanceof RemovedException removal) {
-                handleRemoval(removal.reason()); // The node stays up to report its removal.
+                local.markRemoved(removal.reason()); // The node stays up to report its removal.
             } else if (cause instanceof LogCorruptException) {
                 replacement.request(String.valueOf(cause.getMessage())); // The node stays up until the log is replaced.
             } else {
                 onFailure.accept(cause);
-            }
-        }
-
-        private void handleRemoval(String reason) {
-            if (replacement.isRequested()) {
-                replacement.onRemoved();
-            } else {
-                local.markRemoved(reason);
             }
         }
     }
