@@ -39,7 +39,7 @@ public final class ClassificationCache {
         StringBuilder normalizedSql = new StringBuilder(Math.min(length, MAX_LENGTH));
         int copied = 0; // The text before this offset has been copied.
         int position = 0;
-        int limit = MAX_LENGTH; // Skipped rows do not count.
+        int limit = MAX_LENGTH; // The limit grows once, by the length of the skipped rows.
         while (position < length && position < limit) {
             char c = sql.charAt(position);
             int start = position;
@@ -54,7 +54,7 @@ public final class ClassificationCache {
                 if (digits) {
                     normalizedSql.append(sql, copied, start).append(NUMBER);
                     copied = position;
-                } else if (length > MAX_LENGTH && isWord(sql, start, position, "VALUES")) {
+                } else if (length > MAX_LENGTH && limit == MAX_LENGTH && isWord(sql, start, position, "VALUES")) {
                     int rowsEnd = LiteralRows.skip(sql, position);
                     if (rowsEnd > position) {
                         normalizedSql.append(sql, copied, position).append(ROWS);

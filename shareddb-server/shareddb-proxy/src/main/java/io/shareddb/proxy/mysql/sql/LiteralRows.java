@@ -13,7 +13,7 @@ final class LiteralRows {
     private static final int NO_MATCH = -1;
 
     private final String sql;
-    private int nextBackslash = -1; // Remembered between strings, so that the text is searched only once.
+    private int nextBackslash = -1; // All strings share this offset, so the text is searched only once.
 
     private LiteralRows(String sql) {
         this.sql = sql;
