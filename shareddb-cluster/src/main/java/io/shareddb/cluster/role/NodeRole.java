@@ -55,7 +55,7 @@ public final class NodeRole implements Role {
     private final RoleStateMachine stateMachine;
     private final RoleViewBuilder viewBuilder;
     private final AtomicBoolean stepQueued = new AtomicBoolean();
-    private final Runnable resumePolling = this::pollSoon; // One instance, so that it is registered only once.
+    private final Runnable resumePolling = this::pollSoon; // The detector recognizes this instance.
 
     private boolean idle; // Whether the engine was idle at the last poll. Role thread only.
     private long nextPoll; // Identifies the only scheduled poll that may run. Role thread only.
@@ -272,7 +272,8 @@ public final class NodeRole implements Role {
         if (inputs.snapshot().lastMissingIndex() > 0) {
             wake(); // A node that has the missing log entries may have returned.
         }
-        // A commit or a change of a peer is activity, so an idle node has nothing to check between two engine polls.
+        // An idle node has nothing to check between two engine polls. The detector wakes it when the log or a peer
+        // changes.
         boolean sleeping = idle && dependencies.idleDetector().trySleep(resumePolling);
         schedulePoll(sleeping ? follower.skipPolls() : settings.pollInterval());
     }
