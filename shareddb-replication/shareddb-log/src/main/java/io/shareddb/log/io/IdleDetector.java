@@ -15,6 +15,7 @@ public final class IdleDetector {
     private static final Duration IDLE_DELAY = Duration.ofSeconds(4);
 
     private final LongSupplier nanoTime;
+    private final long createdNanos;
     private final Duration idleAfter;
     private final Duration idleDelay;
     private final Set<Runnable> sleepers = new LinkedHashSet<>(); // guarded by this; at most one for each task
@@ -34,6 +35,7 @@ public final class IdleDetector {
 
     IdleDetector(LongSupplier nanoTime, Duration idleAfter, Duration idleDelay) {
         this.nanoTime = nanoTime;
+        this.createdNanos = nanoTime.getAsLong();
         this.idleAfter = idleAfter;
         this.idleDelay = idleDelay;
     }
@@ -52,9 +54,9 @@ public final class IdleDetector {
         woken.forEach(Runnable::run);
     }
 
-    /** Returns the delay between two runs of a task on an idle node. */
+    /** Returns the time until the tasks of an idle node run next. They run together, so a thread wakes only once. */
     Duration idleDelay() {
-        return idleDelay;
+        return idleDelay.minusNanos((nanoTime.getAsLong() - createdNanos) % idleDelay.toNanos());
     }
 
     /**

@@ -8,6 +8,7 @@ import java.util.concurrent.Delayed;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -38,6 +39,19 @@ class RepeatedTaskTest {
 
             idleAtOnce.recordActivity();
         }
+    }
+
+    @Test
+    void idleTasksRunAtTheSameTime() {
+        AtomicLong nanos = new AtomicLong(-7);
+        IdleDetector detector = new IdleDetector(nanos::get, Duration.ZERO, Duration.ofNanos(100));
+
+        nanos.addAndGet(130);
+        assertThat(detector.idleDelay()).hasNanos(70);
+        nanos.addAndGet(50);
+        assertThat(detector.idleDelay()).hasNanos(20);
+        nanos.addAndGet(20);
+        assertThat(detector.idleDelay()).hasNanos(100);
     }
 
     @Test
