@@ -146,14 +146,14 @@ class PeerStatusPollerTest {
     @Test
     void changeOfFreeSpaceAloneIsNoActivity() {
         Predicate<PeerReport> watcher = startWatch();
-        watcher.test(reportWithDisk(DiskLevel.OK, 900));
+        assertThat(watcher.test(reportWithDisk(DiskLevel.OK, 900))).isTrue();
         Runnable wake = () -> {};
         assertThat(idleDetector.trySleep(wake)).isFalse();
         nanos += Duration.ofMinutes(1).toNanos();
 
-        watcher.test(reportWithDisk(DiskLevel.OK, 800));
+        assertThat(watcher.test(reportWithDisk(DiskLevel.OK, 800))).isTrue();
         assertThat(idleDetector.trySleep(wake)).isTrue();
-        watcher.test(reportWithDisk(DiskLevel.WARN, 100));
+        assertThat(watcher.test(reportWithDisk(DiskLevel.WARN, 100))).isTrue();
         assertThat(idleDetector.trySleep(wake)).isFalse();
     }
 
