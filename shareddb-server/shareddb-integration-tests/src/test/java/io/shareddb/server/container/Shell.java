@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  */
 record Shell(Path directory, Map<String, String> variables) {
     static final Path REPOSITORY = Path.of(System.getProperty("shareddb.launcher"))
-            .resolve("../../..")
+            .resolve("../../../..")
             .toAbsolutePath()
             .normalize();
     static final Shell ROOT = new Shell(REPOSITORY, Map.of());
