@@ -18,5 +18,6 @@
     <module>shareddb-log</module>
     <module>shareddb-engine</module>
     <module>shareddb-engine-mysql</module>
+    <module>shareddb-engine-postgresql</module>
   </modules>
 </project>

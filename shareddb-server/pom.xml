@@ -16,6 +16,7 @@
 
   <modules>
     <module>shareddb-proxy</module>
+    <module>shareddb-proxy-postgresql</module>
     <module>shareddb-node</module>
     <module>shareddb-launcher</module>
     <module>shareddb-junit</module>

@@ -24,6 +24,10 @@
       <artifactId>shareddb-node</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.shareddb</groupId>
+      <artifactId>shareddb-proxy-postgresql</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

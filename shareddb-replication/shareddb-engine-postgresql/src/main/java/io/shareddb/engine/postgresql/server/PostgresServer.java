@@ -1,0 +1,61 @@
+package io.shareddb.engine.postgresql.server;
+
+import io.shareddb.engine.EngineProcess;
+import io.shareddb.engine.postgresql.wal.WalPosition;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.concurrent.CompletionStage;
+
+/** A node's PostgreSQL engine, as the proxy and the admin features use it. Thread-safe. */
+public interface PostgresServer {
+    /** The operator's superuser. It has no password, and no client may log in with it. */
+    String OPERATOR_ROLE = "shareddb_operator";
+
+    /**
+     * The role of API requests that have no database account. It has no password, and the same privileges as the
+     * clients' account {@code DB_USER}, of which it is a member.
+     */
+    String CLUSTER_ROLE = "shareddb_cluster";
+
+    /** The role that owns {@link #METADATA_DATABASE}. It has no password and no other privileges. */
+    String METADATA_ROLE = "shareddb_metadata";
+
+    /** The database with the cluster's tokens, secrets and audit log. Clients cannot connect to it or drop it. */
+    String METADATA_DATABASE = "shareddb";
+
+    /** Returns the server of a process that the PostgreSQL family has created. */
+    static PostgresServer of(EngineProcess process) {
+        return (PostgresServer) process;
+    }
+
+    /**
+     * Returns the Unix domain socket of the engine. Only the operator can reach it, and the engine accepts any role on
+     * it without a password. The caller must therefore authenticate its client first.
+     */
+    Path socket();
+
+    /**
+     * Borrows a pooled connection of {@link #OPERATOR_ROLE} to {@link #METADATA_DATABASE}, for short statements. Blocks.
+     * The caller closes the connection.
+     */
+    Connection operatorConnection() throws SQLException;
+
+    /** Returns whether this follower's engine shows all commits up to {@code position}. Cheap; does not block. */
+    boolean hasReplayed(WalPosition position);
+
+    /**
+     * Returns a stage that completes, on any thread, once {@link #hasReplayed} holds. It fails if the engine stops
+     * following first. The caller applies its own timeout, and cancels the stage when it gives up.
+     */
+    CompletionStage<Void> whenReplayed(WalPosition position);
+
+    /**
+     * Confirms the commits that may not have waited for a quorum, for example because of a cancel request. Does not
+     * block.
+     *
+     * @return a stage that completes, on any thread, with true once a quorum has every commit that this leader's engine
+     *     made before the call, and with false if the outcome is unknown because the leadership has ended
+     */
+    CompletionStage<Boolean> confirmCommits();
+}
