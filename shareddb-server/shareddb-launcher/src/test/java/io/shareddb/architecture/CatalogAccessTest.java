@@ -5,20 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Ensures that only the package {@code catalog} queries an engine for its schema objects. */
+/** Ensures that only the package {@code catalog} of a family queries an engine for its schema objects. */
 class CatalogAccessTest {
-    private static final Path CATALOG = Path.of("io", "shareddb", "engine", "mysql", "catalog");
     private static final Pattern COMMENT_LINE = Pattern.compile("(?m)^ *(?:/?\\*|//).*");
 
     /** Matches queries for schema objects. Sessions, locks, accounts, plugins and collations are not such objects. */
     private static final Pattern SCHEMA_QUERY = Pattern.compile(
             "(?i)information_schema\\.(?!processlist|innodb_|user_privileges|plugins|collations)(?:\\w|\" \\+)"
-                    + "|\"SHOW CREATE (?!USER)");
+                    + "|\"SHOW CREATE (?!USER)"
+                    + "|(?:FROM|JOIN) (?:pg_catalog\\.)?pg_(?:class|attribute|index|constraint|proc|trigger|tables)\\b");
 
     private static final Set<String> EXEMPT_FILES = Set.of(
             // These build conditions that the engine evaluates within a client's DDL statement.
@@ -36,7 +37,7 @@ class CatalogAccessTest {
         Set<String> readers = new HashSet<>();
         for (Path file : Project.sources()) {
             String code = COMMENT_LINE.matcher(Files.readString(file)).replaceAll("");
-            if (!file.resolveSibling("").endsWith(CATALOG)
+            if (Arrays.stream(Family.values()).noneMatch(family -> family.isInCatalog(file))
                     && SCHEMA_QUERY.matcher(code).find()) {
                 readers.add(String.valueOf(file.getFileName()));
             }

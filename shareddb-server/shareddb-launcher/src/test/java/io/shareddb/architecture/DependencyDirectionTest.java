@@ -10,22 +10,21 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 
 import com.tngtech.archunit.lang.ArchRule;
 import java.time.Instant;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ForkJoinPool;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks the direction of dependencies, and confines each library to the packages that own it. */
 class DependencyDirectionTest {
     private static final String PROTOCOL = "io.shareddb.protocol..";
     private static final String LOG = "io.shareddb.log..";
     private static final String ENGINE = "io.shareddb.engine..";
-    private static final String MYSQL = "io.shareddb.engine.mysql..";
     private static final String CLUSTER = "io.shareddb.cluster..";
     private static final String API = "io.shareddb.api..";
     private static final String PROXY = "io.shareddb.proxy..";
-    private static final String MYSQL_PROXY = "io.shareddb.proxy.mysql..";
     private static final String NODE = "io.shareddb.node..";
     private static final String LAUNCHER = "io.shareddb.launcher..";
 
@@ -54,36 +53,29 @@ class DependencyDirectionTest {
                 .resideInAnyPackage(PROTOCOL, "java..", "javax..", "io.netty..", "org.slf4j..", "org.jspecify.."));
     }
 
+    /** Neither the neutral code nor another family may use a family's packages. */
+    @ParameterizedTest
+    @EnumSource
+    void onlyAFamilyUsesItsOwnPackagesAndDriver(Family family) {
+        confineLibrary(family.engine(), family.engine(), family.proxy());
+        confineLibrary(family.proxy(), family.proxy());
+        confineLibrary(family.driver(), family.engine(), family.adminClient());
+    }
+
     @Test
-    void engineNeutralCodeUsesNeitherMySqlNorJdbc() {
+    void onlyTheMySqlFamilyUsesTheMySqlCodec() {
+        confineLibrary(PROTOCOL, PROTOCOL, Family.MYSQL.engine(), Family.MYSQL.proxy());
+    }
+
+    @Test
+    void engineNeutralCodeDoesNotUseJdbc() {
         check(noClasses()
                 .that(resideInAnyPackage(LOG, ENGINE, CLUSTER, "io.shareddb.proxy.core..")
-                        .and(not(resideInAPackage(MYSQL))))
-                .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage(PROTOCOL, MYSQL, MYSQL_PROXY));
-        check(noClasses()
-                .that(resideInAnyPackage(LOG, ENGINE, CLUSTER, "io.shareddb.proxy.core..")
-                        .and(not(resideInAnyPackage(MYSQL, "io.shareddb.engine.sql"))))
+                        .and(not(resideInAnyPackage(Family.enginePackages())))
+                        .and(not(resideInAPackage("io.shareddb.engine.sql.."))))
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("java.sql..", "javax.sql.."));
-    }
-
-    @Test
-    void apiNodeAndLauncherUseNoMySqlPackage() {
-        for (String module : List.of(API, NODE, LAUNCHER)) {
-            forbidDependencies(module, PROTOCOL, MYSQL, MYSQL_PROXY, "com.mysql..");
-        }
-    }
-
-    @Test
-    void onlyTheMySqlPartOfTheProxyUsesMySqlPackages() {
-        check(noClasses()
-                .that(resideInAPackage(PROXY).and(not(resideInAPackage(MYSQL_PROXY))))
-                .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage(PROTOCOL, MYSQL, MYSQL_PROXY, "com.mysql.."));
     }
 
     @Test
@@ -101,8 +93,7 @@ class DependencyDirectionTest {
     void librariesStayInTheirPackages() {
         confineLibrary("io.microraft..", "io.shareddb.log.raft..");
         confineLibrary("io.undertow..", API);
-        confineLibrary("com.mysql..", MYSQL, "io.shareddb.proxy.mysql.admin");
-        confineLibrary("com.zaxxer..", MYSQL);
+        confineLibrary("com.zaxxer..", Family.enginePackages());
         confineLibrary("io.micrometer..", "io.shareddb.node.admin..");
         confineLibrary("io.prometheus..", "io.shareddb.node.admin..");
         confineLibrary("picocli..", LAUNCHER);
