@@ -35,6 +35,7 @@ import io.shareddb.node.config.Ports;
 import io.shareddb.node.engine.EngineProbe;
 import io.shareddb.node.engine.NodeEngineFactory;
 import io.shareddb.node.layout.DirectoryDiagnosis;
+import io.shareddb.node.layout.FamilyFile;
 import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.node.layout.PasswordInbox;
 import io.shareddb.node.layout.PidFile;
@@ -136,6 +137,7 @@ public final class SharedDbNode implements AutoCloseable {
         DurableFiles.createDirectories(layout.directory());
         closer.register("lock", PidFile.acquire(layout.operatorPid()));
         try {
+            FamilyFile.claim(layout, initialConfig.engine().family());
             store = new FileStateStore(layout.directory());
             settings = new RuntimeSettings(initialConfig, store);
             config = settings.current();

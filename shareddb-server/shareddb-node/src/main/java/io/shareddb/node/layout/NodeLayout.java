@@ -13,6 +13,7 @@ import java.nio.file.Path;
  * dumps/         backups, unless BACKUP_DIR names another directory
  * scratch/       scratch engines for restores and branches
  * former/        a retired log and its indexes, kept until their replacements are complete
+ * family         see {@link FamilyFile}
  * operator.pid   the operator's process ID, locked while it runs
  * engine.pid     the engine's process ID
  * operator.log   the operator's messages
@@ -60,6 +61,10 @@ public record NodeLayout(Path directory) {
 
     public Path retiredLog() {
         return directory.resolve("former");
+    }
+
+    public Path family() {
+        return directory.resolve("family");
     }
 
     public Path operatorPid() {
