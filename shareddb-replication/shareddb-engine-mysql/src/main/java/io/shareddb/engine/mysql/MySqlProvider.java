@@ -54,6 +54,11 @@ public final class MySqlProvider implements EngineProvider {
     }
 
     @Override
+    public String clientCommand(String host, int port, String user, Optional<String> password) {
+        return "mysql -h " + host + " -P " + port + " -u " + user + " -p" + password.orElse("");
+    }
+
+    @Override
     public int defaultPort() {
         return DEFAULT_PORT;
     }

@@ -1,5 +1,6 @@
 package io.shareddb.engine.spi;
 
+import java.util.Map;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineFamily;
 import io.shareddb.engine.EngineProcess;
@@ -70,6 +71,24 @@ public interface EngineProvider {
      * positions, even on a witness.
      */
     List<EngineFamily> families();
+
+    /**
+     * Returns the defaults of settings that differ for this family. A key is the name of a setting, such as
+     * {@code CLIENT_PORT}, and a value has the syntax of that setting.
+     */
+    default Map<String, String> settingDefaults() {
+        return Map.of();
+    }
+
+    /**
+     * Returns a shell command that connects the family's command-line client to a node. A family without such a client
+     * returns only the account and the address.
+     *
+     * @param password a quoted shell word that expands to the password, or empty if the client should prompt for it
+     */
+    default String clientCommand(String host, int port, String user, Optional<String> password) {
+        return user + "@" + host + ":" + port;
+    }
 
     /** Returns the default port of an external engine. */
     int defaultPort();

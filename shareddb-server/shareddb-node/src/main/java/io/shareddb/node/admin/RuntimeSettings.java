@@ -217,7 +217,7 @@ public final class RuntimeSettings implements SettingsService {
         return new SettingGroup.SettingView(
                 setting.name(),
                 setting.isSecret() ? null : config.settings().text(setting),
-                setting.defaultText(),
+                config.settings().defaultText(setting),
                 config.settings().source(setting),
                 setting.description(),
                 !setting.isChangeable(),

@@ -266,7 +266,7 @@ final class NodeConfigReader {
                 reader.addProblem(managedOnlySetting, "no value, because ENGINE_HOST names an external engine");
             }
         }
-        Optional<EngineProvider> provider = engineProvider(reader);
+        Optional<EngineProvider> provider = reader.sources().family();
         int externalPort =
                 port.or(() -> provider.map(EngineProvider::defaultPort)).orElse(0);
         return new EngineConfig(
@@ -292,15 +292,6 @@ final class NodeConfigReader {
             throw new IllegalArgumentException(expected);
         }
         return text;
-    }
-
-    private static Optional<EngineProvider> engineProvider(SettingReader reader) {
-        try {
-            return Optional.of(EngineProvider.find(reader.text(Setting.ENGINE_FAMILY)));
-        } catch (IllegalArgumentException e) {
-            reader.addProblem(Setting.ENGINE_FAMILY, String.valueOf(e.getMessage()));
-            return Optional.empty();
-        }
     }
 
     private static List<String> engineOptions(SettingReader reader, EngineProvider provider) {

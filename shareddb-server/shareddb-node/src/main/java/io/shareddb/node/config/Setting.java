@@ -1,5 +1,6 @@
 package io.shareddb.node.config;
 
+import io.shareddb.engine.spi.EngineProvider;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
@@ -464,9 +465,14 @@ public enum Setting {
         return ofVariable(name() + "_FILE");
     }
 
-    /** Returns the default in the syntax of the setting, or an empty string if there is none. */
+    /** Returns the general default in the syntax of the setting, or an empty string if there is none. */
     public String defaultText() {
         return defaultText;
+    }
+
+    /** Returns the default on the nodes of one engine family. */
+    public String defaultText(EngineProvider family) {
+        return family.settingDefaults().getOrDefault(name(), defaultText);
     }
 
     /** Returns the description for the help, the web UI and the reference, in complete sentences. */

@@ -1,5 +1,6 @@
 package io.shareddb.node.config;
 
+import io.shareddb.engine.spi.EngineProvider;
 import io.shareddb.log.io.FailureText;
 import java.io.IOException;
 import java.io.Reader;
@@ -44,6 +45,7 @@ public final class SettingSources {
     private final Map<Setting, String> values = new EnumMap<>(Setting.class);
     private final Map<Setting, String> sources = new EnumMap<>(Setting.class);
     private final List<String> problems = new ArrayList<>();
+    private final Optional<EngineProvider> family;
 
     SettingSources(Map<String, String> environment, Map<Setting, String> flags) {
         addEnvironment(environment);
@@ -57,15 +59,32 @@ public final class SettingSources {
             addFile(file);
             values.keySet().forEach(setting -> sources.putIfAbsent(setting, file));
         }
+        family = findFamily(values.getOrDefault(Setting.ENGINE_FAMILY, ""));
     }
 
     private SettingSources(SettingSources existing, Map<Setting, String> changed) {
+        family = existing.family;
         values.putAll(existing.values);
         sources.putAll(existing.sources);
         changed.forEach((setting, value) -> {
             values.put(setting, value);
             sources.put(setting, "cluster");
         });
+    }
+
+    private Optional<EngineProvider> findFamily(String name) {
+        try {
+            return Optional.of(EngineProvider.find(name));
+        } catch (IllegalArgumentException e) {
+            problems.add(
+                    "ENGINE_FAMILY: " + (name.isEmpty() ? "not set" : name) + " (expected: " + e.getMessage() + ")");
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the selected engine family. If there is none, {@link #problems} gives the reason. */
+    Optional<EngineProvider> family() {
+        return family;
     }
 
     /** Returns a copy with the values that were changed for the whole cluster. */
@@ -86,7 +105,12 @@ public final class SettingSources {
      */
     public String text(Setting setting) {
         String value = values.getOrDefault(setting, "");
-        return value.isEmpty() ? setting.defaultText() : value;
+        return value.isEmpty() ? defaultText(setting) : value;
+    }
+
+    /** Returns the default of {@code setting} for the selected engine family. */
+    public String defaultText(Setting setting) {
+        return family.isPresent() ? setting.defaultText(family.get()) : setting.defaultText();
     }
 
     /** Returns whether any source gives {@code setting} a non-empty value. */
