@@ -57,7 +57,7 @@ record ClusterPlan(Path directory, List<NodePlan> nodes, Map<Setting, String> co
      *
      * @param name {@code node1}, {@code node2} and so on
      * @param layout the locations of the node's files
-     * @param clientPort the port for MySQL clients
+     * @param clientPort the port for database clients
      * @param adminPort the port of the management API
      * @param clusterPort the port for traffic between nodes
      */

@@ -1,10 +1,14 @@
 package io.shareddb.launcher;
 
+import io.shareddb.engine.spi.EngineProvider;
 import io.shareddb.launcher.ClusterPlan.NodePlan;
 import io.shareddb.launcher.terminal.CommandException;
 import io.shareddb.launcher.terminal.ExitCodes;
 import io.shareddb.launcher.terminal.IoErrors;
 import io.shareddb.log.io.DurableFiles;
+import io.shareddb.node.layout.FamilyFile;
+import io.shareddb.node.layout.NodeDirectories;
+import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.node.layout.PidFile;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -40,6 +44,31 @@ final class Preflight {
             count++;
         }
         return count;
+    }
+
+    /**
+     * Returns the engine family for the cluster in {@code directory}.
+     *
+     * @param requested the family that the user named; if empty, an existing cluster keeps its family
+     */
+    static EngineProvider selectFamily(Path directory, String requested) throws IOException {
+        String name = requested;
+        for (NodeLayout node : NodeDirectories.of(directory).nodes()) {
+            String existing = FamilyFile.read(node).map(EngineProvider::name).orElse(name);
+            if (name.isEmpty()) {
+                name = existing;
+            } else if (!name.equals(existing) && Files.exists(node.log())) {
+                throw new CommandException(
+                        ExitCodes.USAGE,
+                        "--engine: " + name + " (expected: " + existing + ", the family of the cluster in " + directory
+                                + "; another family needs another --dir)");
+            }
+        }
+        try {
+            return EngineProvider.find(name);
+        } catch (IllegalArgumentException e) {
+            throw new CommandException(ExitCodes.USAGE, "--engine: " + name + " (expected: " + e.getMessage() + ")");
+        }
     }
 
     /** Returns a description of each node whose operator is still running, for example after {@code up} was killed. */

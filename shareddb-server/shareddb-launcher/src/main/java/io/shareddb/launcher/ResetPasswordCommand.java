@@ -5,6 +5,8 @@ import io.shareddb.launcher.terminal.CommandException;
 import io.shareddb.launcher.terminal.ExitCodes;
 import io.shareddb.launcher.terminal.ExitCodes.Help;
 import io.shareddb.launcher.terminal.Terminal;
+import io.shareddb.node.config.Setting;
+import io.shareddb.node.layout.FamilyFile;
 import io.shareddb.node.layout.NodeDirectories;
 import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.node.layout.PasswordInbox;
@@ -18,7 +20,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Help.Visibility;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -51,10 +52,8 @@ final class ResetPasswordCommand implements Callable<Integer> {
     @Option(
             names = "--user",
             paramLabel = "USER[@HOST]",
-            defaultValue = "root@%",
-            showDefaultValue = Visibility.ALWAYS,
-            description = "The account.")
-    private String user = "";
+            description = "The account. Default: root@%, or postgres for PostgreSQL.")
+    private Optional<String> account = Optional.empty();
 
     @Option(
             names = "--password",
@@ -73,6 +72,7 @@ final class ResetPasswordCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        String user = account.isPresent() ? account.get() : defaultUser();
         int separator = user.lastIndexOf('@');
         String name = separator < 0 ? user : user.substring(0, separator);
         String host = separator < 0 ? "%" : user.substring(separator + 1);
@@ -95,6 +95,12 @@ final class ResetPasswordCommand implements Callable<Integer> {
             terminal.print("Password: " + newPassword);
         }
         return ExitCodes.OK;
+    }
+
+    private String defaultUser() throws IOException {
+        return FamilyFile.read(findRunningNode())
+                .map(Setting.DB_USER::defaultText)
+                .orElse(Setting.DB_USER.defaultText());
     }
 
     private Optional<String> specifiedPassword() throws IOException {

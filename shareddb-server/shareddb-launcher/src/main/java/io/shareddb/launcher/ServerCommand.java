@@ -157,11 +157,14 @@ final class ServerCommand implements Callable<Integer> {
         boolean https = config.access().tls().adminRequired() && !ports.isLoopback();
         return String.format(
                 Locale.ROOT,
-                "%s is ready. Connect with: mysql -h %s -P %d -u %s -p. Web UI: %s://%s/",
+                "%s is ready. Connect with: %s. Web UI: %s://%s/",
                 config.nodeName(),
-                ports.advertiseHost(),
-                ports.advertisedClient(),
-                config.access().user(),
+                config.engineProvider()
+                        .clientCommand(
+                                ports.advertiseHost(),
+                                ports.advertisedClient(),
+                                config.access().user(),
+                                Optional.empty()),
                 https ? "https" : "http",
                 NetUtil.toSocketAddressString(ports.advertiseHost(), ports.admin()));
     }

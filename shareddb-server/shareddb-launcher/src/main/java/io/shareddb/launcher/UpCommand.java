@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.engine.spi.EngineConfig;
 import io.shareddb.engine.spi.EngineInstallation;
+import io.shareddb.engine.spi.EngineProvider;
 import io.shareddb.launcher.ClusterPlan.NodePlan;
 import io.shareddb.launcher.PasswordFile.Password;
 import io.shareddb.launcher.admin.ClusterSummary;
@@ -51,6 +52,13 @@ final class UpCommand implements Callable<Integer> {
     private static final Duration EARLIER_OPERATORS_TIMEOUT = Duration.ofSeconds(45);
 
     @Option(
+            names = "--engine",
+            paramLabel = "FAMILY",
+            description = "The engine family, mysql or postgresql (ENGINE_FAMILY). Default: the family in --dir, or"
+                    + " mysql for a new cluster.")
+    private Optional<String> familyName = Optional.empty();
+
+    @Option(
             names = "--nodes",
             paramLabel = "COUNT",
             description = "The number of nodes, 1 to 9. Default: the number in --dir, or 3 for a new cluster.")
@@ -67,10 +75,9 @@ final class UpCommand implements Callable<Integer> {
     @Option(
             names = "--client-port",
             paramLabel = "PORT",
-            defaultValue = "3307",
-            showDefaultValue = Visibility.ALWAYS,
-            description = "The CLIENT_PORT of the first node. The other nodes use the following ports.")
-    private int clientPort;
+            description = "The CLIENT_PORT of the first node. The other nodes use the following ports."
+                    + " Default: 3307, or 5433 for PostgreSQL.")
+    private Optional<Integer> clientPort = Optional.empty();
 
     @Option(
             names = "--admin-port",
@@ -92,7 +99,7 @@ final class UpCommand implements Callable<Integer> {
             names = "--password",
             paramLabel = "PASSWORD",
             defaultValue = "",
-            description = "The password of root (DB_INIT_PASS). Default: the content of DIR/password, which the"
+            description = "The password of DB_USER (DB_INIT_PASS). Default: the content of DIR/password, which the"
                     + " first start generates.")
     private String password;
 
@@ -105,8 +112,8 @@ final class UpCommand implements Callable<Integer> {
     @Option(
             names = "--engine-binary",
             paramLabel = "PATH",
-            description = "The mariadbd or mysqld program to run (ENGINE_BINARY). Default: the packaged MariaDB,"
-                    + " or else an installed engine.")
+            description = "The mariadbd, mysqld or postgres program to run (ENGINE_BINARY). Default: the family's"
+                    + " packaged engine, or else an installed engine.")
     private Optional<Path> engineBinary = Optional.empty();
 
     @Option(
@@ -145,17 +152,16 @@ final class UpCommand implements Callable<Integer> {
             Preflight.checkPorts(plan.nodes());
             Password rootPassword = PasswordFile.readOrCreate(clusterDirectory, password);
             ClusterSecretFile.findOrCreate(clusterDirectory);
-            checkEngine(
-                    NodeConfig.read(Map.of(), plan.settings(plan.nodes().get(0), rootPassword.text()))
-                            .engine(),
-                    terminal);
+            NodeConfig firstNode =
+                    NodeConfig.read(Map.of(), plan.settings(plan.nodes().get(0), rootPassword.text()));
+            checkEngine(firstNode.engine(), terminal);
             terminal.print("Starting " + plan.nodes().size() + (plan.nodes().size() == 1 ? " node in " : " nodes in ")
                     + clusterDirectory);
             if (rootPassword.generated()) {
-                terminal.print("Password of root: " + rootPassword.text() + "   (saved in "
+                terminal.print("Password of " + firstNode.access().user() + ": " + rootPassword.text() + "   (saved in "
                         + clusterDirectory.resolve("password") + ")");
             }
-            run(plan, rootPassword, terminal, startNanos);
+            run(plan, firstNode, terminal, startNanos);
             return ExitCodes.OK;
         }
     }
@@ -181,7 +187,7 @@ final class UpCommand implements Callable<Integer> {
         }
     }
 
-    private ClusterPlan plan(Path clusterDirectory) {
+    private ClusterPlan plan(Path clusterDirectory) throws IOException {
         int existingNodes = Preflight.countNodes(clusterDirectory);
         int count = nodeCount.orElse(existingNodes == 0 ? 3 : existingNodes);
         if (count < 1 || count > 9 || (existingNodes > 0 && count != existingNodes)) {
@@ -198,9 +204,13 @@ final class UpCommand implements Callable<Integer> {
         Map<Setting, String> settings = commonSettings();
         binary.ifPresent(path -> settings.put(Setting.ENGINE_BINARY, path.toString()));
         database.ifPresent(name -> settings.put(Setting.INIT_DB_NAME, name));
+        EngineProvider family = Preflight.selectFamily(
+                clusterDirectory, familyName.orElse(settings.getOrDefault(Setting.ENGINE_FAMILY, "")));
+        settings.put(Setting.ENGINE_FAMILY, family.name());
+        int firstClientPort = clientPort.orElse(Integer.parseInt(Setting.CLIENT_PORT.defaultText(family)));
         return new ClusterPlan(
                 clusterDirectory,
-                ClusterPlan.nodes(clusterDirectory, count, clientPort, adminPort, clusterPort),
+                ClusterPlan.nodes(clusterDirectory, count, firstClientPort, adminPort, clusterPort),
                 settings);
     }
 
@@ -242,12 +252,13 @@ final class UpCommand implements Callable<Integer> {
         }
     }
 
-    private void run(ClusterPlan plan, Password rootPassword, Terminal terminal, long startNanos)
+    private void run(ClusterPlan plan, NodeConfig firstNode, Terminal terminal, long startNanos)
             throws InterruptedException {
+        String initialPassword = firstNode.access().password().value();
         NodeProbe probe = new NodeProbe();
         Supervisor supervisor = new Supervisor(
                 plan.nodes().stream()
-                        .map(node -> new OperatorProcess(node, plan.settings(node, rootPassword.text()), distribution))
+                        .map(node -> new OperatorProcess(node, plan.settings(node, initialPassword), distribution))
                         .toList(),
                 terminal,
                 probe);
@@ -264,9 +275,7 @@ final class UpCommand implements Callable<Integer> {
                     Locale.ROOT,
                     "Ready after %.1f s. Press Ctrl-C to stop the cluster. Connect to any node:",
                     (System.nanoTime() - startNanos) / 1e9));
-            terminal.print("  mariadb -h " + ClusterPlan.HOST + " -P "
-                    + plan.nodes().get(0).clientPort() + " -u root -p\"$(cat '"
-                    + plan.directory().resolve("password") + "')\"");
+            terminal.print("  " + clientCommand(firstNode, plan.directory().resolve("password")));
             terminal.print("That file contains the initial password. If you changed the password and lost it, run:"
                     + " shareddb account reset-password --dir '" + plan.directory() + "'");
             new CountDownLatch(1).await(); // Block until a signal terminates this process.
@@ -274,6 +283,13 @@ final class UpCommand implements Callable<Integer> {
             supervisor.stop();
             throw e;
         }
+    }
+
+    private static String clientCommand(NodeConfig node, Path passwordFile) {
+        Optional<String> password = Optional.of("\"$(cat '" + passwordFile + "')\"");
+        return node.engineProvider()
+                .clientCommand(
+                        ClusterPlan.HOST, node.ports().client(), node.access().user(), password);
     }
 
     private static void stop(Supervisor supervisor, Terminal terminal) {

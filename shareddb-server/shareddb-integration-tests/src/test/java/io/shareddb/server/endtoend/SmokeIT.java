@@ -105,7 +105,7 @@ class SmokeIT {
     @Test
     void upAndStatusDescribeTheCluster() throws Exception {
         assertThat(up.output())
-                .contains("Ready after", "node1", "node2", "node3", "LEADING", "FOLLOWING", "mariadb -h 127.0.0.1 -P ")
+                .contains("Ready after", "node1", "node2", "node3", "LEADING", "FOLLOWING", "mysql -h 127.0.0.1 -P ")
                 .doesNotContain(cluster.password());
         assertThat(PosixFilePermissions.toString(
                         Files.getPosixFilePermissions(cluster.directory().resolve("password"))))
