@@ -19,7 +19,8 @@ import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
 import io.shareddb.engine.metadata.MetadataStore;
-import io.shareddb.engine.mysql.metadata.MySqlMetadataStore;
+import io.shareddb.engine.mysql.metadata.MySqlMetadata;
+import io.shareddb.engine.sql.JdbcMetadataStore;
 import io.shareddb.log.NodeId;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -58,9 +59,11 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class AccessControlTest {
     private final AeadCipher cipher = new AeadCipher(List.of(new byte[32]));
-    private final MetadataStore metadata = new MySqlMetadataStore((caller, options) -> {
-        throw new SQLException("there is no such database", "42000", 1049);
-    });
+    private final MetadataStore metadata = new JdbcMetadataStore(
+            (caller, options) -> {
+                throw new SQLException("there is no such database", "42000", 1049);
+            },
+            new MySqlMetadata());
     private final ApiTokens tokens = new ApiTokens(metadata.tokens(), Clock.systemUTC());
     private final List<String> recordedRequests = new CopyOnWriteArrayList<>();
     private final HttpClient http = HttpClient.newHttpClient();

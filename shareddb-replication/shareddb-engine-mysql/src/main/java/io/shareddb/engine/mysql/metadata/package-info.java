@@ -1,4 +1,4 @@
-/** Stores the metadata in replicated MySQL tables. Start at {@link MySqlMetadataStore}. */
+/** The tables in which MariaDB and MySQL store the cluster's metadata. */
 @NullMarked
 package io.shareddb.engine.mysql.metadata;
 

@@ -11,8 +11,9 @@ import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.backup.RestoreEngine;
 import io.shareddb.engine.metadata.MetadataStore;
 import io.shareddb.engine.mysql.flavor.InternalSessions;
-import io.shareddb.engine.mysql.metadata.MySqlMetadataStore;
+import io.shareddb.engine.mysql.metadata.MySqlMetadata;
 import io.shareddb.engine.mysql.query.MySqlDialect;
+import io.shareddb.engine.sql.JdbcMetadataStore;
 import io.shareddb.engine.sql.SqlDialect;
 import io.shareddb.engine.sql.SqlSession;
 import io.shareddb.proxy.AdminClient;
@@ -75,7 +76,7 @@ public final class MySqlAdminClient implements AdminClient {
 
     @Override
     public MetadataStore newMetadataStore() {
-        return new MySqlMetadataStore(this);
+        return new JdbcMetadataStore(this, new MySqlMetadata());
     }
 
     @Override

@@ -1,16 +1,12 @@
-package io.shareddb.engine.mysql.metadata;
+package io.shareddb.engine.sql;
 
 import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
-import io.shareddb.engine.mysql.client.EngineErrors;
-import io.shareddb.engine.sql.Jdbc;
-import io.shareddb.engine.sql.SqlConnections;
-import io.shareddb.engine.sql.SqlSession;
+import io.shareddb.engine.sql.MetadataDialect.Failure;
 import io.shareddb.log.io.DaemonThreads;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -31,29 +27,6 @@ final class ClusterTables implements AutoCloseable {
 
     private static final int MAX_ATTEMPTS = 5;
 
-    private static final String UTF8_BINARY = " CHARACTER SET utf8mb4 COLLATE utf8mb4_bin";
-    private static final List<String> SCHEMA_DDL = List.of(
-            "CREATE DATABASE IF NOT EXISTS shareddb",
-            "CREATE TABLE IF NOT EXISTS shareddb.tokens (id VARCHAR(20)" + UTF8_BINARY + " NOT NULL PRIMARY KEY,"
-                    + " name VARCHAR(100)" + UTF8_BINARY + " NOT NULL, scope VARCHAR(20)" + UTF8_BINARY + " NOT NULL,"
-                    + " hash CHAR(64)" + UTF8_BINARY + " NOT NULL UNIQUE, created_by VARCHAR(200)" + UTF8_BINARY
-                    + " NOT NULL,"
-                    + " created_millis BIGINT NOT NULL, expires_millis BIGINT, used_millis BIGINT) ENGINE=InnoDB",
-            "CREATE TABLE IF NOT EXISTS shareddb.secrets (name VARCHAR(200)" + UTF8_BINARY + " NOT NULL,"
-                    + " version INT NOT NULL, sealed MEDIUMBLOB NOT NULL, changed_by VARCHAR(200)" + UTF8_BINARY
-                    + " NOT NULL,"
-                    + " changed_millis BIGINT NOT NULL, read_by VARCHAR(200)" + UTF8_BINARY + ", read_millis BIGINT,"
-                    + " PRIMARY KEY (name, version)) ENGINE=InnoDB",
-            "CREATE TABLE IF NOT EXISTS shareddb.audit (number BIGINT NOT NULL PRIMARY KEY," + " entry MEDIUMTEXT"
-                    + UTF8_BINARY + " NOT NULL, hash CHAR(64)" + UTF8_BINARY + " NOT NULL) ENGINE=InnoDB",
-            "CREATE TABLE IF NOT EXISTS shareddb.audit_head (id INT NOT NULL PRIMARY KEY, number BIGINT NOT NULL,"
-                    + " hash CHAR(64)" + UTF8_BINARY + " NOT NULL, seal VARBINARY(200) NOT NULL) ENGINE=InnoDB",
-            "CREATE TABLE IF NOT EXISTS shareddb.requests (id CHAR(64)" + UTF8_BINARY + " NOT NULL PRIMARY KEY,"
-                    + " sealed MEDIUMBLOB NOT NULL, expires_millis BIGINT NOT NULL, KEY (expires_millis))"
-                    + " ENGINE=InnoDB",
-            "CREATE TABLE IF NOT EXISTS shareddb.logouts (id VARCHAR(40)" + UTF8_BINARY + " NOT NULL PRIMARY KEY,"
-                    + " expires_millis BIGINT NOT NULL) ENGINE=InnoDB");
-
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final SqlConnections.Options READ_OPTIONS = new SqlConnections.Options("", false, "node", TIMEOUT);
     private static final SqlConnections.Options LOCAL_READ_OPTIONS =
@@ -63,6 +36,7 @@ final class ClusterTables implements AutoCloseable {
     private static final int MAX_QUEUED_WRITES = 100;
 
     private final SqlConnections connections;
+    private final MetadataDialect dialect;
     private final ThreadPoolExecutor backgroundWriter;
 
     /**
@@ -74,7 +48,8 @@ final class ClusterTables implements AutoCloseable {
         T run(Connection connection) throws SQLException;
     }
 
-    ClusterTables(SqlConnections connections) {
+    ClusterTables(SqlConnections connections, MetadataDialect dialect) {
+        this.dialect = dialect;
         this.connections = connections;
         backgroundWriter = new ThreadPoolExecutor(
                 1,
@@ -116,7 +91,7 @@ final class ClusterTables implements AutoCloseable {
         try {
             return read(READ_OPTIONS, defaultValue, action);
         } catch (SQLException e) {
-            if (e.getErrorCode() != EngineErrors.OPTION_PREVENTS_STATEMENT) {
+            if (dialect.classify(e) != Failure.NO_LEADER) {
                 throw unavailable(e);
             }
         }
@@ -140,7 +115,7 @@ final class ClusterTables implements AutoCloseable {
         try (SqlSession session = connections.open(Caller.CLUSTER, options)) {
             return action.run(session.connection());
         } catch (SQLException e) {
-            if (EngineErrors.MISSING_TABLE.contains(e.getErrorCode())) {
+            if (dialect.classify(e) == Failure.MISSING_TABLE) {
                 return defaultValue;
             }
             throw e;
@@ -168,12 +143,12 @@ final class ClusterTables implements AutoCloseable {
                     throw e;
                 }
             } catch (SQLException e) {
-                boolean retryable = EngineErrors.MISSING_TABLE.contains(e.getErrorCode())
-                        || EngineErrors.LOCK_CONFLICT.contains(e.getErrorCode());
+                boolean retryable =
+                        dialect.classify(e) == Failure.MISSING_TABLE || dialect.classify(e) == Failure.CONFLICT;
                 if (!retryable || attempt == MAX_ATTEMPTS) {
                     throw unavailable(e);
                 }
-                if (EngineErrors.MISSING_TABLE.contains(e.getErrorCode())) {
+                if (dialect.classify(e) == Failure.MISSING_TABLE) {
                     createSchema();
                 }
             }
@@ -191,11 +166,8 @@ final class ClusterTables implements AutoCloseable {
     }
 
     private void createSchema() {
-        try (SqlSession session = connections.open(Caller.CLUSTER, WRITE_OPTIONS);
-                Statement statement = session.connection().createStatement()) {
-            for (String ddl : SCHEMA_DDL) {
-                statement.execute(ddl);
-            }
+        try (SqlSession session = connections.open(Caller.CLUSTER, WRITE_OPTIONS)) {
+            dialect.createSchema(session.connection());
         } catch (SQLException e) {
             throw unavailable(e);
         }
@@ -206,7 +178,8 @@ final class ClusterTables implements AutoCloseable {
                 503,
                 "database-unavailable",
                 "The database is unavailable",
-                "error " + e.getErrorCode() + ": " + e.getMessage(),
+                "error " + (e.getErrorCode() == 0 ? e.getSQLState() : String.valueOf(e.getErrorCode())) + ": "
+                        + e.getMessage(),
                 "try again in a moment"));
     }
 }

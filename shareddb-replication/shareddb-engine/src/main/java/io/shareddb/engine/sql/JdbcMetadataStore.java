@@ -1,4 +1,4 @@
-package io.shareddb.engine.mysql.metadata;
+package io.shareddb.engine.sql;
 
 import io.shareddb.engine.metadata.MetadataStore;
 import io.shareddb.engine.metadata.MetadataStore.AuditRecords;
@@ -6,12 +6,9 @@ import io.shareddb.engine.metadata.MetadataStore.IdempotencyRecords;
 import io.shareddb.engine.metadata.MetadataStore.LogoutRecords;
 import io.shareddb.engine.metadata.MetadataStore.SecretRecords;
 import io.shareddb.engine.metadata.MetadataStore.TokenRecords;
-import io.shareddb.engine.sql.Jdbc;
-import io.shareddb.engine.sql.SqlConnections;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.SQLIntegrityConstraintViolationException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,36 +18,38 @@ import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 
 /** Stores the metadata in tables of the replicated database, which the first write creates. Thread-safe. */
-public final class MySqlMetadataStore implements MetadataStore {
+public final class JdbcMetadataStore implements MetadataStore {
     private final ClusterTables tables;
+    private final MetadataDialect dialect;
 
-    public MySqlMetadataStore(SqlConnections connections) {
-        this.tables = new ClusterTables(connections);
+    public JdbcMetadataStore(SqlConnections connections, MetadataDialect dialect) {
+        this.dialect = dialect;
+        this.tables = new ClusterTables(connections, dialect);
     }
 
     @Override
     public TokenRecords tokens() {
-        return new TokenTable(tables);
+        return new TokenTable();
     }
 
     @Override
     public LogoutRecords logouts() {
-        return new LogoutTable(tables);
+        return new LogoutTable();
     }
 
     @Override
     public IdempotencyRecords idempotencyKeys() {
-        return new IdempotencyTable(tables);
+        return new IdempotencyTable();
     }
 
     @Override
     public SecretRecords secrets() {
-        return new SecretTable(tables);
+        return new SecretTable();
     }
 
     @Override
     public AuditRecords audit() {
-        return new AuditTable(tables);
+        return new AuditTable();
     }
 
     @Override
@@ -58,13 +57,9 @@ public final class MySqlMetadataStore implements MetadataStore {
         tables.close();
     }
 
-    /** The table {@code shareddb.tokens}. */
-    private static final class TokenTable implements TokenRecords {
-        private final ClusterTables tables;
-
-        TokenTable(ClusterTables tables) {
-            this.tables = tables;
-        }
+    /** The table {@code tokens}. */
+    private final class TokenTable implements TokenRecords {
+        private final String table = dialect.qualify("tokens");
 
         @Override
         public List<Token> list() {
@@ -77,8 +72,8 @@ public final class MySqlMetadataStore implements MetadataStore {
         }
 
         private List<Token> select(String condition, Object... values) {
-            String sql = "SELECT id, name, scope, created_by, created_millis, expires_millis, used_millis"
-                    + " FROM shareddb.tokens " + condition;
+            String sql = "SELECT id, name, scope, created_by, created_millis, expires_millis, used_millis" + " FROM "
+                    + table + " " + condition;
             return tables.query(TokenTable::mapToken, sql, values);
         }
 
@@ -97,7 +92,7 @@ public final class MySqlMetadataStore implements MetadataStore {
         @Override
         public void add(String hash, Token token) {
             tables.update(
-                    "INSERT INTO shareddb.tokens (id, name, scope, hash, created_by, created_millis, expires_millis)"
+                    "INSERT INTO " + table + " (id, name, scope, hash, created_by, created_millis, expires_millis)"
                             + " VALUES (?, ?, ?, ?, ?, ?, NULLIF(?, 0))",
                     token.id(),
                     token.name(),
@@ -111,30 +106,26 @@ public final class MySqlMetadataStore implements MetadataStore {
         @Override
         public void recordUse(String hash, long usedMillis) {
             tables.writeAsync(connection -> Jdbc.update(
-                    connection, "UPDATE shareddb.tokens SET used_millis = ? WHERE hash = ?", usedMillis, hash));
+                    connection, "UPDATE " + table + " SET used_millis = ? WHERE hash = ?", usedMillis, hash));
         }
 
         @Override
         public boolean delete(String id) {
-            return tables.update("DELETE FROM shareddb.tokens WHERE id = ?", id) > 0;
+            return tables.update("DELETE FROM " + table + " WHERE id = ?", id) > 0;
         }
     }
 
-    /** The table {@code shareddb.logouts}. */
-    private static final class LogoutTable implements LogoutRecords {
-        private final ClusterTables tables;
-
-        LogoutTable(ClusterTables tables) {
-            this.tables = tables;
-        }
+    /** The table {@code logouts}. */
+    private final class LogoutTable implements LogoutRecords {
+        private final String table = dialect.qualify("logouts");
 
         @Override
         public void add(String sessionId, long expiresMillis, long nowMillis) {
             tables.writeAsync(connection -> {
-                Jdbc.update(connection, "DELETE FROM shareddb.logouts WHERE expires_millis < ?", nowMillis);
+                Jdbc.update(connection, "DELETE FROM " + table + " WHERE expires_millis < ?", nowMillis);
                 return Jdbc.update(
                         connection,
-                        "INSERT IGNORE INTO shareddb.logouts (id, expires_millis) VALUES (?, ?)",
+                        "INSERT INTO " + table + " (id, expires_millis) VALUES (?, ?) " + dialect.keepExistingRow(),
                         sessionId,
                         expiresMillis);
             });
@@ -147,28 +138,28 @@ public final class MySqlMetadataStore implements MetadataStore {
                     connection -> Jdbc.query(
                             connection,
                             row -> Map.entry(row.getString(1), row.getLong(2)),
-                            "SELECT id, expires_millis FROM shareddb.logouts"));
+                            "SELECT id, expires_millis FROM " + table));
             Map<String, Long> expiryById = new HashMap<>();
             rows.forEach(row -> expiryById.put(row.getKey(), row.getValue()));
             return expiryById;
         }
     }
 
-    /** The table {@code shareddb.requests}. */
-    private static final class IdempotencyTable implements IdempotencyRecords {
-        private final ClusterTables tables;
-
-        IdempotencyTable(ClusterTables tables) {
-            this.tables = tables;
-        }
+    /** The table {@code requests}. */
+    private final class IdempotencyTable implements IdempotencyRecords {
+        private final String table = dialect.qualify("requests");
 
         @Override
         public boolean putIfAbsent(String id, byte[] ciphertext, long expiresMillis) {
             return tables.write(connection -> {
                 try {
-                    String sql = "INSERT INTO shareddb.requests (id, sealed, expires_millis) VALUES (?, ?, ?)";
+                    String sql = "INSERT INTO " + table + " (id, sealed, expires_millis) VALUES (?, ?, ?)";
                     return Jdbc.update(connection, sql, id, ciphertext, expiresMillis) > 0;
-                } catch (SQLIntegrityConstraintViolationException e) {
+                } catch (SQLException e) {
+                    if (dialect.classify(e) != MetadataDialect.Failure.DUPLICATE_KEY) {
+                        throw e;
+                    }
+                    connection.rollback();
                     return false;
                 }
             });
@@ -180,42 +171,37 @@ public final class MySqlMetadataStore implements MetadataStore {
             List<byte[]> rows = tables.write(connection -> Jdbc.query(
                     connection,
                     row -> row.getBytes(1),
-                    "SELECT sealed FROM shareddb.requests WHERE id = ? FOR UPDATE",
+                    "SELECT sealed FROM " + table + " WHERE id = ? FOR UPDATE",
                     id));
             return rows.stream().findFirst();
         }
 
         @Override
         public void update(String id, byte[] ciphertext) {
-            tables.update("UPDATE shareddb.requests SET sealed = ? WHERE id = ?", ciphertext, id);
+            tables.update("UPDATE " + table + " SET sealed = ? WHERE id = ?", ciphertext, id);
         }
 
         @Override
         public void delete(String id) {
-            tables.update("DELETE FROM shareddb.requests WHERE id = ?", id);
+            tables.update("DELETE FROM " + table + " WHERE id = ?", id);
         }
 
         @Override
         public void deleteExpired(long nowMillis) {
-            tables.writeAsync(connection -> Jdbc.update(
-                    connection, "DELETE FROM shareddb.requests WHERE expires_millis < ? LIMIT 100", nowMillis));
+            tables.writeAsync(connection ->
+                    Jdbc.update(connection, dialect.deleteSome(table, "expires_millis < ?", 100), nowMillis));
         }
     }
 
-    /** The table {@code shareddb.secrets}. */
-    private static final class SecretTable implements SecretRecords {
-        private final ClusterTables tables;
-
-        SecretTable(ClusterTables tables) {
-            this.tables = tables;
-        }
+    /** The table {@code secrets}. */
+    private final class SecretTable implements SecretRecords {
+        private final String table = dialect.qualify("secrets");
 
         @Override
         public List<Summary> list() {
-            String sql =
-                    "SELECT name, version, changed_millis, changed_by, read_millis, read_by FROM shareddb.secrets s"
-                            + " WHERE version = (SELECT MAX(version) FROM shareddb.secrets o WHERE o.name = s.name)"
-                            + " ORDER BY name";
+            String sql = "SELECT name, version, changed_millis, changed_by, read_millis, read_by FROM " + table + " s"
+                    + " WHERE version = (SELECT MAX(version) FROM " + table + " o WHERE o.name = s.name)"
+                    + " ORDER BY name";
             return tables.query(SecretTable::mapSummary, sql);
         }
 
@@ -239,16 +225,15 @@ public final class MySqlMetadataStore implements MetadataStore {
             return tables.read(Optional.empty(), connection -> selectOne(connection, name, version, ""));
         }
 
-        private static Optional<Version> selectOne(Connection connection, String name, int version, String lockClause)
+        private Optional<Version> selectOne(Connection connection, String name, int version, String lockClause)
                 throws SQLException {
             String condition = " WHERE name = ?" + (version == 0 ? "" : " AND version = " + version);
             return select(connection, condition + " ORDER BY version DESC LIMIT 1" + lockClause, name).stream()
                     .findFirst();
         }
 
-        private static List<Version> select(Connection connection, String condition, Object... values)
-                throws SQLException {
-            String sql = "SELECT name, version, sealed, changed_by, changed_millis, read_millis FROM shareddb.secrets";
+        private List<Version> select(Connection connection, String condition, Object... values) throws SQLException {
+            String sql = "SELECT name, version, sealed, changed_by, changed_millis, read_millis FROM " + table;
             return Jdbc.query(connection, SecretTable::mapVersion, sql + condition, values);
         }
 
@@ -260,6 +245,7 @@ public final class MySqlMetadataStore implements MetadataStore {
         @Override
         public int add(String name, int keptVersions, IntFunction<Content> content) {
             return tables.write(connection -> {
+                dialect.blockInserts(connection, table);
                 int version = selectOne(connection, name, 0, " FOR UPDATE")
                                 .map(Version::version)
                                 .orElse(0)
@@ -267,7 +253,7 @@ public final class MySqlMetadataStore implements MetadataStore {
                 Content added = content.apply(version);
                 Jdbc.update(
                         connection,
-                        "INSERT INTO shareddb.secrets"
+                        "INSERT INTO " + table
                                 + " (name, version, sealed, changed_by, changed_millis) VALUES (?, ?, ?, ?, ?)",
                         name,
                         version,
@@ -281,15 +267,14 @@ public final class MySqlMetadataStore implements MetadataStore {
 
         @Override
         public void replaceCiphertext(String name, int version, byte[] sealed) {
-            tables.update(
-                    "UPDATE shareddb.secrets SET sealed = ? WHERE name = ? AND version = ?", sealed, name, version);
+            tables.update("UPDATE " + table + " SET sealed = ? WHERE name = ? AND version = ?", sealed, name, version);
         }
 
         @Override
         public void recordRead(String name, int version, String reader, long readMillis) {
             tables.writeAsync(connection -> Jdbc.update(
                     connection,
-                    "UPDATE shareddb.secrets SET read_by = ?, read_millis = ? WHERE name = ? AND version = ?",
+                    "UPDATE " + table + " SET read_by = ?, read_millis = ? WHERE name = ? AND version = ?",
                     reader,
                     readMillis,
                     name,
@@ -301,19 +286,15 @@ public final class MySqlMetadataStore implements MetadataStore {
             return tables.write(connection -> deleteUpTo(connection, name, Integer.MAX_VALUE)) > 0;
         }
 
-        private static int deleteUpTo(Connection connection, String name, int version) throws SQLException {
-            return Jdbc.update(
-                    connection, "DELETE FROM shareddb.secrets WHERE name = ? AND version <= ?", name, version);
+        private int deleteUpTo(Connection connection, String name, int version) throws SQLException {
+            return Jdbc.update(connection, "DELETE FROM " + table + " WHERE name = ? AND version <= ?", name, version);
         }
     }
 
-    /** The tables {@code shareddb.audit} and {@code shareddb.audit_head}. */
-    private static final class AuditTable implements AuditRecords {
-        private final ClusterTables tables;
-
-        AuditTable(ClusterTables tables) {
-            this.tables = tables;
-        }
+    /** The tables {@code audit} and {@code audit_head}. */
+    private final class AuditTable implements AuditRecords {
+        private final String table = dialect.qualify("audit");
+        private final String headTable = dialect.qualify("audit_head");
 
         @Override
         public Head head() {
@@ -326,14 +307,14 @@ public final class MySqlMetadataStore implements MetadataStore {
                 // The row must exist, because concurrent writers wait for its lock.
                 Jdbc.update(
                         connection,
-                        "INSERT INTO shareddb.audit_head (id, number, hash, seal) VALUES (1, 0, ?, '')"
-                                + " ON DUPLICATE KEY UPDATE id = id",
+                        "INSERT INTO " + headTable + " (id, number, hash, seal) VALUES (1, 0, ?, '') "
+                                + dialect.keepExistingRow(),
                         START_HASH);
                 Batch next = batch.apply(readHead(connection, " FOR UPDATE"));
                 for (Entry entry : next.entries()) {
                     Jdbc.update(
                             connection,
-                            "INSERT INTO shareddb.audit (number, entry, hash) VALUES (?, ?, ?)",
+                            "INSERT INTO " + table + " (number, entry, hash) VALUES (?, ?, ?)",
                             entry.number(),
                             entry.text(),
                             entry.hash());
@@ -347,18 +328,18 @@ public final class MySqlMetadataStore implements MetadataStore {
             tables.write(connection -> writeHead(connection, update.apply(readHead(connection, " FOR UPDATE"))));
         }
 
-        private static Head readHead(Connection connection, String lockClause) throws SQLException {
+        private Head readHead(Connection connection, String lockClause) throws SQLException {
             List<Head> rows = Jdbc.query(
                     connection,
                     row -> new Head(row.getLong(1), row.getString(2), row.getBytes(3)),
-                    "SELECT number, hash, seal FROM shareddb.audit_head WHERE id = 1" + lockClause);
+                    "SELECT number, hash, seal FROM " + headTable + " WHERE id = 1" + lockClause);
             return rows.isEmpty() ? Head.NONE : rows.get(0);
         }
 
-        private static int writeHead(Connection connection, Head head) throws SQLException {
+        private int writeHead(Connection connection, Head head) throws SQLException {
             return Jdbc.update(
                     connection,
-                    "UPDATE shareddb.audit_head SET number = ?, hash = ?, seal = ? WHERE id = 1",
+                    "UPDATE " + headTable + " SET number = ?, hash = ?, seal = ? WHERE id = 1",
                     head.number(),
                     head.hash(),
                     head.seal());
@@ -377,7 +358,7 @@ public final class MySqlMetadataStore implements MetadataStore {
         private List<Entry> select(String condition) {
             return tables.query(
                     row -> new Entry(row.getLong(1), row.getString(2), row.getString(3)),
-                    "SELECT number, hash, entry FROM shareddb.audit WHERE " + condition);
+                    "SELECT number, hash, entry FROM " + table + " WHERE " + condition);
         }
     }
 }
