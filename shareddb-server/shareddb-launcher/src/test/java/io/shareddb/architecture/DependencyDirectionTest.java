@@ -64,7 +64,13 @@ class DependencyDirectionTest {
 
     @Test
     void onlyTheMySqlFamilyUsesTheMySqlCodec() {
-        confineLibrary(PROTOCOL, PROTOCOL, Family.MYSQL.engine(), Family.MYSQL.proxy());
+        check(noClasses()
+                .that()
+                .resideOutsideOfPackages(PROTOCOL, Family.MYSQL.engine(), Family.MYSQL.proxy())
+                .should()
+                // The package transport has only event loops and sockets.
+                .dependOnClassesThat(
+                        resideInAPackage(PROTOCOL).and(not(resideInAPackage("io.shareddb.protocol.transport")))));
     }
 
     @Test

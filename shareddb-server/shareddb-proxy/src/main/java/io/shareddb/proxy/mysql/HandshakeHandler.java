@@ -19,6 +19,7 @@ import io.shareddb.protocol.wire.PayloadEncoder;
 import io.shareddb.protocol.wire.SequenceCounter;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.core.NodeMemory;
+import io.shareddb.proxy.endpoint.SessionTable;
 import io.shareddb.proxy.mysql.auth.Accounts;
 import io.shareddb.proxy.mysql.auth.Authentication;
 import io.shareddb.proxy.mysql.auth.ClientCapabilities;
@@ -77,14 +78,9 @@ final class HandshakeHandler implements Authenticator {
     void accept(Channel channel) {
         ProxyMetrics metrics = node.metrics();
         metrics.increment(ProxyCounter.CONNECTIONS);
-        ProxyConfig.Limits limits = node.config().limits();
-        Optional<InetAddress> unknownAddress = Optional.of(((InetSocketAddress) channel.remoteAddress()).getAddress())
-                .filter(this::isUnknownAddress);
-        // Peers do not count toward maxConnections, but look like clients until they log in, so allow twice as many.
-        if (sessions.all().size() >= 2L * limits.maxConnections()
-                || sessions.unauthenticatedCount() >= limits.maxUnauthenticated()
-                || (unknownAddress.isPresent()
-                        && !sessions.hasSlotForUnknownAddress(unknownAddress.get(), limits.maxUnauthenticated()))) {
+        Optional<InetAddress> unknownAddress = SessionTable.unknownAddress(
+                ((InetSocketAddress) channel.remoteAddress()).getAddress(), node.config(), node.cluster());
+        if (!sessions.hasRoom(node.config().limits(), unknownAddress)) {
             metrics.increment(ProxyCounter.REFUSED_CONNECTIONS);
             channel.pipeline().addLast(new io.netty.channel.ChannelInboundHandlerAdapter() {
                 @Override
@@ -120,13 +116,6 @@ final class HandshakeHandler implements Authenticator {
                         installSession(channel, proxySession);
                     }
                 });
-    }
-
-    /** Returns whether {@code address} belongs to no known client or node. A new node can have such an address. */
-    private boolean isUnknownAddress(InetAddress address) {
-        return !address.isLoopbackAddress()
-                && !node.config().clients().allows(address)
-                && node.cluster().otherEndpoints().stream().noneMatch(other -> address.equals(other.getAddress()));
     }
 
     private static void installSession(Channel channel, ProxySession session) {
@@ -165,7 +154,7 @@ final class HandshakeHandler implements Authenticator {
             return refuse(ProxyErrors.tooManyFromAddress(attempt.user(), clientsFromAddress));
         }
         Optional<Accounts.Entry> clusterAccount =
-                auth.api().clusterAccount(attempt.user(), attempt.login().attributes());
+                auth.clusterAccount(attempt.user(), attempt.login().attributes());
         CompletionStage<Optional<Accounts.Entry>> account = clusterAccount.isPresent()
                 ? CompletableFuture.completedFuture(clusterAccount)
                 : (fromApi ? auth.accounts().forAnyNode() : auth.accounts()).find(attempt.user(), address);

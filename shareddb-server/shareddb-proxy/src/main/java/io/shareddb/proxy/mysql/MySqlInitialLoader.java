@@ -8,7 +8,8 @@ import io.shareddb.engine.mysql.dump.SqlScript;
 import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.protocol.capability.StatusFlag;
 import io.shareddb.proxy.InitialLoader;
-import io.shareddb.proxy.mysql.auth.ApiLogin;
+import io.shareddb.proxy.core.ApiLogin;
+import io.shareddb.proxy.mysql.auth.Authentication;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
@@ -88,7 +89,7 @@ final class MySqlInitialLoader implements InitialLoader {
      * password of {@code DB_USER}.
      */
     private BulkConnection connectAsCluster() throws IOException {
-        return connect(new Credentials(ApiLogin.CLUSTER_USER, login.key()));
+        return connect(new Credentials(Authentication.CLUSTER_USER, login.key()));
     }
 
     private BulkConnection connect(Credentials account) throws IOException {

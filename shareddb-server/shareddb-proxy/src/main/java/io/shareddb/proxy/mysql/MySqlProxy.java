@@ -1,11 +1,5 @@
 package io.shareddb.proxy.mysql;
 
-import io.netty.bootstrap.ServerBootstrap;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.WriteBufferWaterMark;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
@@ -13,18 +7,19 @@ import io.shareddb.engine.mysql.restore.MySqlRestoreEngine;
 import io.shareddb.engine.role.Clients;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.protocol.auth.AuthWorker;
-import io.shareddb.protocol.transport.EventLoops;
 import io.shareddb.proxy.ClientEndpoint;
 import io.shareddb.proxy.CommitGate;
 import io.shareddb.proxy.SessionMonitor;
 import io.shareddb.proxy.Topology;
 import io.shareddb.proxy.config.ProxyConfig;
+import io.shareddb.proxy.core.ApiLogin;
+import io.shareddb.proxy.core.FailedLogins;
 import io.shareddb.proxy.core.NodeMemory;
 import io.shareddb.proxy.core.PoisonQueryGuard;
+import io.shareddb.proxy.endpoint.ClientListener;
+import io.shareddb.proxy.endpoint.SessionClients;
 import io.shareddb.proxy.mysql.auth.Accounts;
-import io.shareddb.proxy.mysql.auth.ApiLogin;
 import io.shareddb.proxy.mysql.auth.Authentication;
-import io.shareddb.proxy.mysql.auth.FailedLogins;
 import io.shareddb.proxy.mysql.auth.PeerCredentials;
 import io.shareddb.proxy.mysql.backend.BackendPool;
 import io.shareddb.proxy.mysql.backend.EngineConnector;
@@ -43,22 +38,13 @@ import io.shareddb.proxy.mysql.sql.StatementDigest;
 import io.shareddb.proxy.stats.ProxyMetrics;
 import io.shareddb.proxy.stats.StatementStatistics;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.security.SecureRandom;
-import java.time.Duration;
-import java.util.Collections;
-import java.util.Optional;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The MySQL endpoint of a node. Thread-safe.
@@ -70,14 +56,8 @@ import org.slf4j.LoggerFactory;
  * }
  * </pre>
  */
-@SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel, which ends the session.
 public final class MySqlProxy implements ClientEndpoint {
-    private static final Logger log = LoggerFactory.getLogger(MySqlProxy.class);
-    private static final int LOW_WATER_BYTES = 8 << 10;
-    private static final int HIGH_WATER_BYTES = 32 << 10; // The kernel's socket buffer absorbs larger bursts.
-    private static final int BACKLOG = 1024;
     private static final int MAX_DIGESTS = 1_000;
-    private static final Duration SHUTDOWN_GRACE = Duration.ofSeconds(3);
 
     private final AtomicReference<ProxyConfig> config;
     private final ProxyNode node;
@@ -89,18 +69,14 @@ public final class MySqlProxy implements ClientEndpoint {
             new StatementStatistics(MAX_DIGESTS, StatementDigest::of, System::currentTimeMillis);
     private final NodeMemory memory = new NodeMemory(Runtime.getRuntime().maxMemory());
     private final ProxySession.Factory sessionFactory;
-    private final EventLoopGroup loops;
+    private final ClientListener listener;
     private final ExecutorService authExecutor = newAuthExecutor();
-    private final int port; // 0 if the system chooses it
-    private @Nullable Channel listener; // guarded by this
-    private boolean closed; // guarded by this
     private final Topology.Registration registration;
 
     private MySqlProxy(
             ProxyConfig initial, ClusterAccess cluster, CommitGate gate, Accounts accounts, PeerCredentials peers) {
         SecureRandom random = new SecureRandom();
         this.config = new AtomicReference<>(initial);
-        this.port = initial.port();
         this.node = new ProxyNode(
                 config::get, cluster, new EngineCache(cluster), new ProxyMetrics(SessionPin.Reason.labels()));
         this.auth = new Authentication(
@@ -129,8 +105,8 @@ public final class MySqlProxy implements ClientEndpoint {
                 memory,
                 newCheckExecutor());
         this.sessionFactory = new ProxySession.Factory(node, auth, sessions, shared);
-        this.loops = EventLoops.start(initial.eventLoops(), "proxy");
-        idleReaper.start(loops);
+        this.listener = new ClientListener(initial, sessions);
+        idleReaper.start(listener.loops());
         this.registration = cluster.onChange(this::roleChanged);
     }
 
@@ -171,15 +147,8 @@ public final class MySqlProxy implements ClientEndpoint {
     }
 
     @Override
-    public synchronized void listen() throws IOException {
-        if (listener == null && !closed) {
-            listener = bind(node.config());
-            log.info(
-                    "listening for clients: address={} maxConnections={} sockets={}",
-                    listener.localAddress(),
-                    node.config().limits().maxConnections(),
-                    EventLoops.transportName(loops));
-        }
+    public void listen() throws IOException {
+        listener.listen(channel -> new HandshakeHandler(node, auth, sessions, memory, sessionFactory).accept(channel));
     }
 
     /**
@@ -191,34 +160,6 @@ public final class MySqlProxy implements ClientEndpoint {
                 0, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), new DefaultThreadFactory("proxy-check", true));
     }
 
-    private Channel bind(ProxyConfig config) throws IOException {
-        var bound = new ServerBootstrap()
-                .group(loops)
-                .channel(EventLoops.serverChannel(loops))
-                .option(ChannelOption.SO_BACKLOG, BACKLOG)
-                .option(ChannelOption.SO_REUSEADDR, true)
-                .childOption(ChannelOption.TCP_NODELAY, true)
-                .childOption(ChannelOption.SO_KEEPALIVE, true)
-                .childOption(
-                        ChannelOption.WRITE_BUFFER_WATER_MARK,
-                        new WriteBufferWaterMark(LOW_WATER_BYTES, HIGH_WATER_BYTES))
-                .childHandler(new ChannelInitializer<>() {
-                    @Override
-                    protected void initChannel(Channel channel) {
-                        new HandshakeHandler(node, auth, sessions, memory, sessionFactory).accept(channel);
-                    }
-                })
-                .bind(new InetSocketAddress(config.host(), config.port()))
-                .awaitUninterruptibly();
-        if (!bound.isSuccess()) {
-            throw new IOException(
-                    "cannot listen for clients on " + config.host() + ":" + config.port() + ": "
-                            + bound.cause().getMessage(),
-                    bound.cause());
-        }
-        return bound.channel();
-    }
-
     private void roleChanged(RoleView view) {
         pool.clear();
         if (!view.writable()) {
@@ -228,9 +169,7 @@ public final class MySqlProxy implements ClientEndpoint {
         if (!view.readable()) {
             watermark.engineLost();
         }
-        for (SessionHandle session : sessions.all()) {
-            session.eventLoop().execute(session::roleChanged);
-        }
+        sessions.forEach(SessionHandle::roleChanged);
     }
 
     @Override
@@ -240,8 +179,8 @@ public final class MySqlProxy implements ClientEndpoint {
     }
 
     @Override
-    public synchronized int port() {
-        return port != 0 || listener == null ? port : ((InetSocketAddress) listener.localAddress()).getPort();
+    public int port() {
+        return listener.port();
     }
 
     /** Returns the credentials with which this node's management API logs in to this proxy. */
@@ -251,32 +190,13 @@ public final class MySqlProxy implements ClientEndpoint {
 
     @Override
     public Clients clients() {
-        return new Clients() {
+        return new SessionClients(sessions, node.metrics()) {
             @Override
             public void beforeWrites(EngineProcess engine) {
                 node.cluster()
                         .restoreFence()
                         .ifPresent(fence -> fence.setUnfinished(MySqlRestoreEngine.hasUnfinishedRestore(
                                 MySqlProcess.of(engine).access())));
-            }
-
-            @Override
-            public int pollWriterCount() {
-                return node.metrics().writers().countAndReset();
-            }
-
-            @Override
-            public int pollLostStatementCount() {
-                return (int) node.metrics().engineConnectionLosses.sumThenReset();
-            }
-
-            @Override
-            public CompletionStage<Activity> activity() {
-                // Each session answers on its event loop, so any command that starts later sees the current role.
-                return sessions.collect(session -> Optional.of(session.workState()))
-                        .thenApply(states -> new Activity(
-                                Collections.frequency(states, SessionHandle.WorkState.EXECUTING),
-                                Collections.frequency(states, SessionHandle.WorkState.IN_TRANSACTION)));
             }
         };
     }
@@ -309,30 +229,7 @@ public final class MySqlProxy implements ClientEndpoint {
     @Override
     public void close() {
         registration.close();
-        stopListening().ifPresent(serverChannel -> serverChannel.close().awaitUninterruptibly());
-        for (SessionHandle session : sessions.all()) {
-            session.eventLoop().execute(session::shutDown);
-        }
-        awaitSessions();
-        loops.shutdownGracefully(50, Duration.ofSeconds(5).toMillis(), TimeUnit.MILLISECONDS)
-                .awaitUninterruptibly(Duration.ofSeconds(6).toMillis());
+        listener.close();
         authExecutor.shutdownNow();
-    }
-
-    private synchronized Optional<Channel> stopListening() {
-        closed = true;
-        return Optional.ofNullable(listener);
-    }
-
-    private void awaitSessions() {
-        CountDownLatch sleepLatch = new CountDownLatch(1);
-        long deadlineNanos = System.nanoTime() + SHUTDOWN_GRACE.toNanos();
-        try {
-            while (!sessions.all().isEmpty() && System.nanoTime() - deadlineNanos < 0) {
-                boolean unused = sleepLatch.await(10, TimeUnit.MILLISECONDS);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 }

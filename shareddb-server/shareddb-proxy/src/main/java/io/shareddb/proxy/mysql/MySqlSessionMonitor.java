@@ -1,47 +1,24 @@
 package io.shareddb.proxy.mysql;
 
-import io.shareddb.proxy.SessionMonitor;
+import io.shareddb.proxy.endpoint.AbstractSessionMonitor;
 import io.shareddb.proxy.mysql.auth.Accounts;
-import io.shareddb.proxy.mysql.client.SessionHandle;
 import io.shareddb.proxy.mysql.client.SessionRegistry;
 import io.shareddb.proxy.mysql.sql.StatementDigest;
-import io.shareddb.proxy.stats.Observation;
-import io.shareddb.proxy.stats.SessionActivity;
 import java.net.InetAddress;
-import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.function.LongFunction;
-import org.jspecify.annotations.Nullable;
 
 /** Inspects and kills the sessions of a {@link MySqlProxy}. Thread-safe and non-blocking. */
-final class MySqlSessionMonitor implements SessionMonitor {
+final class MySqlSessionMonitor extends AbstractSessionMonitor {
     private final SessionRegistry sessions;
     private final Accounts accounts;
 
     MySqlSessionMonitor(SessionRegistry sessions, Accounts accounts) {
+        super(sessions);
         this.sessions = sessions;
         this.accounts = accounts;
-    }
-
-    @Override
-    public CompletionStage<List<SessionActivity>> all() {
-        return sessions.collect(SessionHandle::activity);
-    }
-
-    @Override
-    public boolean hasStatementLongerThan(Duration limit) {
-        return sessions.all().stream().anyMatch(session -> session.isExecutingLongerThan(limit.toNanos()));
-    }
-
-    @Override
-    public void observe(Duration limit, LongFunction<@Nullable Observation> engine) {
-        sessions.all().stream()
-                .filter(session -> session.isExecutingLongerThan(limit.toNanos()))
-                .forEach(session -> session.eventLoop().execute(() -> session.observe(engine)));
     }
 
     @Override

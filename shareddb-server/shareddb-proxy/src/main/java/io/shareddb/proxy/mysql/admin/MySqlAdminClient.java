@@ -17,7 +17,8 @@ import io.shareddb.engine.sql.JdbcMetadataStore;
 import io.shareddb.engine.sql.SqlDialect;
 import io.shareddb.engine.sql.SqlSession;
 import io.shareddb.proxy.AdminClient;
-import io.shareddb.proxy.mysql.auth.ApiLogin;
+import io.shareddb.proxy.core.ApiLogin;
+import io.shareddb.proxy.mysql.auth.Authentication;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.sql.Connection;
@@ -92,7 +93,9 @@ public final class MySqlAdminClient implements AdminClient {
     @Override
     public RestoreEngine.ProxyLogin clusterLogin() {
         return new RestoreEngine.ProxyLogin(
-                endpoint, new Credentials(ApiLogin.CLUSTER_USER, login.key()), login.attributes("127.0.0.1", false));
+                endpoint,
+                new Credentials(Authentication.CLUSTER_USER, login.key()),
+                login.attributes("127.0.0.1", false));
     }
 
     @Override
@@ -157,7 +160,7 @@ public final class MySqlAdminClient implements AdminClient {
         String url = "jdbc:mysql://" + NetUtil.toSocketAddressString(server) + "/";
         Properties properties = new Properties();
         Caller.Login account = caller.login();
-        properties.setProperty("user", account == null ? ApiLogin.CLUSTER_USER : account.user());
+        properties.setProperty("user", account == null ? Authentication.CLUSTER_USER : account.user());
         properties.setProperty("password", account == null ? login.key() : account.password());
         properties.setProperty("dbname", database);
         properties.setProperty(

@@ -1,7 +1,13 @@
 package io.shareddb.proxy.mysql.auth;
 
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.protocol.auth.AuthWorker;
+import io.shareddb.protocol.auth.Credential;
+import io.shareddb.proxy.core.ApiLogin;
+import io.shareddb.proxy.core.FailedLogins;
 import java.security.SecureRandom;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * The components with which one proxy authenticates clients, other nodes and its node's management API. Thread-safe.
@@ -15,4 +21,17 @@ public record Authentication(
         ApiLogin api,
         FailedLogins failedLogins,
         AuthWorker authWorker,
-        SecureRandom random) {}
+        SecureRandom random) {
+    /** The name under which the API logs in as the cluster itself; the password is {@link ApiLogin#key}. */
+    public static final String CLUSTER_USER = EngineAccess.OPERATOR;
+
+    /** Returns the cluster's own account if the API logs in with it. */
+    public Optional<Accounts.Entry> clusterAccount(String user, Map<String, String> attributes) {
+        return user.equals(CLUSTER_USER) && api.isApiLogin(attributes)
+                ? Optional.of(new Accounts.Entry(
+                        new Accounts.Account(CLUSTER_USER, Optional.empty(), false),
+                        new Credential.PlainPassword(api.key()),
+                        presented -> {}))
+                : Optional.empty();
+    }
+}

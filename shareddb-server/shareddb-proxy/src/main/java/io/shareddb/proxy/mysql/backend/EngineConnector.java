@@ -5,7 +5,7 @@ import io.netty.handler.ssl.SslContext;
 import io.shareddb.protocol.auth.LoginSecret;
 import io.shareddb.protocol.packet.SqlException;
 import io.shareddb.proxy.mysql.auth.Accounts;
-import io.shareddb.proxy.mysql.auth.ApiLogin;
+import io.shareddb.proxy.mysql.auth.Authentication;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
 import io.shareddb.proxy.mysql.cluster.LocalEngine;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
@@ -86,7 +86,7 @@ public final class EngineConnector {
 
     /** Substitutes the engine's operator account if the login is the cluster's own. */
     private static SessionLogin resolveLogin(SessionLogin login, LocalEngine engine) {
-        return login.principal().account().user().equals(ApiLogin.CLUSTER_USER)
+        return login.principal().account().user().equals(Authentication.CLUSTER_USER)
                 ? engine.operator()
                         .map(operator ->
                                 login.withAccount(operator.user(), new LoginSecret.Password(operator.password())))

@@ -5,7 +5,7 @@ import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.SqlException;
 import io.shareddb.protocol.wire.Bytes;
 import io.shareddb.proxy.mysql.auth.Accounts;
-import io.shareddb.proxy.mysql.auth.ApiLogin;
+import io.shareddb.proxy.mysql.auth.Authentication;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
 import io.shareddb.proxy.mysql.cluster.LocalEngine;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
@@ -37,7 +37,7 @@ record EngineRoute(SocketAddress address, Bytes header, String expectedIdentity)
      */
     static List<EngineRoute> of(SessionLogin.Principal principal, LocalEngine engine) {
         Accounts.Account account = principal.account();
-        if (account.user().equals(ApiLogin.CLUSTER_USER)) {
+        if (account.user().equals(Authentication.CLUSTER_USER)) {
             return List.of(new EngineRoute(engine.address(), Bytes.EMPTY, ""));
         }
         Optional<String> identity = account.identity();

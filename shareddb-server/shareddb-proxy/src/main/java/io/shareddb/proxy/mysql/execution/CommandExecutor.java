@@ -131,7 +131,7 @@ public final class CommandExecutor implements Backend.Owner {
                 fingerprint.isEmpty() ? Optional.empty() : guard.checkBlocked(fingerprint.getAsLong());
         return blocked.isPresent()
                 ? blocked.map(ProxyErrors::poisonQuery)
-                : session.memory().checkRetainLimit(command.retainedBytes());
+                : session.memory().checkRetainLimit(command.retainedBytes(), ProxyErrors::sessionMemoryFull);
     }
 
     /** Receives and checks the long statement that is waiting in the command stream, and then executes it. */

@@ -6,7 +6,7 @@ import io.shareddb.engine.backup.RestoreFence;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.SqlException;
-import io.shareddb.proxy.mysql.auth.ApiLogin;
+import io.shareddb.proxy.mysql.auth.Authentication;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.BackendPool;
@@ -241,7 +241,7 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
         return session.cluster().restoreFence().filter(RestoreFence::isClosed).isPresent()
                 && request.mayWrite()
                 && session.login()
-                        .filter(login -> login.principal().account().user().equals(ApiLogin.CLUSTER_USER))
+                        .filter(login -> login.principal().account().user().equals(Authentication.CLUSTER_USER))
                         .isEmpty();
     }
 

@@ -1,8 +1,8 @@
 package io.shareddb.proxy.mysql.execution;
 
+import io.shareddb.proxy.core.ReadHint;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.InternalQuery;
-import io.shareddb.proxy.mysql.sql.ReadHint;
 import io.shareddb.proxy.mysql.sql.Statement;
 import io.shareddb.proxy.mysql.state.PreparedStatement;
 import java.util.function.Consumer;

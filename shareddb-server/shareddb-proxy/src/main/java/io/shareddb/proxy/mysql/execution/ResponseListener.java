@@ -20,6 +20,7 @@ import io.shareddb.proxy.mysql.state.SessionState;
 import io.shareddb.proxy.mysql.state.TrackedChanges;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import io.shareddb.proxy.stats.Observation;
+import io.shareddb.proxy.stats.ObservedWaits;
 import io.shareddb.proxy.stats.SlowStatement;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -13,6 +13,7 @@ import io.shareddb.protocol.relay.ProtocolErrors;
 import io.shareddb.protocol.relay.ResponseStream.ResponseType;
 import io.shareddb.protocol.relay.StatementText;
 import io.shareddb.protocol.wire.CommandCode;
+import io.shareddb.proxy.core.ReadHint;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.cluster.LocalEngine;
@@ -29,7 +30,6 @@ import io.shareddb.proxy.mysql.sql.ClassificationCache;
 import io.shareddb.proxy.mysql.sql.DumpedClusterTables;
 import io.shareddb.proxy.mysql.sql.KillStatement;
 import io.shareddb.proxy.mysql.sql.ProxyStatement;
-import io.shareddb.proxy.mysql.sql.ReadHint;
 import io.shareddb.proxy.mysql.sql.ReadOnlyRules;
 import io.shareddb.proxy.mysql.sql.SessionPin;
 import io.shareddb.proxy.mysql.sql.SessionReferences;
@@ -444,7 +444,9 @@ final class CommandParser {
             packet.release();
             return Plan.SILENT;
         } else if (session.memory()
-                        .checkRetainLimit(packet.readableBytes() + (long) PreparedStatement.OVERHEAD_BYTES)
+                        .checkRetainLimit(
+                                packet.readableBytes() + (long) PreparedStatement.OVERHEAD_BYTES,
+                                ProxyErrors::sessionMemoryFull)
                         .isEmpty()
                 && prepared.bufferLongData(packet)) {
             session.state().prepared().recount(prepared);

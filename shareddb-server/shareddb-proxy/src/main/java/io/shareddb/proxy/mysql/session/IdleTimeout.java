@@ -1,10 +1,9 @@
 package io.shareddb.proxy.mysql.session;
 
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelOutboundBuffer;
 import io.shareddb.protocol.capability.Capability;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.proxy.config.ProxyConfig;
+import io.shareddb.proxy.endpoint.OutputProgress;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.cluster.SessionDefaults;
 import io.shareddb.proxy.mysql.execution.CommandExecutor;
@@ -42,8 +41,7 @@ final class IdleTimeout {
     private final Session session;
     private final CommandExecutor executor;
 
-    private long stuckSinceNanos;
-    private long stuckBytes = -1;
+    private final OutputProgress output = new OutputProgress();
     private Optional<Duration> globalTimeout = Optional.empty(); // The global value when the session started.
     private @Nullable Future<?> timer;
     private boolean timerScheduled; // True while a check of the session's own timeout is scheduled.
@@ -119,7 +117,8 @@ final class IdleTimeout {
         if (session.isClosed()) {
             return;
         }
-        if (stuckNanos(nowNanos) > timeouts.slowReader().toNanos()) {
+        if (output.stuckNanos(session.channel(), nowNanos)
+                > timeouts.slowReader().toNanos()) {
             session.metrics().increment(ProxyCounter.SLOW_READERS_CUT);
             log.debug("closing session {}: its client does not read the response", session.id());
             session.channel().close();
@@ -168,18 +167,6 @@ final class IdleTimeout {
         return underPressure && timeouts.engineIdle().compareTo(RELEASE_DELAY_UNDER_PRESSURE) > 0
                 ? RELEASE_DELAY_UNDER_PRESSURE
                 : timeouts.engineIdle();
-    }
-
-    /** Returns how long the client has made no progress in reading its pending output, in nanoseconds. */
-    private long stuckNanos(long nowNanos) {
-        Channel channel = session.channel();
-        ChannelOutboundBuffer buffer = channel.unsafe().outboundBuffer();
-        long bytes = buffer == null || channel.isWritable() ? -1 : buffer.totalPendingWriteBytes();
-        if (bytes < 0 || stuckBytes < 0 || bytes < stuckBytes) {
-            stuckSinceNanos = nowNanos;
-        }
-        stuckBytes = bytes;
-        return nowNanos - stuckSinceNanos;
     }
 
     /**

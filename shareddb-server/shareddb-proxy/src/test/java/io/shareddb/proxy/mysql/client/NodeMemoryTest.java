@@ -3,6 +3,7 @@ package io.shareddb.proxy.mysql.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.proxy.core.NodeMemory;
+import io.shareddb.proxy.core.SessionMemory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

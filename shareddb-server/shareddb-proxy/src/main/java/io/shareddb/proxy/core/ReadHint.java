@@ -1,4 +1,4 @@
-package io.shareddb.proxy.mysql.sql;
+package io.shareddb.proxy.core;
 
 import io.shareddb.proxy.config.Consistency;
 import java.util.Locale;

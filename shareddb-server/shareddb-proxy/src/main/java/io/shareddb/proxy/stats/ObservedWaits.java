@@ -1,11 +1,9 @@
-package io.shareddb.proxy.mysql.execution;
+package io.shareddb.proxy.stats;
 
-import io.shareddb.proxy.stats.Observation;
-import io.shareddb.proxy.stats.SlowStatement;
 import org.jspecify.annotations.Nullable;
 
 /** Accumulates the sampled wait times of a slow statement, in nanoseconds. Event loop only. */
-final class ObservedWaits {
+public final class ObservedWaits {
     private long lastSampleNanos;
     private long quorumWaitNanos;
     private long lockWaitNanos;
@@ -17,12 +15,12 @@ final class ObservedWaits {
      *
      * @param startNanos the time at which the statement was sent to the engine
      */
-    ObservedWaits(long startNanos) {
+    public ObservedWaits(long startNanos) {
         lastSampleNanos = startNanos;
     }
 
     /** Attributes the time since the previous sample to the state that the engine reports now. */
-    void add(Observation sample, long nowNanos) {
+    public void add(Observation sample, long nowNanos) {
         long elapsedNanos = nowNanos - lastSampleNanos;
         lastSampleNanos = nowNanos;
         if (sample.locked()) {
@@ -35,7 +33,7 @@ final class ObservedWaits {
     }
 
     /** Combines the sampled waits with those that the proxy measured itself, which are also given in nanoseconds. */
-    SlowStatement.Waits toWaits(long nodeWaitNanos, long commitWaitNanos) {
+    public SlowStatement.Waits toWaits(long nodeWaitNanos, long commitWaitNanos) {
         return new SlowStatement.Waits(
                 nodeWaitNanos / 1_000,
                 (quorumWaitNanos + commitWaitNanos) / 1_000,

@@ -1,4 +1,4 @@
-package io.shareddb.proxy.mysql.auth;
+package io.shareddb.proxy.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

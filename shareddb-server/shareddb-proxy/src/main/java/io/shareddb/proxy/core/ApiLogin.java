@@ -1,8 +1,6 @@
-package io.shareddb.proxy.mysql.auth;
+package io.shareddb.proxy.core;
 
 import io.netty.util.NetUtil;
-import io.shareddb.engine.mysql.flavor.EngineAccess;
-import io.shareddb.protocol.auth.Credential;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -19,10 +17,7 @@ import java.util.Optional;
  * @param key a secret that only this process knows; never logged
  */
 public record ApiLogin(String key) {
-    /** The name under which the API logs in as the cluster itself; the password is {@link #key}. */
-    public static final String CLUSTER_USER = EngineAccess.OPERATOR;
-
-    /** The connection attribute that requests permission to send {@code BINLOG} statements. */
+    /** The connection attribute that requests permission to replay logged changes. */
     public static final String REPLAY_ATTRIBUTE = "shareddb_api_replay";
 
     // A proxy does not forward a client's attributes with these names.
@@ -77,16 +72,6 @@ public record ApiLogin(String key) {
      */
     public boolean replaysRows(Map<String, String> attributes, boolean peer) {
         return attributes.containsKey(REPLAY_ATTRIBUTE) && (peer || isApiLogin(attributes));
-    }
-
-    /** Returns the cluster's own account if the API logs in with it. */
-    public Optional<Accounts.Entry> clusterAccount(String user, Map<String, String> attributes) {
-        return user.equals(CLUSTER_USER) && isApiLogin(attributes)
-                ? Optional.of(new Accounts.Entry(
-                        new Accounts.Account(CLUSTER_USER, Optional.empty(), false),
-                        new Credential.PlainPassword(key),
-                        presented -> {}))
-                : Optional.empty();
     }
 
     @Override

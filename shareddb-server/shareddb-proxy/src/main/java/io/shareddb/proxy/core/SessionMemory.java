@@ -1,18 +1,15 @@
-package io.shareddb.proxy.mysql.client;
+package io.shareddb.proxy.core;
 
-import io.shareddb.protocol.packet.ErrPacket;
-import io.shareddb.proxy.core.ByteBudget;
-import io.shareddb.proxy.core.NodeMemory;
-import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** One session's share of the {@link NodeMemory}. Event loop only. */
 public final class SessionMemory {
     /** The bytes that each session may use without a reservation, so that large commands cannot block small ones. */
-    private static final int UNRESERVED_BYTES = 16 << 10;
+    public static final int UNRESERVED_BYTES = 16 << 10;
 
     private final NodeMemory node;
     private final Runnable onGranted;
@@ -22,7 +19,7 @@ public final class SessionMemory {
     private boolean stalled; // The session holds a permit for a stalled response.
 
     /** Creates an empty share. {@code onGranted} runs on any thread when a command that had to wait may be read. */
-    SessionMemory(NodeMemory node, Runnable onGranted) {
+    public SessionMemory(NodeMemory node, Runnable onGranted) {
         this.node = node;
         this.onGranted = onGranted;
     }
@@ -56,27 +53,47 @@ public final class SessionMemory {
                 && reservation.isContended();
     }
 
-    /**
-     * Returns an error if retaining {@code bytes} more would exceed the limit. One session may use half of the budget.
-     */
-    public Optional<ErrPacket> checkRetainLimit(long bytes) {
+    /** Returns whether the session may retain {@code bytes} more. One session may use half of the budget. */
+    public boolean canRetain(long bytes) {
         long total = retainedBytes + bytes;
-        long limit = node.maxRetainedBytes() / 2;
-        return bytes == 0 || total <= UNRESERVED_BYTES || (total <= limit && node.canRetain(bytes))
+        return bytes == 0 || total <= UNRESERVED_BYTES || (total <= maxRetainedBytes() && node.canRetain(bytes));
+    }
+
+    /**
+     * Returns an error unless {@link #canRetain} holds.
+     *
+     * @param error creates the error from the session's limit and the node's limit, both in bytes
+     */
+    public <E> Optional<E> checkRetainLimit(long bytes, BiFunction<Long, Long, E> error) {
+        return canRetain(bytes)
                 ? Optional.empty()
-                : Optional.of(ProxyErrors.sessionMemoryFull(limit, node.maxRetainedBytes()));
+                : Optional.of(error.apply(maxRetainedBytes(), node.maxRetainedBytes()));
+    }
+
+    private long maxRetainedBytes() {
+        return node.maxRetainedBytes() / 2;
+    }
+
+    /** Adds {@code bytes} to the state that the session retains; {@code bytes} is negative for freed state. */
+    public void retain(long bytes) {
+        if (bytes != 0) {
+            node.retain(bytes);
+            retainedBytes += bytes;
+        }
     }
 
     /** Releases the reservation of the last command, and records how many bytes the session now retains. */
     public void commandEnded(long retainedNow) {
+        releaseCommand();
+        retain(retainedNow - retainedBytes);
+    }
+
+    /** Releases the reservation of the last command, if it has one. */
+    public void releaseCommand() {
         if (reservation != null) {
             reservation.release();
             reservation = null;
             admittedNanos = OptionalLong.empty();
-        }
-        if (retainedNow != retainedBytes) {
-            node.retain(retainedNow - retainedBytes);
-            retainedBytes = retainedNow;
         }
     }
 

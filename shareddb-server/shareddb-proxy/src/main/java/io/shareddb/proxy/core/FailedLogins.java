@@ -1,4 +1,4 @@
-package io.shareddb.proxy.mysql.auth;
+package io.shareddb.proxy.core;
 
 import java.net.InetAddress;
 import java.time.Duration;

@@ -1,0 +1,125 @@
+package io.shareddb.proxy.endpoint;
+
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.WriteBufferWaterMark;
+import io.shareddb.protocol.transport.EventLoops;
+import io.shareddb.proxy.config.ProxyConfig;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The client port of a proxy, and the event loops of its sessions. Thread-safe. */
+public final class ClientListener implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(ClientListener.class);
+    private static final int LOW_WATER_BYTES = 8 << 10;
+    private static final int HIGH_WATER_BYTES = 32 << 10; // The kernel's socket buffer absorbs larger bursts.
+    private static final int BACKLOG = 1024;
+    private static final Duration SHUTDOWN_GRACE = Duration.ofSeconds(3);
+
+    private final ProxyConfig config;
+    private final SessionTable<?> sessions;
+    private final EventLoopGroup loops;
+    private @Nullable Channel listener; // guarded by this
+    private boolean closed; // guarded by this
+
+    /** Starts the event loops. The port stays closed until {@link #listen}. */
+    public ClientListener(ProxyConfig config, SessionTable<?> sessions) {
+        this.config = config;
+        this.sessions = sessions;
+        this.loops = EventLoops.start(config.eventLoops(), "proxy");
+    }
+
+    public EventLoopGroup loops() {
+        return loops;
+    }
+
+    /**
+     * Opens the port, unless it is already open or this listener is closed.
+     *
+     * @param acceptor receives each new connection on its event loop
+     * @throws IOException if the address is not available; the message names it
+     */
+    public synchronized void listen(Consumer<Channel> acceptor) throws IOException {
+        if (listener == null && !closed) {
+            listener = bind(acceptor);
+            log.info(
+                    "listening for clients: address={} maxConnections={} sockets={}",
+                    listener.localAddress(),
+                    config.limits().maxConnections(),
+                    EventLoops.transportName(loops));
+        }
+    }
+
+    private Channel bind(Consumer<Channel> acceptor) throws IOException {
+        var bound = new ServerBootstrap()
+                .group(loops)
+                .channel(EventLoops.serverChannel(loops))
+                .option(ChannelOption.SO_BACKLOG, BACKLOG)
+                .option(ChannelOption.SO_REUSEADDR, true)
+                .childOption(ChannelOption.TCP_NODELAY, true)
+                .childOption(ChannelOption.SO_KEEPALIVE, true)
+                .childOption(
+                        ChannelOption.WRITE_BUFFER_WATER_MARK,
+                        new WriteBufferWaterMark(LOW_WATER_BYTES, HIGH_WATER_BYTES))
+                .childHandler(new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        acceptor.accept(channel);
+                    }
+                })
+                .bind(new InetSocketAddress(config.host(), config.port()))
+                .awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+            throw new IOException(
+                    "cannot listen for clients on " + config.host() + ":" + config.port() + ": "
+                            + bound.cause().getMessage(),
+                    bound.cause());
+        }
+        return bound.channel();
+    }
+
+    /** Returns the TCP port. If the system chooses the port, the result is 0 until {@link #listen} is called. */
+    public synchronized int port() {
+        return config.port() != 0 || listener == null
+                ? config.port()
+                : ((InetSocketAddress) listener.localAddress()).getPort();
+    }
+
+    /** Stops listening, gives the sessions three seconds to finish their commands, and closes all connections. */
+    @Override
+    public void close() {
+        stopListening().ifPresent(serverChannel -> serverChannel.close().awaitUninterruptibly());
+        sessions.forEach(ManagedSession::shutDown);
+        awaitSessions();
+        loops.shutdownGracefully(50, Duration.ofSeconds(5).toMillis(), TimeUnit.MILLISECONDS)
+                .awaitUninterruptibly(Duration.ofSeconds(6).toMillis());
+    }
+
+    private synchronized Optional<Channel> stopListening() {
+        closed = true;
+        return Optional.ofNullable(listener);
+    }
+
+    private void awaitSessions() {
+        CountDownLatch sleepLatch = new CountDownLatch(1);
+        long deadlineNanos = System.nanoTime() + SHUTDOWN_GRACE.toNanos();
+        try {
+            while (!sessions.all().isEmpty() && System.nanoTime() - deadlineNanos < 0) {
+                boolean unused = sleepLatch.await(10, TimeUnit.MILLISECONDS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}
