@@ -779,11 +779,23 @@
       </properties>
     </profile>
     <profile>
+      <!-- A run on an installed MariaDB does not repeat the tests of PostgreSQL. -->
+      <id>installed-mariadb</id>
+      <activation>
+        <property>
+          <name>test.engine</name>
+        </property>
+      </activation>
+      <properties>
+        <test.tags.excluded>mysql | postgresql</test.tags.excluded>
+      </properties>
+    </profile>
+    <profile>
       <!-- Runs the integration tests of the chosen tier on MySQL. -->
       <id>mysql</id>
       <properties>
         <test.engine>${mysqld}</test.engine>
-        <test.tags.excluded>mariadb</test.tags.excluded>
+        <test.tags.excluded>mariadb | postgresql</test.tags.excluded>
         <test.reportSuffix>mysql</test.reportSuffix>
       </properties>
       <build>
@@ -819,7 +831,7 @@
                 </goals>
                 <configuration>
                   <groups>!compat &amp; !soak &amp; !browser</groups>
-                  <excludedGroups>mariadb</excludedGroups>
+                  <excludedGroups>mariadb | postgresql</excludedGroups>
                   <reportNameSuffix>mysql</reportNameSuffix>
                   <systemPropertyVariables>
                     <shareddb.engine>${mysqld}</shareddb.engine>

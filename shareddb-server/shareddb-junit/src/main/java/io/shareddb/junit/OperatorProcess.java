@@ -173,11 +173,11 @@ final class OperatorProcess implements Operator {
     private void kill(Process running) {
         List<ProcessHandle> children = running.descendants().toList();
         running.destroyForcibly().onExit().join();
-        children.forEach(ProcessHandle::destroyForcibly);
         long enginePid = PidFile.read(layout.enginePid()).orElse(0);
         if (Processes.commandLineContains(enginePid, layout.directory())) { // The OS reuses process ids.
-            Processes.kill(enginePid);
+            Processes.killTree(enginePid);
         }
+        children.forEach(ProcessHandle::destroyForcibly);
     }
 
     private synchronized @Nullable Process disableRestart() {

@@ -1,18 +1,13 @@
 package io.shareddb.junit;
 
-import io.shareddb.junit.internal.Engines;
 import java.io.IOException;
-import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Holds the one cluster that test classes share, and resets it between them. One class uses it at a time. */
 final class SharedCluster implements AutoCloseable {
-    private static final int ER_NO_SUCH_THREAD = 1094;
-
     private @Nullable RunningCluster running;
 
     /** A running cluster, with the DROP statements that a reset skips, because their targets existed from the start. */
@@ -28,9 +23,8 @@ final class SharedCluster implements AutoCloseable {
         }
         close();
         TestCluster cluster = spec.start();
-        try (Connection connection = cluster.leader().connect("");
-                Statement statement = connection.createStatement()) {
-            running = new RunningCluster(spec, cluster, dropStatements(statement));
+        try {
+            running = new RunningCluster(spec, cluster, cluster.family().dropStatements(cluster.leader()));
         } catch (SQLException | RuntimeException | AssertionError e) {
             cluster.close();
             throw e;
@@ -46,51 +40,15 @@ final class SharedCluster implements AutoCloseable {
         TestCluster cluster = running.cluster();
         try {
             cluster.awaitHealthy();
-            try (Connection connection = cluster.leader().connect("");
-                    Statement statement = connection.createStatement()) {
-                List<String> drops = dropStatements(statement);
-                drops.removeAll(running.initialDrops());
-                killSessions(statement, "user = '" + cluster.user() + "' OR db <> 'shareddb'");
-                for (String drop : drops) {
-                    statement.execute(drop);
-                }
-            }
+            TestNode leader = cluster.leader();
+            List<String> drops = new ArrayList<>(cluster.family().dropStatements(leader));
+            drops.removeAll(running.initialDrops());
+            cluster.family().drop(leader, drops);
             cluster.forwardLogs();
         } catch (SQLException | RuntimeException | AssertionError e) {
             close();
             throw e;
         }
-    }
-
-    /** Kills the sessions that match {@code condition}, because a transaction left open would block a DROP. */
-    static void killSessions(Statement statement, String condition) throws SQLException {
-        for (String id : Engines.column(
-                statement,
-                "SELECT id FROM information_schema.processlist WHERE id <> CONNECTION_ID() AND (" + condition + ")")) {
-            try {
-                statement.execute("KILL " + id);
-            } catch (SQLException e) {
-                if (e.getErrorCode() != ER_NO_SUCH_THREAD) {
-                    throw e;
-                }
-            }
-        }
-    }
-
-    private static List<String> dropStatements(Statement statement) throws SQLException {
-        statement.execute("SET foreign_key_checks = 0"); // Foreign keys may refer to other databases.
-        List<String> drops = new ArrayList<>();
-        for (String database : Engines.column(statement, "SHOW DATABASES")) {
-            if (!database.equals("shareddb")) { // The cluster creates its own database on first use.
-                drops.add("DROP DATABASE `" + database.replace("`", "``") + "`");
-            }
-        }
-        Engines.accounts(statement).forEach(account -> drops.add("DROP USER " + account));
-        // MariaDB's roles have no host. MySQL's roles are accounts, which are covered above.
-        drops.addAll(Engines.column(
-                statement,
-                "SELECT CONCAT('DROP ROLE ', QUOTE(User)) FROM mysql.user WHERE Host = '' AND User <> 'PUBLIC'"));
-        return drops;
     }
 
     @Override

@@ -38,7 +38,7 @@ public @interface SharedDbTest {
     /** The mode in which the operators run. */
     NodeMode mode() default NodeMode.EMBEDDED;
 
-    /** Settings of every node as {@code NAME=VALUE}, such as {@code READ_CONSISTENCY=strong}. */
+    /** Settings of every node as {@code NAME=VALUE}, such as {@code ENGINE_FAMILY=postgresql}. */
     String[] settings() default {};
 
     /** Whether the class gets a new cluster, which no other class uses afterwards. */

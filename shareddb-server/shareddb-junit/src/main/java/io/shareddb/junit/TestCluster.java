@@ -1,7 +1,6 @@
 package io.shareddb.junit;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.shareddb.engine.mysql.managed.EngineBinaries;
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.FileTrees;
 import io.shareddb.junit.internal.FreePorts;
@@ -13,7 +12,6 @@ import java.io.UncheckedIOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,17 +36,17 @@ import org.slf4j.LoggerFactory;
  * nodes go to SLF4J. Thread-safe.
  */
 public final class TestCluster implements AutoCloseable {
-    /** The password of {@code root}, unless the setting {@code DB_INIT_PASS} overrides it. */
+    /** The password of {@link #user}, unless the setting {@code DB_INIT_PASS} overrides it. */
     public static final String DEFAULT_PASSWORD = "test-password";
 
-    static final Duration TIMEOUT = Duration.ofMinutes(2);
-
+    private static final Duration TIMEOUT = TestNode.TIMEOUT;
     private static final Logger log = LoggerFactory.getLogger(TestCluster.class);
     private static final int PORTS_PER_NODE = 4;
 
     private final Path directory;
     private final boolean ownsDirectory;
     private final NodeMode mode;
+    private final TestFamily family;
     private final int size;
     private final Map<String, String> settings;
     private final List<TestNode> nodes = new CopyOnWriteArrayList<>();
@@ -57,6 +55,7 @@ public final class TestCluster implements AutoCloseable {
     private volatile boolean closed;
 
     private TestCluster(Builder builder) throws IOException {
+        family = familyNamed(builder.settings.getOrDefault(Setting.ENGINE_FAMILY.name(), ""));
         ownsDirectory = builder.directory == null;
         directory = builder.directory == null
                 ? Files.createTempDirectory("shareddb")
@@ -64,6 +63,7 @@ public final class TestCluster implements AutoCloseable {
         mode = builder.mode;
         size = builder.nodes;
         settings = new HashMap<>(builder.settings);
+        family.installedEngine().ifPresent(path -> settings.putIfAbsent(Setting.ENGINE_BINARY.name(), path));
         int firstPort = FreePorts.allocate(PORTS_PER_NODE * size); // Ports are ordered as in "shareddb up".
         StringBuilder peers = new StringBuilder();
         for (int i = 0; i < size; i++) {
@@ -72,11 +72,20 @@ public final class TestCluster implements AutoCloseable {
         settings.putIfAbsent(Setting.PEERS.name(), peers.toString());
         settings.putIfAbsent(Setting.CLUSTER_SIZE.name(), String.valueOf(size));
         for (int i = 0; i < size; i++) {
-            nodes.add(new TestNode(i, directory, mode, settings)
+            nodes.add(new TestNode(i, directory, mode, family, settings)
                     .setPorts(firstPort + i, firstPort + size + i, firstPort + 2 * size + i));
         }
         log.info("test cluster created: nodes={} mode={} directory={}", size, mode, directory);
         Runtime.getRuntime().addShutdownHook(shutdownHook); // Engines would otherwise outlive an interrupted run.
+    }
+
+    private static TestFamily familyNamed(String name) {
+        return switch (name) {
+            case "", "mysql" -> new MySqlTestFamily();
+            case "postgresql" -> new PostgresTestFamily();
+            default ->
+                throw new IllegalArgumentException("ENGINE_FAMILY: " + name + " (expected: mysql or postgresql)");
+        };
     }
 
     /** Returns a builder for three embedded nodes in a temporary directory. */
@@ -99,9 +108,9 @@ public final class TestCluster implements AutoCloseable {
         return directory;
     }
 
-    /** Returns an account with all privileges. */
+    /** Returns the account {@code DB_USER}. */
     public String user() {
-        return node(0).setting(Setting.DB_USER);
+        return node(0).user();
     }
 
     /** Returns the password with which {@link #user} was created. */
@@ -129,7 +138,7 @@ public final class TestCluster implements AutoCloseable {
      * test.
      */
     public synchronized TestNode addNode() {
-        TestNode node = new TestNode(size + addedNodes.size(), directory, mode, settings)
+        TestNode node = new TestNode(size + addedNodes.size(), directory, mode, family, settings)
                 .setPorts(FreePorts.allocate(PORTS_PER_NODE));
         addedNodes.add(node);
         return node;
@@ -193,6 +202,16 @@ public final class TestCluster implements AutoCloseable {
     /** Waits like {@link #awaitHealthy()}, for a test whose nodes may need more than two minutes. */
     public void awaitHealthy(Duration timeout) {
         await("there is one leader and all nodes are in sync", timeout, () -> isServing(true));
+    }
+
+    /** Waits until every running node has applied the commits made before this call. Clients may write meanwhile. */
+    public void awaitApplied() {
+        long seq = leader().status().path("committedSeq").asLong();
+        for (TestNode node : runningNodes()) {
+            node.await(
+                    "has applied transaction " + seq,
+                    status -> status.path("appliedSeq").asLong() >= seq);
+        }
     }
 
     private void await(String expected, Duration timeout, Callable<Boolean> condition) {
@@ -260,9 +279,7 @@ public final class TestCluster implements AutoCloseable {
         List<Map<String, String>> contents = new ArrayList<>();
         for (TestNode node : runningNodes()) {
             if (!node.setting(Setting.NODE_KIND).equals("witness")) {
-                try (Connection connection = node.connectEngine()) {
-                    contents.add(Engines.content(connection));
-                }
+                contents.add(node.engineContent());
             }
         }
         return contents;
@@ -310,6 +327,10 @@ public final class TestCluster implements AutoCloseable {
                 .toList();
     }
 
+    TestFamily family() {
+        return family;
+    }
+
     boolean isClosed() {
         return closed;
     }
@@ -349,8 +370,8 @@ public final class TestCluster implements AutoCloseable {
      * Configures a {@link TestCluster}. Not thread-safe.
      *
      * <p>Two defaults differ from those of a node. {@code LEADER_TIMEOUT} is 10 seconds, so that a busy machine causes
-     * no election. {@code ENGINE_BINARY} is the system property {@code shareddb.engine}, which is a path or the name of
-     * a program on the {@code PATH}. Without that property, the nodes run the packaged MariaDB.
+     * no election. {@code ENGINE_BINARY} is the system property {@code shareddb.engine} for MariaDB and MySQL, and
+     * {@code shareddb.postgres} for PostgreSQL. Without that property, the nodes run the packaged engine.
      */
     public static final class Builder {
         private final Map<String, String> settings = new HashMap<>();
@@ -361,10 +382,6 @@ public final class TestCluster implements AutoCloseable {
         private Builder() {
             set(Setting.DB_INIT_PASS, DEFAULT_PASSWORD);
             set(Setting.LEADER_TIMEOUT, "10s");
-            String engine = System.getProperty("shareddb.engine", "");
-            if (!engine.isEmpty()) {
-                set(Setting.ENGINE_BINARY, EngineBinaries.find(engine).server().toString());
-            }
         }
 
         /** Sets the number of founding nodes, from 1 to 9. */

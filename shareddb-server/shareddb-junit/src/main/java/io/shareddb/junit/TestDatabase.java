@@ -1,16 +1,13 @@
 package io.shareddb.junit;
 
-import com.mysql.cj.jdbc.MysqlDataSource;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import javax.sql.DataSource;
 
 /** An empty database for one test, which {@link SharedDbTest} creates and drops. Thread-safe. */
 public final class TestDatabase implements AutoCloseable {
-    private static final int ER_LOCK_WAIT_TIMEOUT = 1205;
     private static final AtomicInteger databaseCounter = new AtomicInteger();
 
     private final TestCluster cluster;
@@ -24,6 +21,7 @@ public final class TestDatabase implements AutoCloseable {
     static TestDatabase create(TestCluster cluster) throws SQLException {
         TestDatabase database = new TestDatabase(cluster, "test_" + databaseCounter.incrementAndGet());
         cluster.leader().execute("CREATE DATABASE " + database.name);
+        cluster.awaitApplied(); // A login to a node fails until its engine has the database.
         return database;
     }
 
@@ -32,15 +30,15 @@ public final class TestDatabase implements AutoCloseable {
         return name;
     }
 
-    /** Returns a URL for MySQL Connector/J that lists every node, so that the driver skips a node that is down. */
+    /** Returns a JDBC URL that lists every node, so that the driver skips a node that is down. */
     public String jdbcUrl() {
         String hosts = cluster.nodes().stream()
                 .map(node -> node.host() + ":" + node.mysqlPort())
                 .collect(Collectors.joining(","));
-        return "jdbc:mysql://" + hosts + "/" + name + "?failOverReadOnly=false";
+        return cluster.family().clusterUrl(hosts, name);
     }
 
-    /** Returns an account with all privileges. */
+    /** Returns the account {@code DB_USER}, which has all privileges on the database. */
     public String user() {
         return cluster.user();
     }
@@ -52,11 +50,7 @@ public final class TestDatabase implements AutoCloseable {
 
     /** Returns an unpooled data source for {@link #jdbcUrl}. */
     public DataSource dataSource() {
-        MysqlDataSource source = new MysqlDataSource();
-        source.setUrl(jdbcUrl());
-        source.setUser(user());
-        source.setPassword(password());
-        return source;
+        return cluster.family().dataSource(jdbcUrl(), user(), password());
     }
 
     /** Opens a connection, which the caller closes. */
@@ -67,19 +61,8 @@ public final class TestDatabase implements AutoCloseable {
     /** Kills the sessions that still use the database, and drops it. The extension calls this method. */
     @Override
     public void close() throws SQLException {
-        if (cluster.isClosed()) {
-            return;
-        }
-        try (Connection connection = cluster.leader().connect("");
-                Statement statement = connection.createStatement()) {
-            SharedCluster.killSessions(statement, "db = '" + name + "'");
-            statement.execute("SET lock_wait_timeout = 30");
-            statement.execute("DROP DATABASE IF EXISTS " + name);
-        } catch (SQLException e) {
-            if (e.getErrorCode() == ER_LOCK_WAIT_TIMEOUT) {
-                throw new SQLException("cannot drop " + name + ": the test left a transaction or a lock open on it", e);
-            }
-            throw e;
+        if (!cluster.isClosed()) {
+            cluster.family().dropDatabase(cluster.leader(), name);
         }
     }
 }

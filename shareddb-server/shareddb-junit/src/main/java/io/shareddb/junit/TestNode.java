@@ -30,6 +30,8 @@ import org.slf4j.LoggerFactory;
 
 /** One node of a {@link TestCluster}: an operator and its engine. Thread-safe. */
 public final class TestNode {
+    static final Duration TIMEOUT = Duration.ofMinutes(2);
+
     private static final Duration HTTP_TIMEOUT = Duration.ofSeconds(3);
     private static final JsonMapper JSON = JsonMapper.builder().build();
     private static final HttpClient HTTP = HttpClient.newBuilder()
@@ -46,17 +48,19 @@ public final class TestNode {
 
     private final int index;
     private final Path clusterDirectory;
+    private final TestFamily family;
     private final NodeLayout layout;
     private final Map<String, String> environment;
     private final Operator operator;
     private final List<LogTail> logs;
     private volatile Lifecycle lifecycle = Lifecycle.STOPPED;
 
-    TestNode(int index, Path clusterDirectory, NodeMode mode, Map<String, String> settings) {
+    TestNode(int index, Path clusterDirectory, NodeMode mode, TestFamily family, Map<String, String> settings) {
         String name = "node" + (index + 1);
         Path output = clusterDirectory.resolve(name + ".out");
         this.index = index;
         this.clusterDirectory = clusterDirectory;
+        this.family = family;
         this.layout = new NodeLayout(clusterDirectory.resolve(name));
         this.environment = new ConcurrentHashMap<>(settings);
         this.operator = mode == NodeMode.PROCESS ? new OperatorProcess(layout, output) : new EmbeddedOperator();
@@ -143,6 +147,11 @@ public final class TestNode {
         return Map.copyOf(environment);
     }
 
+    String user() {
+        String user = environment.getOrDefault(Setting.DB_USER.name(), "");
+        return user.isEmpty() ? family.defaultUser() : user;
+    }
+
     String setting(Setting setting) {
         String value = environment.getOrDefault(setting.name(), "");
         return value.isEmpty() ? setting.defaultText() : value;
@@ -191,9 +200,19 @@ public final class TestNode {
         forwardLogs();
     }
 
-    /** Sends SIGKILL to the engine, and waits for it to exit. The operator then restarts it. */
+    /** Sends SIGKILL to all processes of the engine, and waits for them to exit. The operator then restarts it. */
     public void killEngine() {
-        Processes.kill(enginePid());
+        Processes.killTree(enginePid());
+    }
+
+    /** Sends SIGSTOP to all processes of the engine. The operator may replace an engine that stays suspended. */
+    public void suspendEngine() {
+        Processes.suspendTree(enginePid());
+    }
+
+    /** Sends SIGCONT to all processes of the engine. */
+    public void resumeEngine() {
+        Processes.resumeTree(enginePid());
     }
 
     void attach() {
@@ -239,7 +258,10 @@ public final class TestNode {
         return operator.lastExitCode();
     }
 
-    /** Opens a client connection without TLS. An empty {@code database} selects none. The caller closes it. */
+    /**
+     * Opens a client connection without TLS, which the caller closes. An empty {@code database} selects none on MariaDB
+     * and MySQL, and {@code postgres} on PostgreSQL.
+     */
     public Connection connect(String database) throws SQLException {
         return connect(database, "");
     }
@@ -247,7 +269,7 @@ public final class TestNode {
     /**
      * Opens a client connection like {@link #connect(String)}, with additional driver options.
      *
-     * @param options Connector/J options, each beginning with {@code &}
+     * @param options options of Connector/J or pgjdbc, each beginning with {@code &}
      */
     public Connection connect(String database, String options) throws SQLException {
         return connect(host(), mysqlPort(), database, options);
@@ -255,20 +277,34 @@ public final class TestNode {
 
     /** Opens a connection to the engine that bypasses the operator. A write on it can make the node diverge. */
     public Connection connectEngine() throws SQLException {
+        return connectEngine("");
+    }
+
+    /** Opens a connection like {@link #connectEngine()}, to {@code database}. */
+    public Connection connectEngine(String database) throws SQLException {
         JsonNode port = status().at("/engine/port");
         if (port.isMissingNode()) {
             throw new SQLException(name() + " reports no engine", "08001");
         }
-        return connect("127.0.0.1", port.asInt(), "", "");
+        return connect("127.0.0.1", port.asInt(), database, "");
+    }
+
+    /**
+     * Opens a connection like {@link #connectEngine(String)} with all privileges, which {@code DB_USER} lacks on
+     * PostgreSQL. The search path is then only {@code pg_catalog}.
+     */
+    public Connection connectSuperuser(String database) throws SQLException {
+        return family.connectSuperuser(this, database);
+    }
+
+    /** Returns the engine's table checksums, privileges and schema objects. Equal engines return equal maps. */
+    public Map<String, String> engineContent() throws SQLException {
+        return family.content(this);
     }
 
     private Connection connect(String host, int port, String database, String options) throws SQLException {
         return DriverManager.getConnection(
-                "jdbc:mysql://" + host + ":" + port + "/" + database
-                        + "?sslMode=DISABLED&allowPublicKeyRetrieval=true&connectTimeout=30000&socketTimeout=30000"
-                        + options,
-                setting(Setting.DB_USER),
-                setting(Setting.DB_INIT_PASS));
+                family.nodeUrl(host + ":" + port, database) + options, user(), setting(Setting.DB_INIT_PASS));
     }
 
     /** Executes {@code statements} in order on one new client connection. */
@@ -328,8 +364,7 @@ public final class TestNode {
      * @throws AssertionError after two minutes
      */
     public void await(String expected, Predicate<JsonNode> condition) {
-        Poll.until(
-                () -> name() + " " + expected + "; " + status(), TestCluster.TIMEOUT, () -> condition.test(status()));
+        Poll.until(() -> name() + " " + expected + "; " + status(), TIMEOUT, () -> condition.test(status()));
     }
 
     /** Returns the status code of {@code GET path}, or 0 if the node does not respond. */

@@ -30,7 +30,7 @@ class CatalogAccessTest {
             // Streams the bodies of all programs, which may not fit into memory.
             "ProgramCatalog.java",
             // Compares engines after a test, and must not share a bug with the code under test.
-            "Engines.java");
+            "MySqlContent.java");
 
     @Test
     void onlyTheCatalogReadsSchemaObjects() throws IOException {

@@ -26,5 +26,8 @@ public final class Tags {
     /** Runs only if the engine under test is MySQL. */
     public static final String MYSQL = "mysql";
 
+    /** Tests the PostgreSQL family. A run that selects MySQL or an installed MariaDB does not repeat it. */
+    public static final String POSTGRESQL = "postgresql";
+
     private Tags() {}
 }

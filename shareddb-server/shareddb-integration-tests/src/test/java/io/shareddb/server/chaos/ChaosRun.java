@@ -4,8 +4,8 @@ import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.junit.NodeMode;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
-import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.FileTrees;
+import io.shareddb.junit.internal.MySqlContent;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.node.config.Setting;
 import io.shareddb.server.endtoend.SmallDisk;
@@ -324,7 +324,7 @@ final class ChaosRun {
     private static Map<String, String> content(Machines machines, int node)
             throws IOException, SQLException, InterruptedException {
         try (Connection connection = machines.cluster().node(node).connectEngine()) {
-            return Engines.content(connection);
+            return MySqlContent.read(connection);
         }
     }
 

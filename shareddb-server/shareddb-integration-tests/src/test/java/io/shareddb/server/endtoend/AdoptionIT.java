@@ -9,6 +9,7 @@ import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.FreePorts;
+import io.shareddb.junit.internal.MySqlContent;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.node.config.Setting;
 import java.io.IOException;
@@ -155,12 +156,12 @@ class AdoptionIT {
                     .contains("Set ADOPT=")
                     .contains("DELETED");
         }
-        assertThat(Engines.content(second.connect())).containsKey("table `office`.`desk`");
+        assertThat(MySqlContent.read(second.connect())).containsKey("table `office`.`desk`");
         cluster.nodes().forEach(TestNode::stop);
         cluster.nodes().forEach(node -> node.set(Setting.ADOPT, "node1"));
         cluster.startNodes();
         cluster.assertEnginesEqual();
-        assertThat(Engines.content(second.connect()))
+        assertThat(MySqlContent.read(second.connect()))
                 .containsKey("table `rental`.`payment`")
                 .doesNotContainKey("table `office`.`desk`");
     }

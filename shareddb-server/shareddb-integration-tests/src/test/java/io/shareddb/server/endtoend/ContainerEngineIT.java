@@ -6,7 +6,7 @@ import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.model.ContainerNetwork;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
-import io.shareddb.junit.internal.Engines;
+import io.shareddb.junit.internal.MySqlContent;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.node.config.Setting;
 import io.shareddb.testing.Tags;
@@ -109,7 +109,7 @@ class ContainerEngineIT {
 
     private static Map<String, String> content(GenericContainer<?> container) throws SQLException {
         try (Connection connection = connect(network(container).getIpAddress(), PORT)) {
-            return Engines.content(connection);
+            return MySqlContent.read(connection);
         }
     }
 

@@ -7,6 +7,7 @@ import io.shareddb.junit.NodeMode;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
+import io.shareddb.junit.internal.MySqlContent;
 import io.shareddb.node.config.Setting;
 import java.nio.file.Files;
 import java.sql.Connection;
@@ -107,8 +108,8 @@ class WitnessIT {
                 status -> isFollowing(status) && status.path("appliedSeq").asLong() >= 212);
         try (Connection first = leader.connectEngine();
                 Connection second = other.connectEngine()) {
-            assertThat(Engines.content(first))
-                    .isEqualTo(Engines.content(second))
+            assertThat(MySqlContent.read(first))
+                    .isEqualTo(MySqlContent.read(second))
                     .containsKey("table `pair`.`numbers`");
         }
         String log = Files.readString(witness.layout().operatorLog());

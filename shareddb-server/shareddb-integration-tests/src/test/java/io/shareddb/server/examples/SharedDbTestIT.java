@@ -9,6 +9,7 @@ import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestDatabase;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
+import io.shareddb.junit.internal.MySqlContent;
 import io.shareddb.testing.ExpectedLog;
 import java.sql.Connection;
 import java.sql.Statement;
@@ -98,7 +99,7 @@ class SharedDbTestIT {
                     Statement statement = engine.createStatement()) {
                 assertThat(Engines.column(statement, "SHOW DATABASES"))
                         .noneMatch(name -> name.matches("leftover|test_.*"));
-                assertThat(Engines.accounts(statement)).containsExactly("'root'@'%'");
+                assertThat(MySqlContent.accounts(statement)).containsExactly("'root'@'%'");
                 statement.execute("SET sql_log_bin = 0");
                 statement.execute("CREATE DATABASE planted");
                 statement.execute("CREATE TABLE planted.t (id INT PRIMARY KEY)");

@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Runs programs and sends signals to processes. Stateless. */
 public final class Processes {
@@ -16,6 +19,33 @@ public final class Processes {
     public static void kill(long pid) {
         signal("KILL", pid);
         Poll.until("process " + pid + " has exited", Duration.ofSeconds(10), () -> !isAlive(pid));
+    }
+
+    /** Sends SIGKILL to a process and its descendants, and waits for them to exit. None sees another one die. */
+    public static void killTree(long pid) {
+        suspendTree(pid);
+        List<Long> tree = tree(pid);
+        signal("KILL", tree);
+        Poll.until("processes " + tree + " have exited", Duration.ofSeconds(TIMEOUT_SECONDS), () -> tree.stream()
+                .noneMatch(Processes::isAlive));
+    }
+
+    /** Sends SIGSTOP to a process and its descendants. */
+    public static void suspendTree(long pid) {
+        suspend(pid); // A suspended parent starts no further children.
+        signal("STOP", tree(pid));
+    }
+
+    /** Sends SIGCONT to a process and its descendants. */
+    public static void resumeTree(long pid) {
+        signal("CONT", tree(pid));
+    }
+
+    private static List<Long> tree(long pid) {
+        return ProcessHandle.of(pid).filter(root -> pid > 0).stream()
+                .flatMap(root -> Stream.concat(root.descendants(), Stream.of(root)))
+                .map(ProcessHandle::pid)
+                .toList();
     }
 
     /** Sends SIGSEGV, and waits for the process to exit. */
@@ -92,20 +122,26 @@ public final class Processes {
     }
 
     private static void signal(String name, long pid) {
-        if (pid <= 0) {
-            return; // There is no process, and 0 would signal the caller's own process group.
+        if (pid > 0) { // 0 would signal the caller's own process group.
+            signal(name, List.of(pid));
         }
-        if (pid == ProcessHandle.current().pid()) {
+    }
+
+    private static void signal(String name, List<Long> pids) {
+        if (pids.isEmpty()) {
+            return;
+        }
+        if (pids.contains(ProcessHandle.current().pid())) {
             throw new IllegalArgumentException("cannot send SIG" + name + " to the JVM of the tests");
         }
+        String command = "kill -" + name + pids.stream().map(pid -> " " + pid).collect(Collectors.joining());
         try {
-            Process kill = new ProcessBuilder(
-                            "/bin/sh", "-c", "kill -" + name + " " + pid) // Minimal systems lack /bin/kill.
+            Process kill = new ProcessBuilder("/bin/sh", "-c", command) // Minimal systems lack /bin/kill.
                     .redirectErrorStream(true)
                     .start();
             kill.waitFor(5, TimeUnit.SECONDS);
         } catch (IOException e) {
-            throw new AssertionError("cannot run kill -" + name + " " + pid, e);
+            throw new AssertionError("cannot run " + command, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new AssertionError("interrupted while sending SIG" + name, e);
