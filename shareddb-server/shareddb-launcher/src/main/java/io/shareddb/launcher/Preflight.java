@@ -64,6 +64,11 @@ final class Preflight {
                                 + "; another family needs another --dir)");
             }
         }
+        return findFamily(name);
+    }
+
+    /** Returns the family that the option {@code --engine} names, or the default family for an empty name. */
+    static EngineProvider findFamily(String name) {
         try {
             return EngineProvider.find(name);
         } catch (IllegalArgumentException e) {

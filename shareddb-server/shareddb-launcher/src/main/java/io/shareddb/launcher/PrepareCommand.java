@@ -10,6 +10,7 @@ import io.shareddb.node.training.TrainingCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -31,9 +32,16 @@ import picocli.CommandLine.Option;
 final class PrepareCommand implements Callable<Integer> {
 
     @Option(
+            names = "--engine",
+            paramLabel = "FAMILY",
+            split = ",",
+            description = "The engine families to run, one after the other. Default: mysql.")
+    private List<String> families = List.of("");
+
+    @Option(
             names = "--engine-binary",
             paramLabel = "PATH",
-            description = "mariadbd or mysqld to run. Default: the one that comes with Shared DB.")
+            description = "The engine program to run. Default: the one that comes with Shared DB.")
     private Optional<Path> engineBinary = Optional.empty();
 
     private final Distribution distribution;
@@ -47,9 +55,12 @@ final class PrepareCommand implements Callable<Integer> {
         Path directory = Files.createTempDirectory("shareddb-prepare");
         try {
             LoggingSetup.apply(new LoggingConfig(Optional.of(directory.resolve("operator.log")), "INFO", false));
-            try (TrainingCluster cluster = new TrainingCluster()) {
-                cluster.run(directory, engineSettings());
-                var unused = new NodeProbe().fetchCluster(cluster.adminUrl());
+            for (String name : families) {
+                EngineProvider family = Preflight.findFamily(name);
+                try (TrainingCluster cluster = new TrainingCluster(family)) {
+                    cluster.run(directory.resolve(family.name()), engineSettings(family));
+                    var unused = new NodeProbe().fetchCluster(cluster.adminUrl());
+                }
             }
             return ExitCodes.OK;
         } catch (TimeoutException e) {
@@ -59,12 +70,10 @@ final class PrepareCommand implements Callable<Integer> {
         }
     }
 
-    private Map<Setting, String> engineSettings() {
+    private Map<Setting, String> engineSettings(EngineProvider family) {
         return engineBinary
                 .map(path -> Map.of(Setting.ENGINE_BINARY, path.toAbsolutePath().toString()))
-                .or(() -> distribution
-                        .engineJar(EngineProvider.find(""))
-                        .map(jar -> Map.of(Setting.ENGINE_JAR, jar.toString())))
+                .or(() -> distribution.engineJar(family).map(jar -> Map.of(Setting.ENGINE_JAR, jar.toString())))
                 .orElse(Map.of());
     }
 }

@@ -1,6 +1,7 @@
 package io.shareddb.node.training;
 
 import io.shareddb.cluster.member.ClusterSecret;
+import io.shareddb.engine.spi.EngineProvider;
 import io.shareddb.node.SharedDbNode;
 import io.shareddb.node.SharedDbNodeBuilder;
 import io.shareddb.node.config.Setting;
@@ -31,9 +32,10 @@ public final class TrainingCluster implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(TrainingCluster.class);
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(2);
     private static final String HOST = "127.0.0.1";
+    /** Statements that are valid in the SQL of every family. */
     private static final List<String> STATEMENTS = List.of(
-            "CREATE DATABASE IF NOT EXISTS training",
-            "CREATE TABLE IF NOT EXISTS training.t (id INT AUTO_INCREMENT PRIMARY KEY, n INT)",
+            "CREATE SCHEMA IF NOT EXISTS training",
+            "CREATE TABLE IF NOT EXISTS training.t (id SERIAL PRIMARY KEY, n INT)",
             "BEGIN",
             "INSERT INTO training.t (n) VALUES (1)",
             "COMMIT",
@@ -43,10 +45,12 @@ public final class TrainingCluster implements AutoCloseable {
 
     private final Closer closer = new Closer();
     private final String password = UUID.randomUUID().toString();
+    private final EngineProvider family;
     private final List<Ports> ports;
 
     /** Selects free ports. Nothing runs before {@link #run} is called. */
-    public TrainingCluster() throws IOException {
+    public TrainingCluster(EngineProvider family) throws IOException {
+        this.family = family;
         try (Closer sockets = new Closer()) {
             ports = List.of(reservePorts(sockets), reservePorts(sockets));
         }
@@ -64,12 +68,13 @@ public final class TrainingCluster implements AutoCloseable {
     /**
      * Starts the nodes in {@code directory}, waits until they are ready, and sends some statements to each.
      *
-     * @param engineSettings the settings that select the engine
+     * @param engineSettings the settings that select the engine's program
      */
     public void run(Path directory, Map<Setting, String> engineSettings)
             throws IOException, InterruptedException, TimeoutException {
         SharedDbNodeBuilder builder = SharedDbNode.builder()
                 .password(password)
+                .set(Setting.ENGINE_FAMILY, family.name())
                 .set(Setting.CLUSTER_SECRET, ClusterSecret.generate(new SecureRandom()))
                 .peers(ports.stream().map(node -> HOST + ":" + node.cluster()).toArray(String[]::new));
         engineSettings.forEach(builder::set);
@@ -88,8 +93,8 @@ public final class TrainingCluster implements AutoCloseable {
     }
 
     private void sendStatements(SharedDbNode node) {
-        String url = "jdbc:mysql://" + HOST + ":" + node.mysqlPort() + "/";
-        try (Connection connection = DriverManager.getConnection(url, "root", password);
+        String url = "jdbc:" + family.name() + "://" + HOST + ":" + node.mysqlPort() + "/";
+        try (Connection connection = DriverManager.getConnection(url, Setting.DB_USER.defaultText(family), password);
                 Statement statement = connection.createStatement()) {
             for (String sql : STATEMENTS) {
                 statement.execute(sql);
