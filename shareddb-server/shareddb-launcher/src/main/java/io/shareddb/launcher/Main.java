@@ -141,7 +141,7 @@ public final class Main {
     @Command(
             name = "shareddb",
             versionProvider = VersionCommand.class,
-            description = "Shared DB runs several MariaDB or MySQL servers as one replicated database.",
+            description = "Shared DB runs several MariaDB, MySQL or PostgreSQL servers as one replicated database.",
             footerHeading = "%n",
             footer = {
                 "Run 'shareddb up' to try a cluster on this machine.",

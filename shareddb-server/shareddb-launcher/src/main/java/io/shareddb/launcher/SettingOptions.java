@@ -1,7 +1,9 @@
 package io.shareddb.launcher;
 
+import io.shareddb.engine.spi.EngineProvider;
 import io.shareddb.node.config.Setting;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -16,19 +18,27 @@ final class SettingOptions {
 
     /** Adds an option for each setting. If {@code hidden} is true, the command's help omits these options. */
     static void addTo(CommandSpec command, boolean hidden) {
+        List<EngineProvider> families = hidden ? List.of() : EngineProvider.all();
         for (Setting setting : Setting.values()) {
             if (!setting.isSecret()) {
                 String choices =
                         setting.choices().isEmpty() ? "" : " Values: " + String.join(", ", setting.choices()) + ".";
-                String defaultText = setting.defaultText().isEmpty() ? "" : " Default: " + setting.defaultText() + ".";
                 command.addOption(OptionSpec.builder(setting.flag())
                         .paramLabel("VALUE")
                         .type(String.class)
                         .hidden(hidden)
-                        .description(setting.description() + choices + defaultText)
+                        .description(setting.description() + choices + describeDefaults(setting, families))
                         .build());
             }
         }
+    }
+
+    private static String describeDefaults(Setting setting, List<EngineProvider> families) {
+        StringBuilder text =
+                new StringBuilder(setting.defaultText().isEmpty() ? "" : " Default: " + setting.defaultText() + ".");
+        setting.differingDefaults(families)
+                .forEach((family, value) -> text.append(" Default for " + family + ": " + value + "."));
+        return text.toString();
     }
 
     static Map<Setting, String> specifiedValues(ParseResult parsed) {

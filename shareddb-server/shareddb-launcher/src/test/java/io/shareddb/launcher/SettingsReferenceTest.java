@@ -2,6 +2,7 @@ package io.shareddb.launcher;
 
 import static io.shareddb.launcher.GeneratedPage.code;
 
+import io.shareddb.engine.spi.EngineProvider;
 import io.shareddb.node.config.Setting;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -35,6 +36,8 @@ class SettingsReferenceTest {
 
     private static String description(Setting setting) {
         List<String> parts = new ArrayList<>(List.of(GeneratedPage.markdown(setting.description())));
+        setting.differingDefaults(EngineProvider.all())
+                .forEach((family, text) -> parts.add("Default for " + code(family) + ": " + code(text) + "."));
         if (!setting.choices().isEmpty()) {
             parts.add("Values: " + codeList(setting.choices()) + ".");
         }

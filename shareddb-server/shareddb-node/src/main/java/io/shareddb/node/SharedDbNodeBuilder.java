@@ -41,7 +41,7 @@ public final class SharedDbNodeBuilder {
     /**
      * Sets the ports of this node.
      *
-     * @param clientPort the port for MySQL clients
+     * @param clientPort the port for database clients
      * @param adminPort the port of the web UI and the management API
      * @param clusterPort the port for other nodes
      */

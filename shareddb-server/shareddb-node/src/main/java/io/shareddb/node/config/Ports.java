@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
  *
  * @param bindAddress the address on which all ports listen
  * @param advertiseHost the name or address at which other nodes reach this node
- * @param client the port for MySQL clients
+ * @param client the port for database clients
  * @param advertisedClient the port at which other machines reach the client port
  * @param cluster the port for other nodes
  * @param advertisedCluster the port at which other nodes reach the cluster port
