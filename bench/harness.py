@@ -34,7 +34,8 @@ CHECKOUT = BENCH.parent
 HOST = "127.0.0.1"
 PASSWORD = "bench"
 TABLE_ROWS = 20_000
-AUTHORIZATION = {"Authorization": "Basic " + base64.b64encode(f"root:{PASSWORD}".encode()).decode()}
+USER = "root"
+AUTHORIZATION = {"Authorization": "Basic " + base64.b64encode(f"{USER}:{PASSWORD}".encode()).decode()}
 
 
 def say(text):
@@ -160,9 +161,7 @@ class Node:
 
     def kill(self):
         """Kills the operator and the engine."""
-        engine_pid = self.engine_pid
-        self._process.kill()
-        os.kill(engine_pid, signal.SIGKILL)
+        kill_trees(self.pid, self.engine_pid)
         self.stop()
 
     @property
@@ -202,7 +201,8 @@ class Cluster:
         each other through its relays.
         """
         self._testbed, checkout = testbed, pathlib.Path(checkout).resolve()
-        run(checkout / "shareddb", "prepare")  # builds once, instead of in each node
+        family = (environment or {}).get("ENGINE_FAMILY", "mysql")
+        run(checkout / "shareddb", "prepare", "--engine", family)  # builds once, instead of in each node
         self.nodes = [Node(testbed, name, f"node{number + 1}", checkout) for number in range(size)]
         for node in self.nodes if network else ():
             node.environment |= {"ADVERTISE_CLIENT_PORT": network.route(node.port),
@@ -425,6 +425,44 @@ def sysbench(port, workload, threads, seconds, *options, database="sbtest"):
 def cpu_seconds(pid):
     """Returns the CPU time of a process, including its exited threads. /proc/PID/stat would round it to 10 ms."""
     return time.clock_gettime(~pid << 3 | 2)  # the clock id that clock_getcpuclockid(3) returns on Linux
+
+
+def _stat(pid):
+    """Returns the fields of /proc/PID/stat that follow the program's name."""
+    return pathlib.Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
+
+
+def process_trees(*pids):
+    """Returns the given pids, followed by those of their descendants."""
+    parents = {}
+    for pid in filter(str.isdigit, os.listdir("/proc")):
+        with contextlib.suppress(OSError):  # the process has just exited
+            parents[int(pid)] = int(_stat(pid)[1])
+    found = list(pids)
+    for parent in found:
+        found += [pid for pid in parents if parents[pid] == parent and pid not in found]
+    return found
+
+
+def kill_trees(*pids):
+    """Kills processes and their descendants. Pauses them first, so that none can react to the end of another."""
+    for number in signal.SIGSTOP, signal.SIGKILL:
+        for pid in process_trees(*pids):
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(pid, number)
+
+
+def tree_cpu_seconds(root):
+    """Returns the CPU time of a process and its descendants, including those that have exited."""
+    def reaped_ticks():
+        return sum(map(int, _stat(root)[13:15]))
+
+    while True:  # A child that exits during the scan would be missed or counted twice.
+        reaped = reaped_ticks()
+        with contextlib.suppress(OSError):
+            live = sum(map(cpu_seconds, process_trees(root)))
+            if reaped == reaped_ticks():
+                return live + reaped / os.sysconf("SC_CLK_TCK")
 
 
 class ThreadUsage(typing.NamedTuple):
