@@ -7,6 +7,7 @@ import io.shareddb.engine.admin.Scope;
 import io.shareddb.engine.sql.SqlConnections;
 import io.shareddb.engine.sql.SqlSession;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -63,6 +64,11 @@ record PointInTimeConnections(
         @Override
         public Connection connection() {
             return session.connection();
+        }
+
+        @Override
+        public boolean next(ResultSet rows) throws SQLException {
+            return session.next(rows);
         }
 
         @Override

@@ -65,7 +65,7 @@ public final class CsvResultWriter implements ResultWriter {
             return;
         }
         switch (format) {
-            case INTEGER, DECIMAL, FLOAT -> out.write(value);
+            case INTEGER, DECIMAL, FLOAT, BOOLEAN -> out.write(value);
             case BIT -> out.write(new BigInteger(1, value).toString().getBytes(StandardCharsets.US_ASCII));
             case BINARY -> {
                 writeText(encodeChunk(value, 0));

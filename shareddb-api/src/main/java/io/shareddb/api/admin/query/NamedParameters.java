@@ -26,7 +26,7 @@ record NamedParameters(String sql, List<String> names, List<JsonNode> values) {
      * @param parameters an object with the values by name, or an array if the statement already uses {@code ?}
      *     placeholders
      */
-    static NamedParameters of(String sql, JsonNode parameters, SqlDialect dialect) {
+    static NamedParameters of(String statement, JsonNode parameters, SqlDialect dialect) {
         List<String> names = new ArrayList<>();
         List<JsonNode> values = new ArrayList<>();
         if (parameters.isArray()) {
@@ -34,8 +34,9 @@ record NamedParameters(String sql, List<String> names, List<JsonNode> values) {
                 names.add("parameter " + (names.size() + 1));
                 values.add(value);
             }
-            return new NamedParameters(sql, names, values);
+            return new NamedParameters(statement, names, values);
         }
+        String sql = dialect.escapeQuestionMarks(statement);
         StringBuilder text = new StringBuilder(sql.length());
         int copied = 0;
         for (int colon : dialect.findColons(sql)) {

@@ -24,6 +24,9 @@ public final class QueryExecution {
     private final QueryRequest request;
     private final long startNanos = System.nanoTime();
 
+    /** Whether the statement runs in a transaction, in which the engine produces rows only on demand. */
+    private boolean usesCursor;
+
     public QueryExecution(SqlSession session, SqlDialect dialect, QueryRequest request) {
         this.session = session;
         this.dialect = dialect;
@@ -45,9 +48,9 @@ public final class QueryExecution {
         // The first extra row shows that the result is truncated. If a second one arrives, the statement may have its
         // own LIMIT that overrides this one, so it is cancelled.
         long maxRows = request.options().write() || request.limit() == 0 ? 0 : request.limit() + 2L;
-        dialect.prepareSession(session.connection(), maxRows);
         PreparedStatement statement =
-                session.connection().prepareStatement(request.statement().sql(), Statement.RETURN_GENERATED_KEYS);
+                dialect.prepareQuery(session.connection(), request.statement().sql(), maxRows);
+        usesCursor = !session.connection().getAutoCommit();
         request.statement().bind(statement);
         boolean hasResultSet = execute(statement);
         return writer -> {
@@ -65,10 +68,20 @@ public final class QueryExecution {
 
     private boolean execute(PreparedStatement statement) throws SQLException {
         try {
-            return statement.execute();
+            boolean hasResultSet = statement.execute();
+            if (!hasResultSet) {
+                commitWrite();
+            }
+            return hasResultSet;
         } catch (SQLException e) {
             dialect.throwIfSyntaxError(request.statement().sql(), e);
             throw e;
+        }
+    }
+
+    private void commitWrite() throws SQLException {
+        if (request.options().write() && usesCursor) {
+            session.connection().commit();
         }
     }
 
@@ -84,21 +97,21 @@ public final class QueryExecution {
             int columns = writeHeader(rows.getMetaData(), writer);
             boolean hasCapacity = true;
             long count = 0;
-            while (!truncated && rows.next()) {
+            while (!truncated && session.next(rows)) {
                 truncated = !hasCapacity || (request.limit() > 0 && count == request.limit());
                 if (!truncated) {
                     count++;
                     hasCapacity = writer.writeRow(readValues(rows, columns));
                 }
             }
-            if (truncated && !request.options().write() && rows.next()) {
-                session.cancel(); // Otherwise all remaining rows would be read, and there may be many.
+            if (truncated) {
+                discardRows(rows);
             }
         } catch (IOException | RuntimeException e) { // The client has disconnected.
             session.abort();
             throw e;
         } catch (SQLException e) {
-            if (!truncated) {
+            if (!truncated || request.options().write()) {
                 throw e;
             }
         }
@@ -106,7 +119,18 @@ public final class QueryExecution {
             throw new SQLTimeoutException("the statement was killed at its time limit");
         }
         truncated |= drainRemainingResults(statement);
+        commitWrite();
         writer.end(summary(truncated, null, null));
+    }
+
+    private void discardRows(ResultSet rows) throws SQLException {
+        if (request.options().write()) {
+            while (session.next(rows)) {
+                // The row limit must not cut a write short.
+            }
+        } else if (!usesCursor && rows.next()) {
+            session.cancel(); // Otherwise all remaining rows would be read, and there may be many.
+        }
     }
 
     /**
@@ -123,12 +147,13 @@ public final class QueryExecution {
         }
     }
 
-    private static int writeHeader(ResultSetMetaData metadata, ResultWriter writer) throws SQLException, IOException {
+    private int writeHeader(ResultSetMetaData metadata, ResultWriter writer) throws SQLException, IOException {
         List<Column> columns = new ArrayList<>();
         for (int i = 1; i <= metadata.getColumnCount(); i++) {
             // The label is null for SELECT ''.
             String name = Objects.requireNonNullElse(metadata.getColumnLabel(i), "");
-            columns.add(new Column(name, metadata.getColumnTypeName(i).toLowerCase(Locale.ROOT)));
+            String type = metadata.getColumnTypeName(i).toLowerCase(Locale.ROOT);
+            columns.add(new Column(name, type, dialect.formatOf(type)));
         }
         writer.begin(columns);
         return columns.size();

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.sql.SqlDialect;
 import io.shareddb.engine.sql.SqlSession;
 import io.shareddb.engine.sql.TableStructure;
 import io.shareddb.engine.sql.TableStructure.Field;
@@ -13,7 +14,6 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -45,7 +45,7 @@ public final class RowEditor {
     /**
      * The result of an insert.
      *
-     * @param id the generated {@code AUTO_INCREMENT} value; null if there is none
+     * @param id the generated auto-increment value; null if there is none
      */
     public record Inserted(String seq, @Nullable String id) implements Result {}
 
@@ -75,18 +75,20 @@ public final class RowEditor {
         return index;
     }
 
-    public Result insert(JsonNode values) throws SQLException {
+    public Result insert(JsonNode values, SqlDialect dialect) throws SQLException {
         List<Field> columns = columns(values);
         if (dryRun) {
             return preview("inserted");
         }
-        String sql = "INSERT INTO " + table.sqlName() + " ("
-                + columns.stream().map(column -> column.sql().quotedName()).collect(Collectors.joining(", "))
-                + ") VALUES ("
-                + columns.stream().map(column -> "?").collect(Collectors.joining(", ")) + ")";
+        String names = columns.stream().map(column -> column.sql().quotedName()).collect(Collectors.joining(", "));
+        String placeholders = columns.stream().map(column -> "?").collect(Collectors.joining(", "));
+        if (columns.isEmpty()) { // Standard SQL has no empty column list.
+            names = table.columns().get(0).sql().quotedName();
+            placeholders = "DEFAULT";
+        }
+        String sql = "INSERT INTO " + table.sqlName() + " (" + names + ") VALUES (" + placeholders + ")";
         String id = null;
-        try (PreparedStatement statement =
-                session.connection().prepareStatement(sql, Statement.RETURN_GENERATED_KEYS)) {
+        try (PreparedStatement statement = dialect.prepareInsert(session.connection(), sql, table)) {
             bind(statement, columns, values);
             statement.executeUpdate();
             try (ResultSet generated = statement.getGeneratedKeys()) {

@@ -65,7 +65,7 @@ public record RowFilter(Field column, Operator operator, String value) {
             case LT -> sql.displayedValue() + " < ?";
             case LE -> sql.displayedValue() + " <= ?";
             case CONTAINS -> sql.contains();
-            case STARTS -> sql.quotedName() + " LIKE CONCAT(?, '%') ESCAPE '|'";
+            case STARTS -> sql.text() + " LIKE ? ESCAPE '|'";
             case NULL -> sql.quotedName() + " IS NULL";
             case NOTNULL -> sql.quotedName() + " IS NOT NULL";
         };
@@ -80,7 +80,7 @@ public record RowFilter(Field column, Operator operator, String value) {
             case CONTAINS -> statement.setString(index, value);
             case STARTS ->
                 statement.setString(
-                        index, value.replace("|", "||").replace("%", "|%").replace("_", "|_"));
+                        index, value.replace("|", "||").replace("%", "|%").replace("_", "|_") + "%");
             case EQ, NE, GT, GE, LT, LE -> RowKey.bind(statement, index, column, value);
         }
         return index + 1;

@@ -2,6 +2,7 @@ package io.shareddb.api.admin.query;
 
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.sql.ColumnFormat;
 import io.shareddb.engine.sql.TableStructure;
 import io.shareddb.engine.sql.TableStructure.Field;
 import java.math.BigDecimal;
@@ -98,15 +99,19 @@ public record RowKey(List<Field> columns, List<String> values) {
     }
 
     /**
-     * Binds {@code text} as a value of the column's type. Numbers are validated, because engines treat non-numeric text
-     * as 0.
+     * Binds {@code text} as a value of the column's type. Numbers are validated, if the engine would treat
+     * non-numeric text as 0.
      */
     static void bind(PreparedStatement statement, int index, Field column, String text) throws SQLException {
+        if (column.sql().parsesText() && column.format() != ColumnFormat.BINARY) {
+            statement.setString(index, text);
+            return;
+        }
         switch (column.format()) {
             case INTEGER, DECIMAL, BIT -> statement.setBigDecimal(index, parseNumber(column, text));
             case FLOAT -> statement.setDouble(index, parseDouble(column, text));
             case BINARY -> statement.setBytes(index, Values.decodeBase64(column.name(), text));
-            case TEXT, JSON -> statement.setString(index, validateTemporal(column, text));
+            case BOOLEAN, TEXT, JSON -> statement.setString(index, validateTemporal(column, text));
         }
     }
 

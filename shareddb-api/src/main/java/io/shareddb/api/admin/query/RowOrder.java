@@ -208,7 +208,15 @@ public record RowOrder(TableStructure table, List<Field> columns, boolean descen
         private void addParameter(Field column, String value) {
             parameterColumns.add(
                     isTimestamp(column)
-                            ? new Field(column.name(), "decimal", true, null, null, null, column.sql())
+                            ? new Field(
+                                    column.name(),
+                                    "decimal",
+                                    ColumnFormat.DECIMAL,
+                                    true,
+                                    null,
+                                    null,
+                                    null,
+                                    column.sql())
                             : column);
             parameterValues.add(value);
         }

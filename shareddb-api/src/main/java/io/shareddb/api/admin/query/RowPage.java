@@ -69,7 +69,7 @@ public record RowPage(
             out.writeObjectField(
                     "columns",
                     table.columns().stream()
-                            .map(column -> new Column(column.name(), column.type()))
+                            .map(column -> new Column(column.name(), column.type(), column.format()))
                             .toList());
             writeRows(session, out, bytes);
             SqlSession.Origin origin = session.origin();
@@ -107,10 +107,10 @@ public record RowPage(
             bind(statement);
             try (ResultSet rows = statement.executeQuery()) {
                 int count = 0;
-                while (count++ < limit && bytes.count() <= MAX_BYTES && rows.next()) {
-                    cursor = order.cursor(writeRow(out, rows));
+                while (count++ < limit && bytes.count() <= MAX_BYTES && session.next(rows)) {
+                    cursor = writeRow(out, rows);
                 }
-                more = rows.next();
+                more = session.next(rows);
             }
         }
         out.writeEndArray();
@@ -118,15 +118,18 @@ public record RowPage(
         out.writeStringField("next", more ? cursor.orElse(null) : null);
     }
 
-    private List<byte @Nullable []> writeRow(JsonGenerator out, ResultSet rows) throws SQLException, IOException {
+    /** Writes the current row and returns its cursor. A row with a truncated sort value has no cursor. */
+    private Optional<String> writeRow(JsonGenerator out, ResultSet rows) throws SQLException, IOException {
         List<byte @Nullable []> row = new ArrayList<>();
         int index = 1;
+        boolean hasCursor = true;
         out.writeStartArray();
         for (Field column : table.columns()) {
             byte[] value = rows.getBytes(index++);
             long length = mayTruncate(column) ? rows.getLong(index++) : 0;
             row.add(value);
             if (length > maxValueBytes) {
+                hasCursor &= !order.columns().contains(column);
                 out.writeStartObject();
                 out.writeFieldName("beginning");
                 Values.write(out, column.format(), value);
@@ -140,7 +143,7 @@ public record RowPage(
         for (int extra = order.cursorExpressions().size(); extra > 0; extra--) {
             row.add(rows.getBytes(index++));
         }
-        return row;
+        return hasCursor ? order.cursor(row) : Optional.empty();
     }
 
     /** Writes the total row count. The count is null for a view, and with a filter, which could require a full scan. */

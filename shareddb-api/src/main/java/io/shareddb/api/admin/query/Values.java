@@ -81,7 +81,8 @@ public final class Values {
         switch (format) {
             case INTEGER -> writeInteger(out, new BigInteger(ascii(value)));
             case BIT -> writeInteger(out, new BigInteger(1, value));
-            case FLOAT -> out.writeNumber(ZEROFILL.matcher(ascii(value)).replaceFirst(""));
+            case FLOAT -> writeFloat(out, ascii(value));
+            case BOOLEAN -> out.writeBoolean(value[0] == 't');
             case DECIMAL -> out.writeString(ascii(value));
             case BINARY -> out.writeBinary(value);
             case JSON, TEXT -> writeText(out, value);
@@ -90,6 +91,14 @@ public final class Values {
 
     private static String ascii(byte[] value) {
         return new String(value, StandardCharsets.US_ASCII);
+    }
+
+    private static void writeFloat(JsonGenerator out, String value) throws IOException {
+        if (value.equals("NaN") || value.endsWith("Infinity")) {
+            out.writeString(value);
+        } else {
+            out.writeNumber(ZEROFILL.matcher(value).replaceFirst(""));
+        }
     }
 
     private static void writeInteger(JsonGenerator out, BigInteger value) throws IOException {
@@ -137,10 +146,15 @@ public final class Values {
             throws SQLException {
         if (value.isNull()) {
             statement.setNull(index, Types.NULL);
+        } else if (format == ColumnFormat.JSON && (value.isBoolean() || value.isNumber())) {
+            statement.setString(index, value.toString());
         } else if (value.isBoolean()) {
-            statement.setInt(index, value.booleanValue() ? 1 : 0);
+            statement.setBoolean(index, value.booleanValue());
         } else if (value.isNumber() && format == ColumnFormat.FLOAT) {
             statement.setDouble(index, value.doubleValue()); // A decimal literal might have too many digits.
+        } else if (value.isIntegralNumber() && value.canConvertToLong()) {
+            // A wider type than necessary could prevent the use of an index, or match no function.
+            statement.setObject(index, value.longValue(), value.canConvertToInt() ? Types.INTEGER : Types.BIGINT);
         } else if (value.isNumber()) {
             statement.setBigDecimal(index, checkMagnitude(name, value.decimalValue()));
         } else if (value.isTextual()) {

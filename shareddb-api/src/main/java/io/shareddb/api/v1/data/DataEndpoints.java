@@ -26,6 +26,7 @@ import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
 import io.shareddb.engine.sql.SqlConnections;
 import io.shareddb.engine.sql.SqlSession;
+import io.shareddb.engine.sql.TablePath;
 import io.shareddb.engine.sql.TableStructure;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -73,11 +74,7 @@ public final class DataEndpoints implements EndpointGroup {
     @Override
     public List<Endpoint> endpoints() {
         return List.of(
-                Endpoint.get(
-                        "/v1/databases",
-                        Scope.READ,
-                        reading((session, request) ->
-                                Response.json(connections.dialect().readDatabases(session.connection())))),
+                Endpoint.get("/v1/databases", Scope.READ, this::databases),
                 Endpoint.get(TABLE_PATH, Scope.READ, reading(this::structure)),
                 Endpoint.get(TABLE_PATH + "/rows", Scope.READ, reading(this::rows)),
                 Endpoint.post(
@@ -85,7 +82,7 @@ public final class DataEndpoints implements EndpointGroup {
                         Scope.WRITE,
                         writing((session, request) ->
                                 toResponse(new RowEditor(session, table(session, request), request.dryRun())
-                                        .insert(objectField(request, "values"))))),
+                                        .insert(objectField(request, "values"), connections.dialect())))),
                 Endpoint.of("PATCH", ROW_PATH, Scope.WRITE, writing(this::update)),
                 Endpoint.delete(ROW_PATH, Scope.WRITE, writing(this::delete)),
                 Endpoint.post("/v1/query", Scope.READ, this::query));
@@ -96,11 +93,25 @@ public final class DataEndpoints implements EndpointGroup {
     }
 
     private Endpoint.Handler reading(Task task) {
-        return request -> withSession(connections, SqlConnections.Options.readOnly(), request, task);
+        return request ->
+                withSession(connections, SqlConnections.Options.readOnly(sessionDatabase(request)), request, task);
     }
 
     private Endpoint.Handler writing(Task task) {
-        return request -> withSession(connections, SqlConnections.Options.readWrite(), request, task);
+        return request ->
+                withSession(connections, SqlConnections.Options.readWrite(sessionDatabase(request)), request, task);
+    }
+
+    private String sessionDatabase(Request request) {
+        return connections.dialect().isolatesDatabases() ? request.path("database") : "";
+    }
+
+    private Response databases(Request request) {
+        try {
+            return Response.json(connections.dialect().readDatabases(connections, request.caller()));
+        } catch (SQLException e) {
+            throw connections.dialect().toProblem(e);
+        }
     }
 
     private Response withSession(SqlConnections source, SqlConnections.Options options, Request request, Task task)
@@ -153,18 +164,18 @@ public final class DataEndpoints implements EndpointGroup {
 
     private TableStructure table(SqlSession session, Request request) throws SQLException {
         String database = request.path("database");
-        String name = request.path("table");
+        TablePath path = new TablePath(database, request.query("schema").orElse(""), request.path("table"));
         checkTokenAccess(
                 request,
                 !connections.dialect().isSystemDatabase(database),
                 "the database " + database.toLowerCase(Locale.ROOT));
         return connections
                 .dialect()
-                .readTable(session.connection(), database, name)
+                .readTable(session.connection(), path)
                 .orElseThrow(() -> new ProblemException(new Problem(
                         404,
                         "no-such-table",
-                        "Table " + database + "." + name + " does not exist",
+                        "Table " + path + " does not exist",
                         "the table may have been dropped or renamed, or the account has no privileges on it")));
     }
 

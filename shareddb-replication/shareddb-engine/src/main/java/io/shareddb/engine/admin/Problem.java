@@ -52,6 +52,36 @@ public record Problem(
         return new Problem(401, "unauthorized", "Login required", detail);
     }
 
+    /** Returns the problem for a login that the database has rejected. */
+    public static Problem wrongPassword(Exception error) {
+        return new Problem(
+                401,
+                "wrong-password",
+                "Wrong user or password",
+                "the database reports: " + error.getMessage(),
+                "use the same account as with a database client");
+    }
+
+    /** Returns the problem for a login that the database could not check. */
+    public static Problem loginUnavailable(Exception error) {
+        return new Problem(
+                503,
+                "login-unavailable",
+                "The login cannot be checked now",
+                "the database reports: " + error.getMessage(),
+                "try again, or use another node");
+    }
+
+    /** Returns the problem for a write in a read-only session. */
+    public static Problem readOnly() {
+        return new Problem(
+                403,
+                "read-only",
+                "This statement may modify data",
+                "a request without \"write\": true can run only a single read-only statement",
+                "Allow writes to run this statement.");
+    }
+
     public static Problem forbidden(String detail) {
         return new Problem(403, "forbidden", "Forbidden", detail);
     }

@@ -1,5 +1,7 @@
 package io.shareddb.engine.admin;
 
+import java.util.Optional;
+
 /** Fails a request with a {@link Problem}. */
 public final class ProblemException extends RuntimeException {
     private final transient Problem problem;
@@ -7,6 +9,16 @@ public final class ProblemException extends RuntimeException {
     public ProblemException(Problem problem) {
         super(problem.detail());
         this.problem = problem;
+    }
+
+    /** Returns the problem that a JDBC driver has wrapped in {@code error}, if any. */
+    public static Optional<ProblemException> findIn(Throwable error) {
+        for (Throwable cause = error; cause != null; cause = cause.getCause()) {
+            if (cause instanceof ProblemException problem) {
+                return Optional.of(problem);
+            }
+        }
+        return Optional.empty();
     }
 
     public Problem problem() {

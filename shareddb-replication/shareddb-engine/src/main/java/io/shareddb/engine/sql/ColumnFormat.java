@@ -1,18 +1,18 @@
 package io.shareddb.engine.sql;
 
+import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 
-/**
- * The JSON representation of a column's values. Clients of the API derive it from the column's type name, so every
- * family reports numbers and bytes under the names that {@link #of} knows.
- */
+/** The JSON representation of a column's values. */
 public enum ColumnFormat {
     /** A number if its magnitude is at most 2^53, and otherwise a string. */
     INTEGER,
     /** A string, so that no digit is lost. */
     DECIMAL,
-    /** A number. */
+    /** A number, or one of the strings {@code NaN}, {@code Infinity} and {@code -Infinity}. */
     FLOAT,
+    /** True or false. */
+    BOOLEAN,
     /** The bits as an unsigned {@link #INTEGER}. */
     BIT,
     /** A Base64 string. */
@@ -22,37 +22,10 @@ public enum ColumnFormat {
     /** A string. Dates and times use the engine's format. */
     TEXT;
 
-    /** Returns the representation for an engine type such as {@code int(10) unsigned}. */
-    public static ColumnFormat of(String type) {
-        String name = type.toLowerCase(Locale.ROOT);
-        int end = 0;
-        while (end < name.length() && name.charAt(end) >= 'a' && name.charAt(end) <= 'z') {
-            end++;
-        }
-        return switch (name.substring(0, end)) {
-            case "tinyint", "smallint", "mediumint", "int", "integer", "bigint", "year" -> INTEGER;
-            case "decimal", "numeric" -> DECIMAL;
-            case "float", "double", "real" -> FLOAT;
-            case "bit" -> BIT;
-            case "json" -> JSON;
-            case "binary",
-                    "varbinary",
-                    "tinyblob",
-                    "blob",
-                    "mediumblob",
-                    "longblob",
-                    "vector",
-                    "geometry",
-                    "point",
-                    "linestring",
-                    "polygon",
-                    "multipoint",
-                    "multilinestring",
-                    "multipolygon",
-                    "geometrycollection",
-                    "geomcollection" -> BINARY;
-            default -> TEXT;
-        };
+    /** Returns the lowercase name that the API uses. */
+    @JsonValue
+    public String label() {
+        return name().toLowerCase(Locale.ROOT);
     }
 
     /** Returns whether the text of a value determines how it compares and sorts, as keyset pagination requires. */

@@ -39,21 +39,20 @@ public interface SqlConnections {
      *
      * @param database the default database; empty for none
      * @param write whether the session may modify data; if false, the session is read-only
-     * @param consistency the consistency level of reads, as a value of {@code shareddb_consistency}; empty for the
-     *     node's default
+     * @param consistency the consistency level of reads, such as {@code strong}; empty for the node's default
      * @param timeout the time limit for each statement; the session is unusable after a timeout
      */
     record Options(String database, boolean write, String consistency, Duration timeout) {
         private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
         /** Returns the options for a read-only session that sees every write that this node has acknowledged. */
-        public static Options readOnly() {
-            return new Options("", false, "node", DEFAULT_TIMEOUT);
+        public static Options readOnly(String database) {
+            return new Options(database, false, "node", DEFAULT_TIMEOUT);
         }
 
         /** Returns the options for a read-write session. */
-        public static Options readWrite() {
-            return new Options("", true, "node", DEFAULT_TIMEOUT);
+        public static Options readWrite(String database) {
+            return new Options(database, true, "node", DEFAULT_TIMEOUT);
         }
     }
 }

@@ -1,10 +1,14 @@
 package io.shareddb.engine.sql;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.ProblemException;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The family-specific part of the query console and the data browser. Stateless. A method with a connection blocks,
@@ -14,11 +18,14 @@ public interface SqlDialect {
     /** Returns whether a database belongs to the engine or the cluster. Such a database may hold password hashes. */
     boolean isSystemDatabase(String name);
 
-    /** Reads all databases except the system databases. */
-    DatabaseList readDatabases(Connection connection) throws SQLException;
+    /** Returns whether a session can reach only the tables of the database that it was opened for. */
+    boolean isolatesDatabases();
+
+    /** Reads all databases except the system databases. Blocks, and opens one session at a time. */
+    DatabaseList readDatabases(SqlConnections connections, Caller caller) throws SQLException;
 
     /** Reads the table with exactly this name, without its foreign keys. Returns empty if there is no such table. */
-    Optional<TableStructure> readTable(Connection connection, String database, String name) throws SQLException;
+    Optional<TableStructure> readTable(Connection connection, TablePath path) throws SQLException;
 
     /** Reads the foreign keys of a table, ordered by name. */
     List<TableStructure.ForeignKey> readForeignKeys(Connection connection, TableStructure table) throws SQLException;
@@ -26,12 +33,24 @@ public interface SqlDialect {
     /** Returns the index of each colon in {@code sql} that is outside quoted text and comments, in order. */
     List<Integer> findColons(String sql);
 
+    /** Escapes the question marks that are operators, so that the driver does not take them for placeholders. */
+    default String escapeQuestionMarks(String sql) {
+        return sql;
+    }
+
+    /** Returns the representation of a result column with this type name. */
+    ColumnFormat formatOf(String type);
+
     /**
-     * Configures a session for one statement whose result may be read slowly.
+     * Prepares a caller's statement, whose result may be read slowly. If the connection is not in autocommit mode
+     * afterwards, a write needs a commit.
      *
      * @param maxRows the number of rows after which the engine may end the result; 0 for no limit
      */
-    void prepareSession(Connection connection, long maxRows) throws SQLException;
+    PreparedStatement prepareQuery(Connection connection, String sql, long maxRows) throws SQLException;
+
+    /** Prepares an {@code INSERT} whose generated key is the value of the table's auto-increment column, if any. */
+    PreparedStatement prepareInsert(Connection connection, String sql, TableStructure table) throws SQLException;
 
     /** Converts a database error to a problem with a matching HTTP status. */
     ProblemException toProblem(SQLException error);
@@ -53,16 +72,29 @@ public interface SqlDialect {
          *
          * @param bytes the engine's estimate of the size of all tables and indexes
          */
-        public record Database(String name, long bytes, List<Table> tables) {}
+        public record Database(String name, long bytes, List<Table> tables) {
+            public Database(String name, List<Table> tables) {
+                this(name, tables.stream().mapToLong(Table::bytes).sum(), tables);
+            }
+        }
 
         /**
          * One table.
          *
+         * @param schema null if the engine has no schemas
          * @param kind {@code table}, {@code view} or {@code sequence}
          * @param rows the engine's estimate of the row count
          * @param bytes the engine's estimate of the size, including indexes
          * @param columns the column names, in order
          */
-        public record Table(String name, String kind, long rows, long bytes, List<String> columns) {}
+        public record Table(
+                @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+                String schema,
+
+                String name,
+                String kind,
+                long rows,
+                long bytes,
+                List<String> columns) {}
     }
 }

@@ -1,6 +1,7 @@
 package io.shareddb.engine.sql;
 
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 
 /** A database session. Not thread-safe, except for {@link #cancel}. */
@@ -10,6 +11,11 @@ public interface SqlSession extends AutoCloseable {
      * Values use the engine's text format, and {@code getBytes} returns them unchanged.
      */
     Connection connection();
+
+    /** Advances a streamed result, like {@link ResultSet#next}. A session may adapt the fetch size to the rows. */
+    default boolean next(ResultSet rows) throws SQLException {
+        return rows.next();
+    }
 
     /** Returns the node that executed the last statement, and its position in the transaction history. */
     Origin origin() throws SQLException;

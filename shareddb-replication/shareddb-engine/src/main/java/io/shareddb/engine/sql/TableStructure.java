@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The structure of a table. Immutable.
  *
+ * @param schema null if the engine has no schemas
  * @param kind {@code table}, {@code view} or {@code sequence}
  * @param engine the storage engine; null for views
  * @param charset the default character set; null for views
@@ -20,9 +21,10 @@ import org.jspecify.annotations.Nullable;
  * @param indexes the indexes, starting with the primary key
  * @param sqlName the quoted, qualified table name
  */
-@JsonPropertyOrder({"database", "name", "kind", "engine", "charset", "created", "rows", "key", "readOnly"})
+@JsonPropertyOrder({"database", "schema", "name", "kind", "engine", "charset", "created", "rows", "key", "readOnly"})
 public record TableStructure(
         String database,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String schema,
         String name,
         String kind,
         @Nullable String engine,
@@ -47,6 +49,7 @@ public record TableStructure(
     public record Field(
             String name,
             String type,
+            ColumnFormat format,
             boolean nullable,
             @JsonProperty("default") @Nullable String defaultValue,
 
@@ -56,12 +59,7 @@ public record TableStructure(
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
             String comment,
 
-            @JsonIgnore ColumnSql sql) {
-        @JsonIgnore
-        public ColumnFormat format() {
-            return ColumnFormat.of(type);
-        }
-    }
+            @JsonIgnore ColumnSql sql) {}
 
     /** An index. Key parts that are expressions appear in parentheses. */
     public record Index(String name, List<String> columns, boolean unique) {}
@@ -102,7 +100,7 @@ public record TableStructure(
     /** Returns a copy with the given foreign keys, which are only needed for display. */
     public TableStructure withForeignKeys(List<ForeignKey> keys) {
         return new TableStructure(
-                database, name, kind, engine, charset, created, rows, columns, indexes, keys, sqlName);
+                database, schema, name, kind, engine, charset, created, rows, columns, indexes, keys, sqlName);
     }
 
     /**

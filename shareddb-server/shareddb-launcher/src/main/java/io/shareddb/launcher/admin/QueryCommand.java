@@ -42,7 +42,7 @@ import picocli.CommandLine.Parameters;
             "Run one SQL statement and print the result.",
             "The statement is read-only unless you add --write. The default format is a table on a"
                     + " terminal, and tab-separated values otherwise. For scripts and transactions, connect a"
-                    + " MySQL client to the client port of any node."
+                    + " database client to the client port of any node."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -172,8 +172,9 @@ final class QueryCommand extends ApiCommand {
             }
             JsonNode columns = ManagementClient.JSON.readTree(readLine(lines)).path("columns");
             List<String> names = fieldValues(columns, "name");
-            formats =
-                    fieldValues(columns, "type").stream().map(ColumnFormat::of).toList();
+            formats = fieldValues(columns, "format").stream()
+                    .map(label -> ManagementClient.JSON.convertValue(label, ColumnFormat.class))
+                    .toList();
             JsonNode trailer;
             if (names.isEmpty()) {
                 trailer = ManagementClient.JSON.readTree(readLine(lines));

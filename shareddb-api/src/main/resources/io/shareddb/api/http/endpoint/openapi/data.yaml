@@ -12,7 +12,7 @@ paths:
       summary: Get the structure of a table
       operationId: getTable
       x-scope: read
-      parameters: [{$ref: "#/components/parameters/Database"}, {$ref: "#/components/parameters/Table"}]
+      parameters: [{$ref: "#/components/parameters/Database"}, {$ref: "#/components/parameters/Table"}, {$ref: "#/components/parameters/Schema"}]
       responses:
         "200": {description: The table structure, content: {application/json: {schema: {$ref: "#/components/schemas/TableStructure"}}}}
         "501": {$ref: "#/components/responses/NotSupported"}
@@ -24,6 +24,7 @@ paths:
       parameters:
         - {$ref: "#/components/parameters/Database"}
         - {$ref: "#/components/parameters/Table"}
+        - {$ref: "#/components/parameters/Schema"}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 10000, default: 100}}
         - {name: offset, in: query, description: "The number of rows to skip. For large offsets, \"after\" is faster.", schema: {type: integer, minimum: 0, default: 0}}
         - {name: after, in: query, description: "The \"next\" value of the previous page, with the same sort order.", schema: {type: string}}
@@ -41,7 +42,7 @@ paths:
       summary: Insert a row
       operationId: insertRow
       x-scope: write
-      parameters: [{$ref: "#/components/parameters/Database"}, {$ref: "#/components/parameters/Table"}, {$ref: "#/components/parameters/DryRun"}, {$ref: "#/components/parameters/IdempotencyKey"}]
+      parameters: [{$ref: "#/components/parameters/Database"}, {$ref: "#/components/parameters/Table"}, {$ref: "#/components/parameters/Schema"}, {$ref: "#/components/parameters/DryRun"}, {$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
         required: true
         content: {application/json: {schema: {type: object, properties: {values: {$ref: "#/components/schemas/RowValues"}}}}}
@@ -54,7 +55,7 @@ paths:
       summary: Update a row
       operationId: updateRow
       x-scope: write
-      parameters: [{$ref: "#/components/parameters/Database"}, {$ref: "#/components/parameters/Table"}, {$ref: "#/components/parameters/Row"}, {$ref: "#/components/parameters/DryRun"}]
+      parameters: [{$ref: "#/components/parameters/Database"}, {$ref: "#/components/parameters/Table"}, {$ref: "#/components/parameters/Schema"}, {$ref: "#/components/parameters/Row"}, {$ref: "#/components/parameters/DryRun"}]
       requestBody:
         required: true
         content:
@@ -75,7 +76,7 @@ paths:
       summary: Delete a row
       operationId: deleteRow
       x-scope: write
-      parameters: [{$ref: "#/components/parameters/Database"}, {$ref: "#/components/parameters/Table"}, {$ref: "#/components/parameters/Row"}, {$ref: "#/components/parameters/DryRun"}]
+      parameters: [{$ref: "#/components/parameters/Database"}, {$ref: "#/components/parameters/Table"}, {$ref: "#/components/parameters/Schema"}, {$ref: "#/components/parameters/Row"}, {$ref: "#/components/parameters/DryRun"}]
       responses:
         "200": {$ref: "#/components/responses/RowChanged"}
         "501": {$ref: "#/components/responses/NotSupported"}
@@ -112,6 +113,7 @@ components:
   parameters:
     Database: {name: database, in: path, required: true, schema: {type: string}}
     Table: {name: table, in: path, required: true, schema: {type: string}}
+    Schema: {name: schema, in: query, description: "The table's schema, if the engine has schemas. Defaults to public.", schema: {type: string}}
     Row:
       name: row
       in: path
@@ -126,8 +128,11 @@ components:
     RowValues: {type: object, additionalProperties: {$ref: "#/components/schemas/Value"}}
     Column:
       type: object
-      required: [name, type]
-      properties: {name: {type: string}, type: {type: string}}
+      required: [name, type, format]
+      properties: {name: {type: string}, type: {type: string}, format: {$ref: "#/components/schemas/ColumnFormat"}}
+    ColumnFormat:
+      description: The representation of a column's values.
+      enum: [integer, decimal, float, boolean, bit, binary, json, text]
     Databases:
       type: object
       required: [items]
@@ -146,6 +151,7 @@ components:
                   type: object
                   required: [name, kind, rows, bytes, columns]
                   properties:
+                    schema: {type: string, description: Absent if the engine has no schemas.}
                     name: {type: string}
                     kind: {enum: [table, view, sequence]}
                     rows: {type: integer, description: The estimated number of rows.}
@@ -156,6 +162,7 @@ components:
       required: [database, name, kind, engine, charset, created, rows, key, readOnly, columns, indexes, foreignKeys]
       properties:
         database: {type: string}
+        schema: {type: string, description: Absent if the engine has no schemas.}
         name: {type: string}
         kind: {enum: [table, view, sequence]}
         engine: {type: [string, "null"]}
@@ -168,10 +175,11 @@ components:
           type: array
           items:
             type: object
-            required: [name, type, nullable, default]
+            required: [name, type, format, nullable, default]
             properties:
               name: {type: string}
               type: {type: string}
+              format: {$ref: "#/components/schemas/ColumnFormat"}
               nullable: {type: boolean}
               default: {type: [string, "null"]}
               extra: {type: string}
@@ -209,7 +217,7 @@ components:
       required: [seq, id]
       properties:
         seq: {$ref: "#/components/schemas/Seq"}
-        id: {type: [string, "null"], description: The generated AUTO_INCREMENT value.}
+        id: {type: [string, "null"], description: The generated auto-increment or identity value.}
     ChangedRow:
       type: object
       required: [seq]

@@ -1,5 +1,6 @@
 package io.shareddb.engine.mysql.query;
 
+import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.metadata.MetadataStore;
 import io.shareddb.engine.mysql.catalog.Catalog;
@@ -7,11 +8,16 @@ import io.shareddb.engine.mysql.catalog.Column;
 import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.mysql.sql.SqlTokens;
+import io.shareddb.engine.sql.ColumnFormat;
 import io.shareddb.engine.sql.ColumnSql;
+import io.shareddb.engine.sql.SqlConnections;
 import io.shareddb.engine.sql.SqlDialect;
 import io.shareddb.engine.sql.SqlDialect.DatabaseList;
+import io.shareddb.engine.sql.SqlSession;
+import io.shareddb.engine.sql.TablePath;
 import io.shareddb.engine.sql.TableStructure;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Instant;
@@ -40,7 +46,18 @@ public final class MySqlDialect implements SqlDialect {
     }
 
     @Override
-    public DatabaseList readDatabases(Connection connection) throws SQLException {
+    public boolean isolatesDatabases() {
+        return false;
+    }
+
+    @Override
+    public DatabaseList readDatabases(SqlConnections connections, Caller caller) throws SQLException {
+        try (SqlSession session = connections.open(caller, SqlConnections.Options.readOnly(""))) {
+            return readDatabases(session.connection());
+        }
+    }
+
+    private static DatabaseList readDatabases(Connection connection) throws SQLException {
         Catalog<SQLException> catalog = Catalog.of(connection).hiding(SYSTEM_DATABASES);
         Map<String, List<DatabaseList.Table>> databases = new LinkedHashMap<>();
         catalog.databases().forEach(name -> databases.put(name, new ArrayList<>()));
@@ -50,6 +67,7 @@ public final class MySqlDialect implements SqlDialect {
             List<DatabaseList.Table> tables = databases.get(table.database());
             if (tables != null) { // Otherwise the database was created after the first query.
                 tables.add(new DatabaseList.Table(
+                        null,
                         table.name(),
                         kind(table),
                         status.rows(),
@@ -58,12 +76,7 @@ public final class MySqlDialect implements SqlDialect {
             }
         }
         return new DatabaseList(databases.entrySet().stream()
-                .map(entry -> new DatabaseList.Database(
-                        entry.getKey(),
-                        entry.getValue().stream()
-                                .mapToLong(DatabaseList.Table::bytes)
-                                .sum(),
-                        entry.getValue()))
+                .map(entry -> new DatabaseList.Database(entry.getKey(), entry.getValue()))
                 .toList());
     }
 
@@ -72,20 +85,23 @@ public final class MySqlDialect implements SqlDialect {
     }
 
     @Override
-    public Optional<TableStructure> readTable(Connection connection, String database, String name) throws SQLException {
+    public Optional<TableStructure> readTable(Connection connection, TablePath path) throws SQLException {
+        String database = path.database();
+        String name = path.name();
         Catalog<SQLException> catalog = Catalog.of(connection);
         // The engine may also find a table whose name is spelled differently.
         Optional<Catalog.TableStatus> found = catalog.tableStatus(database, name)
                 .filter(status -> status.table().database().equals(database)
                         && status.table().name().equals(name));
         List<Column> columns = catalog.columns(database, name);
-        if (found.isEmpty() || columns.isEmpty()) {
+        if (found.isEmpty() || columns.isEmpty() || !path.schema().isEmpty()) {
             return Optional.empty();
         }
         Catalog.TableStatus status = found.get();
         boolean mariaDb = connection.getMetaData().getDatabaseProductVersion().contains("MariaDB");
         return Optional.of(new TableStructure(
                 database,
+                null,
                 name,
                 kind(status.table()),
                 emptyToNull(status.table().engine()),
@@ -102,11 +118,12 @@ public final class MySqlDialect implements SqlDialect {
                 status.table().quoted()));
     }
 
-    private static TableStructure.Field toField(Column column, boolean mariaDb) {
+    private TableStructure.Field toField(Column column, boolean mariaDb) {
         String defaultValue = column.defaultValue();
         return new TableStructure.Field(
                 column.name(),
                 column.columnType(),
+                formatOf(column.columnType()),
                 column.nullable(),
                 defaultValue != null && mariaDb ? unquote(defaultValue) : defaultValue,
                 emptyToNull(column.extra()),
@@ -162,11 +179,51 @@ public final class MySqlDialect implements SqlDialect {
     }
 
     @Override
-    public void prepareSession(Connection connection, long maxRows) throws SQLException {
+    public ColumnFormat formatOf(String type) {
+        String name = type.toLowerCase(Locale.ROOT);
+        int end = 0;
+        while (end < name.length() && name.charAt(end) >= 'a' && name.charAt(end) <= 'z') {
+            end++;
+        }
+        return switch (name.substring(0, end)) {
+            case "tinyint", "smallint", "mediumint", "int", "integer", "bigint", "year" -> ColumnFormat.INTEGER;
+            case "decimal", "numeric" -> ColumnFormat.DECIMAL;
+            case "float", "double", "real" -> ColumnFormat.FLOAT;
+            case "bit" -> ColumnFormat.BIT;
+            case "json" -> ColumnFormat.JSON;
+            case "binary",
+                    "varbinary",
+                    "tinyblob",
+                    "blob",
+                    "mediumblob",
+                    "longblob",
+                    "vector",
+                    "geometry",
+                    "point",
+                    "linestring",
+                    "polygon",
+                    "multipoint",
+                    "multilinestring",
+                    "multipolygon",
+                    "geometrycollection",
+                    "geomcollection" -> ColumnFormat.BINARY;
+            default -> ColumnFormat.TEXT;
+        };
+    }
+
+    @Override
+    public PreparedStatement prepareQuery(Connection connection, String sql, long maxRows) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.execute("SET SESSION net_write_timeout = " + WRITE_TIMEOUT_SECONDS
                     + (maxRows == 0 ? "" : ", sql_select_limit = " + maxRows));
         }
+        return connection.prepareStatement(sql, Statement.RETURN_GENERATED_KEYS);
+    }
+
+    @Override
+    public PreparedStatement prepareInsert(Connection connection, String sql, TableStructure table)
+            throws SQLException {
+        return connection.prepareStatement(sql, Statement.RETURN_GENERATED_KEYS);
     }
 
     @Override
@@ -220,6 +277,11 @@ public final class MySqlDialect implements SqlDialect {
         @Override
         public String contains() {
             return withName("LOCATE(?, %s) > 0");
+        }
+
+        @Override
+        public boolean parsesText() {
+            return false;
         }
 
         @Override

@@ -27,12 +27,7 @@ final class SqlProblems {
 
     /** Converts {@code error} to a problem with a matching HTTP status. */
     static ProblemException of(SQLException error) {
-        for (Throwable cause = error; cause != null; cause = cause.getCause()) {
-            if (cause instanceof ProblemException refusal) { // The driver has wrapped the session's exception.
-                return refusal;
-            }
-        }
-        return new ProblemException(problem(error));
+        return ProblemException.findIn(error).orElseGet(() -> new ProblemException(problem(error)));
     }
 
     /** Throws a syntax error if {@code sql} was rejected as a write but does not start with a statement keyword. */
@@ -54,12 +49,7 @@ final class SqlProblems {
         String code = "ERROR " + error.getErrorCode() + " (" + (sqlState.isEmpty() ? "HY000" : sqlState) + ")";
         int errorCode = error.getErrorCode();
         if (errorCode == EngineErrors.READ_ONLY_TRANSACTION) {
-            return new Problem(
-                    403,
-                    "read-only",
-                    "This statement may modify data",
-                    "a request without \"write\": true can run only a single read-only statement",
-                    "Allow writes to run this statement.");
+            return Problem.readOnly();
         }
         if (errorCode == EngineErrors.SYNTAX_ERROR && message.contains(MANUAL_HINT)) {
             int near = message.indexOf("near '");
