@@ -26,6 +26,12 @@ public interface AdminClient extends SqlConnections, AutoCloseable {
         String leaderName();
 
         boolean isLeader();
+
+        /** Returns the origin of a result from the leader's engine, or else from this node's engine. */
+        default SqlSession.Origin origin(boolean ranOnLeader, String seq) {
+            return new SqlSession.Origin(
+                    ranOnLeader ? leaderName() : localName(), ranOnLeader || isLeader() ? "leader" : "follower", seq);
+        }
     }
 
     /** Creates a store that uses this client's sessions. The caller closes it. */

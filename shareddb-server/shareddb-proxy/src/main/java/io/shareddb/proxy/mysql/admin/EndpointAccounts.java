@@ -90,18 +90,8 @@ final class EndpointAccounts implements DatabaseAccounts {
 
     private static Problem toProblem(SQLException e) {
         if (LOGIN_DENIED_CODES.contains(e.getErrorCode())) {
-            return new Problem(
-                    401,
-                    "wrong-password",
-                    "Wrong user or password",
-                    "the database reports: " + e.getMessage(),
-                    "use the same account as with a MySQL client");
+            return Problem.wrongPassword(e);
         }
-        return new Problem(
-                503,
-                "login-unavailable",
-                "The login cannot be checked now",
-                "the database reports: " + e.getMessage(),
-                "try again, or use another node");
+        return Problem.loginUnavailable(e);
     }
 }

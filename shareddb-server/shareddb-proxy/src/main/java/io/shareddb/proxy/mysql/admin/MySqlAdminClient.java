@@ -1,13 +1,11 @@
 package io.shareddb.proxy.mysql.admin;
 
 import com.mysql.cj.jdbc.Driver;
+import com.mysql.cj.jdbc.JdbcConnection;
 import io.netty.util.NetUtil;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.DatabaseAccounts;
-import io.shareddb.engine.admin.Problem;
-import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.backup.RestoreEngine;
 import io.shareddb.engine.metadata.MetadataStore;
 import io.shareddb.engine.mysql.flavor.InternalSessions;
@@ -17,6 +15,7 @@ import io.shareddb.engine.sql.JdbcMetadataStore;
 import io.shareddb.engine.sql.SqlDialect;
 import io.shareddb.engine.sql.SqlSession;
 import io.shareddb.proxy.AdminClient;
+import io.shareddb.proxy.admin.SessionLimiter;
 import io.shareddb.proxy.core.ApiLogin;
 import io.shareddb.proxy.mysql.auth.Authentication;
 import java.net.InetAddress;
@@ -26,10 +25,6 @@ import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
@@ -38,20 +33,13 @@ import java.util.stream.Collectors;
  * internal account. Thread-safe.
  */
 public final class MySqlAdminClient implements AdminClient {
-    // The HTTP server has more threads than this, so it can still serve other requests.
-    private static final int MAX_SESSIONS = 10;
-    private static final int ACQUIRE_TIMEOUT_SECONDS = 5;
-    private static final int TIMER_THREADS = 2;
 
     private final InetSocketAddress endpoint;
     private final ApiLogin login;
     private final NodeNames nodeNames;
     private final LongSupplier accountsSeq;
     private final Driver driver;
-    private final Semaphore sessionPermits = new Semaphore(MAX_SESSIONS);
-    private final Semaphore largeRowPermit = new Semaphore(1, true);
-    private final ScheduledThreadPoolExecutor timer =
-            new ScheduledThreadPoolExecutor(TIMER_THREADS, new DefaultThreadFactory("api-statements", true));
+    private final SessionLimiter sessions = new SessionLimiter();
 
     /**
      * Creates the client without opening a connection.
@@ -67,7 +55,7 @@ public final class MySqlAdminClient implements AdminClient {
         this.login = login;
         this.nodeNames = nodeNames;
         this.accountsSeq = accountsSeq;
-        timer.setRemoveOnCancelPolicy(true);
+
         try {
             driver = new Driver();
         } catch (SQLException e) {
@@ -117,42 +105,16 @@ public final class MySqlAdminClient implements AdminClient {
 
     private SqlSession open(InetSocketAddress server, Caller caller, Options options, Map<String, String> attributes)
             throws SQLException {
-        try {
-            if (!sessionPermits.tryAcquire(ACQUIRE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-                throw new ProblemException(Problem.busy(
-                        "the management API is already executing its maximum of " + MAX_SESSIONS + " statements"));
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new ProblemException(Problem.unavailable("this node is stopping"));
-        }
-        try {
+        return sessions.open(options.timeout(), allowance -> {
             Connection connection = connect(server, caller, options.database(), attributes);
-            LargeRowGuard guard = installGuard(connection);
-            Callable<Connection> controlConnections =
-                    () -> connect(server, caller, "", login.attributes(caller.address(), false));
-            return new ProxySqlSession(connection, nodeNames, options, timer, controlConnections, () -> {
-                guard.release();
-                sessionPermits.release();
-            });
-        } catch (SQLException | RuntimeException e) {
-            sessionPermits.release();
-            throw e;
-        }
-    }
-
-    /** Installs the guard on {@code connection}, and closes the connection if that fails. */
-    private LargeRowGuard installGuard(Connection connection) throws SQLException {
-        try {
-            return LargeRowGuard.install(connection, largeRowPermit);
-        } catch (SQLException | RuntimeException e) {
-            try {
-                connection.close();
-            } catch (SQLException closeFailure) {
-                e.addSuppressed(closeFailure);
-            }
-            throw e;
-        }
+            return new ProxySqlSession(
+                    connection,
+                    connection.unwrap(JdbcConnection.class).getId(),
+                    nodeNames,
+                    options,
+                    allowance,
+                    () -> connect(server, caller, "", login.attributes(caller.address(), false)));
+        });
     }
 
     private Connection connect(InetSocketAddress server, Caller caller, String database, Map<String, String> attributes)
@@ -197,6 +159,6 @@ public final class MySqlAdminClient implements AdminClient {
 
     @Override
     public void close() {
-        timer.shutdownNow();
+        sessions.close();
     }
 }
