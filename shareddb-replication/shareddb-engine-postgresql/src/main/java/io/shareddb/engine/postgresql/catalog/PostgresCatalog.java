@@ -1,0 +1,168 @@
+package io.shareddb.engine.postgresql.catalog;
+
+import io.shareddb.engine.sql.Jdbc;
+import io.shareddb.engine.sql.SqlDialect.DatabaseList;
+import io.shareddb.engine.sql.TableStructure;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+
+/** Reads the user objects on which a connection's role has privileges. Not thread-safe. Methods block. */
+public record PostgresCatalog(Connection connection) {
+    /** The {@linkplain TableStructure.Field#extra attribute} of identity and serial columns. */
+    public static final String AUTO_INCREMENT = "auto_increment";
+
+    private static final String DATABASES = """
+            SELECT datname FROM pg_database
+            WHERE datallowconn AND datconnlimit <> -2 AND NOT datistemplate AND has_database_privilege(oid, 'CONNECT')
+            ORDER BY datname""";
+
+    /** A table that was never analyzed has no row estimate, so the query assumes 100 bytes per row. */
+    private static final String TABLES = """
+            SELECT nspname, relname, format('%I.%I', nspname, relname) AS quoted, amname, size.*,
+                   getdatabaseencoding() AS encoding,
+                   CASE WHEN relkind IN ('v', 'm') THEN 'view' ELSE 'table' END AS kind,
+                   ARRAY(SELECT attname::text FROM pg_attribute
+                         WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped ORDER BY attnum) AS columns
+            FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace LEFT JOIN pg_am a ON a.oid = relam
+            LEFT JOIN LATERAL (
+                SELECT sum(pg_total_relation_size(p.oid)) AS bytes,
+                       sum(CASE WHEN p.reltuples >= 0 THEN p.reltuples::bigint
+                                ELSE greatest(pg_relation_size(p.oid) - 8192, 0) / 100 END) AS estimate
+                FROM pg_class p
+                WHERE p.oid = ANY (ARRAY(SELECT relid::oid FROM pg_partition_tree(c.oid)) || c.oid) AND p.relkind <> 'p'
+                  -- The size of a locked table is omitted, because the functions would wait for the lock.
+                  AND c.oid <> ALL (ARRAY(SELECT relation FROM pg_locks
+                                          WHERE locktype = 'relation' AND mode = 'AccessExclusiveLock'))) size ON true
+            WHERE relkind IN ('r', 'p', 'f', 'v', 'm') AND nspname !~ '^(pg_|information_schema$)'
+              AND has_schema_privilege(n.oid, 'USAGE') AND has_any_column_privilege(c.oid, 'SELECT, INSERT, UPDATE')
+            """;
+
+    /** A domain shares the output function of its base type, whose name therefore identifies that type. */
+    private static final String COLUMNS = """
+            SELECT attname, quote_ident(attname) AS quoted, format_type(atttypid, atttypmod) AS type, attnotnull,
+                   regexp_replace(typoutput::text, '_?out$', '') AS base_type, typcategory,
+                   pg_get_expr(adbin, adrelid) AS expression, col_description(attrelid, attnum) AS comment,
+                   CASE WHEN attidentity <> '' OR pg_get_expr(adbin, adrelid) LIKE 'nextval(%' THEN 'auto_increment'
+                        WHEN attgenerated = 's' THEN 'stored generated'
+                        WHEN attgenerated = 'v' THEN 'virtual generated' END AS extra
+            FROM pg_attribute JOIN pg_type t ON t.oid = atttypid
+            LEFT JOIN pg_attrdef ON adrelid = attrelid AND adnum = attnum
+            WHERE attrelid = ?::regclass AND attnum > 0 AND NOT attisdropped ORDER BY attnum""";
+
+    /** The condition of a partial index is listed like an expression, so that the index cannot serve as a key. */
+    private static final String INDEXES = """
+            SELECT relname, indisunique,
+                   ARRAY(SELECT coalesce(attname::text, '(' || pg_get_indexdef(indexrelid, part, true) || ')')
+                         FROM generate_series(1, indnkeyatts) part
+                         LEFT JOIN pg_attribute ON attrelid = indrelid AND attnum = indkey[part - 1] ORDER BY part)
+                   || array_remove(ARRAY['(WHERE ' || pg_get_expr(indpred, indrelid, true) || ')'], NULL) AS columns
+            FROM pg_index JOIN pg_class c ON c.oid = indexrelid
+            WHERE indrelid = ?::regclass AND indisvalid ORDER BY indisprimary DESC, relname""";
+
+    private static final String FOREIGN_KEYS = """
+            SELECT conname, confrelid::regclass AS parent, confdeltype, confupdtype,
+                   ARRAY(SELECT attname::text FROM pg_attribute WHERE attrelid = conrelid AND attnum = ANY (conkey)
+                         ORDER BY array_position(conkey, attnum)) AS columns,
+                   ARRAY(SELECT attname::text FROM pg_attribute WHERE attrelid = confrelid AND attnum = ANY (confkey)
+                         ORDER BY array_position(confkey, attnum)) AS parent_columns
+            FROM pg_constraint WHERE conrelid = ?::regclass AND contype = 'f' ORDER BY conname""";
+
+    /** Returns the databases to which the role may connect, without templates. */
+    public List<String> databases() throws SQLException {
+        return Jdbc.query(connection, row -> row.getString(1), DATABASES);
+    }
+
+    /** Returns whether a database exists, even if the role may not connect to it. */
+    public boolean hasDatabase(String name) throws SQLException {
+        return !Jdbc.query(connection, row -> true, "SELECT FROM pg_database WHERE datname = ?", name)
+                .isEmpty();
+    }
+
+    /** Returns the tables and views of the connection's database. */
+    public List<DatabaseList.Table> tables() throws SQLException {
+        return Jdbc.query(
+                connection,
+                row -> new DatabaseList.Table(
+                        row.getString("nspname"),
+                        row.getString("relname"),
+                        row.getString("kind"),
+                        row.getLong("estimate"),
+                        row.getLong("bytes"),
+                        names(row, "columns")),
+                TABLES + "ORDER BY nspname, relname");
+    }
+
+    /** Returns a table of the connection's database, without its foreign keys. A table without columns is ignored. */
+    public Optional<TableStructure> table(String schema, String name) throws SQLException {
+        return Jdbc.query(connection, this::toStructure, TABLES + "AND nspname = ? AND relname = ?", schema, name)
+                .stream()
+                .filter(table -> !table.columns().isEmpty())
+                .findFirst();
+    }
+
+    private TableStructure toStructure(ResultSet row) throws SQLException {
+        String quoted = row.getString("quoted");
+        return new TableStructure(
+                connection.getCatalog(),
+                row.getString("nspname"),
+                row.getString("relname"),
+                row.getString("kind"),
+                row.getString("amname"),
+                row.getString("encoding"),
+                null,
+                row.getLong("estimate"),
+                Jdbc.query(connection, PostgresCatalog::toField, COLUMNS, quoted),
+                Jdbc.query(connection, PostgresCatalog::toIndex, INDEXES, quoted),
+                List.of(),
+                quoted);
+    }
+
+    private static TableStructure.Field toField(ResultSet row) throws SQLException {
+        boolean nullable = !row.getBoolean("attnotnull");
+        String baseType = row.getString("base_type");
+        return new TableStructure.Field(
+                row.getString("attname"),
+                row.getString("type"),
+                PostgresColumn.formatOf(baseType),
+                nullable,
+                row.getString("expression"),
+                row.getString("extra"),
+                row.getString("comment"),
+                new PostgresColumn(row.getString("quoted"), baseType, row.getString("typcategory"), nullable));
+    }
+
+    private static TableStructure.Index toIndex(ResultSet row) throws SQLException {
+        return new TableStructure.Index(row.getString("relname"), names(row, "columns"), row.getBoolean("indisunique"));
+    }
+
+    /** Returns the foreign keys of a table, ordered by name. */
+    public List<TableStructure.ForeignKey> foreignKeys(TableStructure table) throws SQLException {
+        return Jdbc.query(
+                connection,
+                row -> new TableStructure.ForeignKey(
+                        row.getString("conname"),
+                        names(row, "columns"),
+                        row.getString("parent") + " (" + String.join(", ", names(row, "parent_columns")) + ")",
+                        action(row.getString("confdeltype")),
+                        action(row.getString("confupdtype"))),
+                FOREIGN_KEYS,
+                table.sqlName());
+    }
+
+    private static String action(String code) {
+        return switch (code) {
+            case "c" -> "CASCADE";
+            case "r" -> "RESTRICT";
+            case "n" -> "SET NULL";
+            case "d" -> "SET DEFAULT";
+            default -> "NO ACTION";
+        };
+    }
+
+    private static List<String> names(ResultSet row, String column) throws SQLException {
+        return List.of((String[]) row.getArray(column).getArray());
+    }
+}

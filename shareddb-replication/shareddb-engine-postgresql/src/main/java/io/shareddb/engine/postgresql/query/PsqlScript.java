@@ -1,0 +1,145 @@
+package io.shareddb.engine.postgresql.query;
+
+import java.io.IOException;
+import java.io.Reader;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** Divides a script into commands as {@code psql} does, and keeps only one of them in memory. Not thread-safe. */
+public final class PsqlScript {
+    private static final int MAX_COMMAND_CHARS = 8 << 20;
+    private static final int CHUNK_CHARS = 64 << 10;
+
+    /** Exceeds the tag of a dollar quote, which the lexer recognizes only if it is complete. */
+    private static final int LOOKAHEAD_CHARS = 1024;
+
+    /** The way in which a command is executed. */
+    public enum Kind {
+        SQL,
+        /** {@code COPY ... FROM stdin}, whose rows {@link #nextRow} returns. */
+        COPY,
+        /** A line that starts with a backslash. */
+        META
+    }
+
+    /** One command, without leading comments. */
+    public record Command(Kind kind, String text) {}
+
+    private final Reader in;
+    private char[] buffer = {};
+    private int start;
+    private int position;
+    private int line = 1;
+
+    public PsqlScript(Reader in) {
+        this.in = in;
+    }
+
+    /** Returns the line, from 1, on which the last command or row starts. */
+    public int line() {
+        return line;
+    }
+
+    /** Returns the next command, or null at the end of the script. */
+    public @Nullable Command next() throws IOException {
+        String first;
+        do {
+            discardConsumed();
+            first = nextToken();
+        } while ("".equals(first) || ";".equals(first));
+        if (first == null) {
+            return null;
+        }
+        Kind kind = first.equals("\\") ? Kind.META : readStatement(first);
+        if (kind != Kind.SQL) {
+            finishLine();
+        }
+        return new Command(kind, consumed().strip());
+    }
+
+    /** Reads up to a semicolon that is neither within parentheses nor within {@code BEGIN ATOMIC ... END}. */
+    private Kind readStatement(String first) throws IOException {
+        Kind kind = Kind.SQL;
+        int parentheses = 0;
+        int blocks = 0;
+        String previous = "";
+        for (String token = first; token != null; token = nextToken()) {
+            if (token.equals(";") && parentheses <= 0 && blocks == 0) {
+                break;
+            }
+            switch (token) {
+                case "(" -> parentheses++;
+                case ")" -> parentheses--;
+                case "atomic" -> blocks += previous.equals("begin") ? 1 : 0;
+                case "case" -> blocks += blocks > 0 ? 1 : 0;
+                case "end" -> blocks = Math.max(0, blocks - 1);
+                case "stdin" -> kind = first.equals("copy") && previous.equals("from") ? Kind.COPY : kind;
+                default -> {}
+            }
+            previous = token.isEmpty() ? previous : token;
+        }
+        return kind;
+    }
+
+    /**
+     * Returns the next line of {@code COPY} data with its line break, or null after the last one.
+     *
+     * @throws IOException if the script ends first, which indicates a truncated file
+     */
+    public @Nullable String nextRow() throws IOException {
+        discardConsumed();
+        finishLine();
+        String row = consumed();
+        if (row.isEmpty()) {
+            throw new IOException("the file ends within the data of a COPY (expected: a line with \\.)");
+        }
+        return row.stripTrailing().equals("\\.") ? null : row;
+    }
+
+    private @Nullable String nextToken() throws IOException {
+        int end;
+        do {
+            end = position < buffer.length ? DriverTokens.end(buffer, position) : position;
+        } while (end + LOOKAHEAD_CHARS > buffer.length && fill());
+        String token = end == position ? null : DriverTokens.text(buffer, position, end);
+        position = end;
+        return token;
+    }
+
+    private void finishLine() throws IOException {
+        while (position < buffer.length || fill()) {
+            if (buffer[position++] == '\n') {
+                return;
+            }
+        }
+    }
+
+    private String consumed() {
+        return new String(buffer, start, position - start);
+    }
+
+    private void discardConsumed() {
+        for (; start < position; start++) {
+            line += buffer[start] == '\n' ? 1 : 0;
+        }
+    }
+
+    /** Appends input to the current command. Returns false, and changes nothing, at the end of the input. */
+    private boolean fill() throws IOException {
+        int kept = buffer.length - start;
+        if (kept > MAX_COMMAND_CHARS) {
+            throw new IOException(
+                    "a statement or row has more than " + MAX_COMMAND_CHARS + " characters; load the file with psql");
+        }
+        char[] chunk = new char[CHUNK_CHARS];
+        int count = in.read(chunk);
+        if (count < 0) {
+            return false;
+        }
+        buffer = Arrays.copyOfRange(buffer, start, buffer.length + count);
+        System.arraycopy(chunk, 0, buffer, kept, count);
+        position -= start;
+        start = 0;
+        return true;
+    }
+}

@@ -1,0 +1,144 @@
+package io.shareddb.proxy.postgresql.admin;
+
+import io.shareddb.engine.Credentials;
+import io.shareddb.engine.admin.Caller;
+import io.shareddb.engine.postgresql.catalog.PostgresCatalog;
+import io.shareddb.engine.postgresql.query.PsqlScript;
+import io.shareddb.engine.sql.Jdbc;
+import io.shareddb.proxy.InitialLoader;
+import io.shareddb.proxy.core.ApiLogin;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.net.InetSocketAddress;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.zip.GZIPInputStream;
+import org.postgresql.PGConnection;
+import org.postgresql.PGProperty;
+import org.postgresql.copy.CopyIn;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs SQL scripts in UTF-8 as {@code psql} would, including the plain output of {@code pg_dump}. Thread-safe. */
+public final class PostgresInitialLoader implements InitialLoader {
+    private static final Logger log = LoggerFactory.getLogger(PostgresInitialLoader.class);
+
+    /** These commands restrict other commands of {@code psql}, or request behavior that the loader always has. */
+    private static final Pattern IGNORED =
+            Pattern.compile("\\\\(restrict|unrestrict|echo|encoding|set ON_ERROR_STOP)\\b.*");
+
+    /** Matches a plain name, a quoted name, and the form that {@code pg_dump} writes for unusual names. */
+    private static final Pattern CONNECT = Pattern.compile(
+            "\\\\c(?:onnect)?\\s+(?:([\\w.-]+)|\"([^\"=]+)\"|-reuse-previous=on \"dbname='([^'\"\\\\]+)'\");?");
+
+    private final LocalConnector proxy;
+    private final ApiLogin login;
+
+    /** Creates a loader for the proxy that listens on {@code endpoint}. */
+    public PostgresInitialLoader(InetSocketAddress endpoint, ApiLogin login) {
+        this.proxy = new LocalConnector(endpoint);
+        this.login = login;
+    }
+
+    @Override
+    public boolean hasMarker() throws IOException {
+        try (Connection connection = connect(LocalConnector.CLUSTER, "")) {
+            return new PostgresCatalog(connection).hasDatabase(MARKER_DATABASE);
+        } catch (SQLException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public void load(Credentials account, Optional<String> database, List<Path> scripts, Path spoolDirectory)
+            throws IOException {
+        // This session stays open, because a script may change the account's password.
+        try (Connection connection = connect(account, "")) {
+            if (!scripts.isEmpty()) {
+                Jdbc.execute(connection, "CREATE DATABASE " + MARKER_DATABASE);
+            }
+            if (database.isPresent() && !new PostgresCatalog(connection).hasDatabase(database.get())) {
+                Jdbc.execute(
+                        connection,
+                        "CREATE DATABASE "
+                                + connection.unwrap(PGConnection.class).escapeIdentifier(database.get()));
+                log.info("created the database {}", database.get());
+            }
+            for (Path script : scripts) {
+                log.info("running {}", script);
+                run(script, account, database.orElse(""));
+            }
+            if (!scripts.isEmpty()) {
+                Jdbc.execute(connection, "DROP DATABASE " + MARKER_DATABASE);
+            }
+        } catch (SQLException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private void run(Path file, Credentials account, String firstDatabase) throws IOException {
+        try (InputStream stored = Files.newInputStream(file);
+                InputStream sql = file.toString().endsWith(".gz") ? new GZIPInputStream(stored) : stored) {
+            PsqlScript script = new PsqlScript(new InputStreamReader(sql, StandardCharsets.UTF_8.newDecoder()));
+            Optional<String> database = Optional.of(firstDatabase);
+            while (database.isPresent()) {
+                try (Connection connection = connect(account, database.get())) {
+                    database = runUntilReconnect(script, connection);
+                } catch (CharacterCodingException e) {
+                    throw new IOException(file + " is not valid UTF-8", e);
+                } catch (SQLException | IOException e) {
+                    throw new IOException(file + ", line " + script.line() + ": " + e.getMessage(), e);
+                }
+            }
+        }
+    }
+
+    /** Returns the database to which the script connects next, or empty at its end. */
+    private static Optional<String> runUntilReconnect(PsqlScript script, Connection connection)
+            throws SQLException, IOException {
+        for (PsqlScript.Command command = script.next(); command != null; command = script.next()) {
+            switch (command.kind()) {
+                case SQL -> Jdbc.execute(connection, command.text());
+                case COPY ->
+                    copyRows(
+                            script,
+                            connection.unwrap(PGConnection.class).getCopyAPI().copyIn(command.text()));
+                case META -> {
+                    Matcher connect = CONNECT.matcher(command.text());
+                    if (connect.matches()) {
+                        return Optional.of(connect.replaceFirst("$1$2$3"));
+                    }
+                    if (!IGNORED.matcher(command.text()).matches()) {
+                        throw new IOException(command.text().split("\\s", 2)[0]
+                                + " is not supported in this form (expected: SQL, or \\connect DATABASE)");
+                    }
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static void copyRows(PsqlScript script, CopyIn copy) throws SQLException, IOException {
+        for (String row = script.nextRow(); row != null; row = script.nextRow()) {
+            byte[] bytes = row.getBytes(StandardCharsets.UTF_8);
+            copy.writeToCopy(bytes, 0, bytes.length);
+        }
+        copy.endCopy();
+    }
+
+    private Connection connect(Credentials account, String database) throws SQLException {
+        Properties properties = LocalConnector.properties(account, login.attributes(Caller.CLUSTER.address(), false));
+        PGProperty.PREFER_QUERY_MODE.set(properties, "simple"); // The driver then sends each statement unchanged.
+        return proxy.connect(database, properties);
+    }
+}

@@ -1,0 +1,102 @@
+package io.shareddb.proxy.postgresql.admin;
+
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.EngineProcess;
+import io.shareddb.engine.admin.Caller;
+import io.shareddb.engine.admin.DatabaseAccounts;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.admin.Scope;
+import io.shareddb.engine.postgresql.server.PostgresServer;
+import io.shareddb.engine.sql.Jdbc;
+import io.shareddb.engine.sql.SqlConnections;
+import io.shareddb.engine.sql.SqlSession;
+import io.shareddb.log.io.DaemonThreads;
+import io.shareddb.proxy.ProxyHost;
+import java.net.InetAddress;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Verifies a role by logging in to this node's client port, so that the proxy's login rules apply. Thread-safe. */
+final class RoleAccounts implements DatabaseAccounts, AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(RoleAccounts.class);
+
+    /** Uses eventual consistency, so that the check also works while there is no leader. */
+    private static final SqlConnections.Options SESSION_OPTIONS =
+            new SqlConnections.Options("", false, "eventual", Duration.ofSeconds(10));
+
+    /** Every name is qualified, because a role chooses its own search path. */
+    private static final String IS_ADMINISTRATOR = """
+            SELECT rolsuper OR (rolcreaterole AND rolcreatedb AND pg_catalog.pg_has_role(oid, 'pg_monitor', 'MEMBER')
+                                AND pg_catalog.pg_has_role(oid, 'pg_signal_backend', 'MEMBER'))
+            FROM pg_catalog.pg_roles WHERE rolname OPERATOR(pg_catalog.=) session_user""";
+
+    private static final String ROLES_HASH = """
+            SELECT bit_xor(hashtextextended(entry, 0))
+            FROM (SELECT r::text FROM pg_authid r UNION ALL SELECT m::text FROM pg_auth_members m) entries (entry)""";
+
+    private final SqlConnections connections;
+    private final ProxyHost host;
+    private final ScheduledExecutorService poller =
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory("api-roles"));
+
+    private volatile long version;
+
+    RoleAccounts(SqlConnections connections, ProxyHost host) {
+        this.connections = connections;
+        this.host = host;
+    }
+
+    /** Grants the admin scope to superusers and to roles with all privileges of {@code DB_USER}. */
+    @Override
+    public Scope authenticate(Caller.Login login, InetAddress client) {
+        Caller caller = new Caller(login.user(), Scope.NONE, client.getHostAddress(), login);
+        try (SqlSession session = connections.open(caller, SESSION_OPTIONS)) {
+            return Jdbc.query(session.connection(), row -> row.getBoolean(1), IS_ADMINISTRATOR)
+                            .contains(true)
+                    ? Scope.ADMIN
+                    : Scope.WRITE;
+        } catch (SQLException e) {
+            throw new ProblemException(
+                    String.valueOf(e.getSQLState()).startsWith("28")
+                            ? Problem.wrongPassword(e)
+                            : Problem.loginUnavailable(e));
+        }
+    }
+
+    /** Returns a hash of all roles that is about a second old at most. A witness has no roles to track. */
+    @Override
+    public long version() {
+        return version;
+    }
+
+    /** Starts to track changes of roles. */
+    void start() {
+        var unused = poller.scheduleWithFixedDelay(this::poll, 0, 1, TimeUnit.SECONDS);
+    }
+
+    private void poll() {
+        Optional<EngineProcess> engine = host.runningEngine();
+
+        if (engine.isEmpty()) {
+            return;
+        }
+        try (Connection connection = PostgresServer.of(engine.get()).operatorConnection()) {
+            version = Jdbc.query(connection, row -> row.getLong(1), ROLES_HASH).get(0);
+        } catch (SQLException | EngineException e) {
+            log.debug("cannot read the roles: {}", e.toString());
+        }
+    }
+
+    @Override
+    public void close() {
+        poller.shutdownNow();
+    }
+}
