@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Checks the direction of dependencies, and confines each library to the packages that own it. */
 class DependencyDirectionTest {
     private static final String PROTOCOL = "io.shareddb.protocol..";
+    private static final String TRANSPORT = "io.shareddb.protocol.transport"; // Event loops for any protocol.
     private static final String LOG = "io.shareddb.log..";
     private static final String ENGINE = "io.shareddb.engine..";
     private static final String CLUSTER = "io.shareddb.cluster..";
