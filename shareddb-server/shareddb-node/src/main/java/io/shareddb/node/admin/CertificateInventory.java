@@ -32,7 +32,7 @@ final class CertificateInventory {
             Path file = tls.files()
                     .map(TlsConfig.Files::certificate)
                     .orElseGet(() -> new NodeLayout(config.dataDirectory()).clientCertificate());
-            add(certificates, "MySQL clients (" + config.ports().client() + ")", file);
+            add(certificates, "Database clients (" + config.ports().client() + ")", file);
         }
         config.trust().files().ifPresent(files -> add(certificates, "Between nodes", files.certificate()));
         return certificates;
