@@ -111,7 +111,7 @@ def main():
         try:
             nodes = start(pathlib.Path(home, "cluster"), 3, [], processes)
             leader = next(node for node in nodes.values() if node["state"] == "LEADING")
-            measure(int(leader["mysql"].rsplit(":", 1)[1]), options)
+            measure(int(leader["clientAddress"].rsplit(":", 1)[1]), options)
         finally:
             for process in processes:
                 stop(process)

@@ -125,7 +125,7 @@ def restore(home, plain, plain_pid, nodes):
 
 
 def client_port(node):
-    return int(node["mysql"].rsplit(":", 1)[1])
+    return int(node["clientAddress"].rsplit(":", 1)[1])
 
 
 def run(home, options, processes):

@@ -151,7 +151,7 @@ def run(home, options, engine, processes):
     say(f"filling a plain engine with {options.rows} rows")
     fill(plain, options.rows)
     nodes = start(home / "cluster", 3, engine, processes)
-    leader = next(int(node["mysql"].rsplit(":", 1)[1]) for node in nodes.values() if node["state"] == "LEADING")
+    leader = next(int(node["clientAddress"].rsplit(":", 1)[1]) for node in nodes.values() if node["state"] == "LEADING")
     say("filling three nodes")
     fill(leader, options.rows)
     file = home / "rows.txt"

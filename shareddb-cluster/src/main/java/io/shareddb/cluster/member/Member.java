@@ -1,5 +1,6 @@
 package io.shareddb.cluster.member;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.shareddb.log.NodeId;
 import java.util.Objects;
 
@@ -9,25 +10,32 @@ import java.util.Objects;
  * @param id the permanent id
  * @param name the display name, for example {@code node1}
  * @param host an address or host name that the other nodes can reach
- * @param mysqlPort the port for MySQL clients, 1 to 65535
+ * @param clientPort the port for database clients, 1 to 65535; the log and the peer protocol use an older name
  * @param apiPort the port for other nodes, which carries the cluster API and the Raft log
  * @param uiPort the port of the management API and the web UI
  * @param kind the node's function in the cluster; {@code FULL} if missing
  */
-public record Member(NodeId id, String name, String host, int mysqlPort, int apiPort, int uiPort, NodeKind kind) {
+public record Member(
+        NodeId id,
+        String name,
+        String host,
+        @JsonProperty("mysqlPort") int clientPort,
+        int apiPort,
+        int uiPort,
+        NodeKind kind) {
     public Member {
         kind = Objects.requireNonNullElse(kind, NodeKind.FULL);
         if (host.isBlank()) {
             throw new IllegalArgumentException("host: '" + host + "' (expected: an address or name)");
         }
-        checkPort("mysqlPort", mysqlPort);
+        checkPort("clientPort", clientPort);
         checkPort("apiPort", apiPort);
         checkPort("uiPort", uiPort);
     }
 
     /** Creates a member of kind {@link NodeKind#FULL}. */
-    public Member(NodeId id, String name, String host, int mysqlPort, int apiPort, int uiPort) {
-        this(id, name, host, mysqlPort, apiPort, uiPort, NodeKind.FULL);
+    public Member(NodeId id, String name, String host, int clientPort, int apiPort, int uiPort) {
+        this(id, name, host, clientPort, apiPort, uiPort, NodeKind.FULL);
     }
 
     private static void checkPort(String name, int port) {

@@ -390,7 +390,7 @@ final class ClusterSimulation {
     private void replaceWithEmptyNode(ModelNode node) {
         node.killOperator();
         node.engine().crash();
-        int addressSlot = (node.member().mysqlPort() - FIRST_PORT) / 10;
+        int addressSlot = (node.member().clientPort() - FIRST_PORT) / 10;
         int number = ++lastNodeNumber;
         lostNodes.add(node.id());
         after(random.nextInt(2_000), () -> add(member(number, addressSlot)));

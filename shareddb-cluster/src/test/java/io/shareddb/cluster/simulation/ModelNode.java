@@ -251,7 +251,7 @@ final class ModelNode {
                     local.id(),
                     localMember.name(),
                     localMember.host(),
-                    localMember.mysqlPort(),
+                    localMember.clientPort(),
                     localMember.apiPort(),
                     localMember.uiPort());
             disk = new MemoryDisk("disk of " + localMember.id());

@@ -33,7 +33,7 @@ public final class TestDatabase implements AutoCloseable {
     /** Returns a JDBC URL that lists every node, so that the driver skips a node that is down. */
     public String jdbcUrl() {
         String hosts = cluster.nodes().stream()
-                .map(node -> node.host() + ":" + node.mysqlPort())
+                .map(node -> node.host() + ":" + node.clientPort())
                 .collect(Collectors.joining(","));
         return cluster.family().clusterUrl(hosts, name);
     }

@@ -85,7 +85,7 @@ public final class TestNode {
     }
 
     /** Returns the port for MySQL clients. */
-    public int mysqlPort() {
+    public int clientPort() {
         return Integer.parseInt(setting(Setting.CLIENT_PORT));
     }
 
@@ -272,7 +272,7 @@ public final class TestNode {
      * @param options options of Connector/J or pgjdbc, each beginning with {@code &}
      */
     public Connection connect(String database, String options) throws SQLException {
-        return connect(host(), mysqlPort(), database, options);
+        return connect(host(), clientPort(), database, options);
     }
 
     /** Opens a connection to the engine that bypasses the operator. A write on it can make the node diverge. */

@@ -21,7 +21,7 @@ class ManagementCommandsTest {
             {"name": "shop", "epoch": "7", "leader": "node1",
              "health": {"level": "warn", "sentence": "1 of 2 nodes healthy", "advice": "Look."},
              "nodes": [
-              {"id": "node1", "role": "leader", "state": "LEADING", "votes": true, "mysql": "127.0.0.1:3307", \
+              {"id": "node1", "role": "leader", "state": "LEADING", "votes": true, "clientAddress": "127.0.0.1:3307", \
             "lagSeconds": 0, "reason": ""},
               {"id": "node2", "role": "none", "state": "STARTING", "votes": null, "reason": "waits for its engine"}]}
             """;

@@ -90,7 +90,7 @@ import org.slf4j.LoggerFactory;
  *         .set(Setting.ALLOWED_CLIENTS, "10.0.0.0/8") // clients
  *         .peers("db1.example.org:7071", "db2.example.org:7071", "db3.example.org:7071")
  *         .start()) {
- *     node.awaitReady(Duration.ofMinutes(1)); // then connect to node.mysqlPort()
+ *     node.awaitReady(Duration.ofMinutes(1)); // then connect to node.clientPort()
  * }
  * }</pre>
  *
@@ -487,7 +487,7 @@ public final class SharedDbNode implements AutoCloseable {
     }
 
     /** Returns the port for clients, which opens when the node has started; see {@link #awaitReady}. */
-    public int mysqlPort() {
+    public int clientPort() {
         return proxy.endpoint().port();
     }
 

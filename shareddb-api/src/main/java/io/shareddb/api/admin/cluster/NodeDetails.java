@@ -53,7 +53,7 @@ public record NodeDetails(List<Stage> stages, Map<String, String> variables) {
 
     private static Map<String, String> stageNames() {
         Map<String, String> names = new LinkedHashMap<>();
-        names.put("capture_receive", "Read from the engine's binlog");
+        names.put("capture_receive", "Read from the engine's log");
         names.put("capture_queue", "Waiting for earlier transactions");
         names.put("log_write", "Written to the Raft log and sent to followers");
         names.put("log_sync", "Synced to this node's disk");

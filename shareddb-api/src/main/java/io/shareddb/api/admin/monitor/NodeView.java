@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param kind {@code full}, {@code replica} or {@code witness}
  * @param votes whether the node is a voter
  * @param address the host at which peers reach the node
- * @param mysql the client endpoint, as {@code host:port}
+ * @param clientAddress the client endpoint, as {@code host:port}
  * @param ui the endpoint of the API and the web UI, as {@code host:port}
  * @param console the URL of the web UI
  * @param committedSeq the last transaction that the node knows to be committed
@@ -54,7 +54,7 @@ public record NodeView(
         String kind,
         @Nullable Boolean votes,
         String address,
-        String mysql,
+        String clientAddress,
         String ui,
         String console,
         @Nullable String committedSeq,
@@ -189,7 +189,7 @@ public record NodeView(
                     member.kind().name().toLowerCase(Locale.ROOT),
                     members.map(log -> log.isVoter(member.id())).orElse(null),
                     member.host(),
-                    host + ":" + member.mysqlPort(),
+                    host + ":" + member.clientPort(),
                     host + ":" + member.uiPort(),
                     "http://" + host + ":" + member.uiPort(),
                     seq,

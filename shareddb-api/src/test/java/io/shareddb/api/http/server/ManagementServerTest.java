@@ -512,7 +512,7 @@ class ManagementServerTest {
         JsonNode leader = cluster.path("nodes").path(0);
         assertThat(leader.path("role").asText()).isEqualTo("leader");
         assertThat(leader.path("state").asText()).isEqualTo("LEADING");
-        assertThat(leader.path("mysql").asText()).isEqualTo("db1.example.org:3307");
+        assertThat(leader.path("clientAddress").asText()).isEqualTo("db1.example.org:3307");
         assertThat(leader.path("ui").asText()).isEqualTo("db1.example.org:8008");
         assertThat(leader.path("committedSeq").asLong()).isEqualTo(12);
         assertThat(leader.path("operatorPid").asLong()).isEqualTo(42);

@@ -42,7 +42,7 @@ final class Machines implements AutoCloseable {
     Machines(TestCluster cluster, List<FaultKind> kinds) throws IOException, InterruptedException {
         this.cluster = cluster;
         this.network = Network.open(cluster.nodes().stream()
-                .map(node -> Set.of(node.mysqlPort(), node.apiPort(), node.apiPort() + 1))
+                .map(node -> Set.of(node.clientPort(), node.apiPort(), node.apiPort() + 1))
                 .toList());
         for (TestNode node : cluster.nodes()) {
             useNetwork(node);

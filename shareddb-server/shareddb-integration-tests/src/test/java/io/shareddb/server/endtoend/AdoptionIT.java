@@ -90,7 +90,7 @@ class AdoptionIT {
         original.start();
         execute(original, SCHEMA);
         List<String> proxies = cluster.nodes().stream()
-                .map(node -> "jdbc:mysql://127.0.0.1:" + node.mysqlPort() + ExternalServer.URL_SUFFIX)
+                .map(node -> "jdbc:mysql://127.0.0.1:" + node.clientPort() + ExternalServer.URL_SUFFIX)
                 .toList();
         try (PaymentWriters payments = PaymentWriters.start(original, proxies)) {
             payments.awaitAcknowledged(200);

@@ -29,7 +29,7 @@ enum Attack {
     GARBAGE_ON_ANY_PORT {
         @Override
         void run(TestNode node, Random random) throws IOException {
-            int[] ports = {node.mysqlPort(), node.uiPort(), node.apiPort(), node.apiPort() + 1};
+            int[] ports = {node.clientPort(), node.uiPort(), node.apiPort(), node.apiPort() + 1};
             try (RawClient client = new RawClient(ports[random.nextInt(ports.length)])) {
                 client.write(randomBytes(random, 5000));
             }
@@ -39,7 +39,7 @@ enum Attack {
         @Override
         void run(TestNode node, Random random) throws IOException {
             for (int i = 0; i < 20; i++) {
-                try (RawClient client = new RawClient(node.mysqlPort())) {
+                try (RawClient client = new RawClient(node.clientPort())) {
                     client.sendLogin(ACCOUNT);
                 }
             }
@@ -175,7 +175,7 @@ enum Attack {
     }
 
     private static RawClient login(TestNode node, Capability... extraCapabilities) throws IOException {
-        RawClient client = new RawClient(node.mysqlPort());
+        RawClient client = new RawClient(node.clientPort());
         client.sendLogin(ACCOUNT, extraCapabilities);
         assertThat(client.readPacket()).as("the answer to a login").startsWith(0);
         return client;

@@ -187,7 +187,7 @@ class ChangesIT {
 
         void positionsSurviveAChangeOfLeaderAndNode() throws Exception {
             int formerLeader = cluster.leader().index();
-            BinlogReader byFile = new BinlogReader(cluster.follower().mysqlPort(), "cdc");
+            BinlogReader byFile = new BinlogReader(cluster.follower().clientPort(), "cdc");
             // The reader starts at the position that SHOW MASTER STATUS reports.
             assertThat(byFile.readRows()).isEmpty();
             execute("INSERT INTO shop.t (id) VALUES (10)");
@@ -267,7 +267,7 @@ class ChangesIT {
         private void replicateFrom(int node) throws SQLException {
             String source = "MASTER_HOST='127.0.0.1', MASTER_USER='cdc', MASTER_CONNECT_RETRY=1, MASTER_PASSWORD='"
                     + TestCluster.DEFAULT_PASSWORD + "', MASTER_PORT="
-                    + cluster.node(node).mysqlPort();
+                    + cluster.node(node).clientPort();
             cluster.awaitHealthy();
             try (Connection connection = replica.connect();
                     Statement statement = connection.createStatement()) {
@@ -339,7 +339,7 @@ class ChangesIT {
         }
 
         private BinlogReader reader(String user) {
-            return new BinlogReader(cluster.leader().mysqlPort(), user);
+            return new BinlogReader(cluster.leader().clientPort(), user);
         }
 
         private long nextSeq() throws SQLException {

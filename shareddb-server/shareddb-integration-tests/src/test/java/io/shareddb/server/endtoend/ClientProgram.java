@@ -21,7 +21,7 @@ final class ClientProgram {
                         executable().toString(),
                         "--no-defaults",
                         "--host=127.0.0.1",
-                        "--port=" + cluster.node(node).mysqlPort(),
+                        "--port=" + cluster.node(node).clientPort(),
                         "--user=root",
                         "--password=" + TestCluster.DEFAULT_PASSWORD,
                         "--skip-ssl",

@@ -314,7 +314,7 @@ class ClusterHistoryIT {
 
     private static Connection connectAsClerk(int node, String options) throws SQLException {
         return DriverManager.getConnection(
-                "jdbc:mysql://127.0.0.1:" + cluster.node(node).mysqlPort()
+                "jdbc:mysql://127.0.0.1:" + cluster.node(node).clientPort()
                         + "/shop?sslMode=DISABLED&allowPublicKeyRetrieval=true" + options,
                 "clerk",
                 "secret");

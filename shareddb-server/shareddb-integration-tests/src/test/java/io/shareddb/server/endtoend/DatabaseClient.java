@@ -121,7 +121,7 @@ final class DatabaseClient implements AutoCloseable {
                 program,
                 "--no-defaults",
                 "--host=" + leader.host(),
-                "--port=" + leader.mysqlPort(),
+                "--port=" + leader.clientPort(),
                 "--user=root",
                 "--password=" + TestCluster.DEFAULT_PASSWORD,
                 "--skip-ssl"));

@@ -110,7 +110,7 @@ class EmbeddedIT {
     }
 
     private static Connection connect(SharedDbNode node, String database) throws SQLException {
-        String url = "jdbc:mysql://127.0.0.1:" + node.mysqlPort() + "/" + database
+        String url = "jdbc:mysql://127.0.0.1:" + node.clientPort() + "/" + database
                 + "?sslMode=DISABLED&allowPublicKeyRetrieval=true&socketTimeout=30000";
         return DriverManager.getConnection(url, "root", PASSWORD);
     }

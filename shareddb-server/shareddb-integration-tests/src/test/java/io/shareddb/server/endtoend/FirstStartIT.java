@@ -41,7 +41,7 @@ class FirstStartIT {
     }
 
     private static Connection connect(SharedDbNode node, String user) throws SQLException {
-        return DriverManager.getConnection("jdbc:mysql://127.0.0.1:" + node.mysqlPort() + "/shop", user, "secret");
+        return DriverManager.getConnection("jdbc:mysql://127.0.0.1:" + node.clientPort() + "/shop", user, "secret");
     }
 
     private static List<String> query(SharedDbNode node, String user, String sql) throws SQLException {

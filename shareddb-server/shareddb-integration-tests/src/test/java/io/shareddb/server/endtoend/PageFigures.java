@@ -52,7 +52,7 @@ final class PageFigures implements Callable<Integer> {
     private int uiPort = 8008;
 
     @Option(names = "--mysql-ports", split = ",", description = "Client ports of all nodes.")
-    private List<Integer> mysqlPorts = new ArrayList<>(List.of(3307, 3308, 3309));
+    private List<Integer> clientPorts = new ArrayList<>(List.of(3307, 3308, 3309));
 
     @Option(names = "--password-file", description = "File that contains the password of root.")
     private Path passwordFile = Path.of("shareddb-data", "password");
@@ -97,7 +97,7 @@ final class PageFigures implements Callable<Integer> {
     }
 
     private Connection connect(int client) throws IOException, SQLException {
-        String url = "jdbc:mysql://127.0.0.1:" + mysqlPorts.get(client % mysqlPorts.size());
+        String url = "jdbc:mysql://127.0.0.1:" + clientPorts.get(client % clientPorts.size());
         return DriverManager.getConnection(url + "/?sslMode=DISABLED&allowPublicKeyRetrieval=true", "root", password());
     }
 

@@ -73,7 +73,7 @@ class SmokeIT {
                 assertThat(Processes.isAlive(up.pid()))
                         .as("'shareddb up' is running:\n%s", up.output())
                         .isTrue();
-                new Socket(InetAddress.getLoopbackAddress(), node.mysqlPort()).close();
+                new Socket(InetAddress.getLoopbackAddress(), node.clientPort()).close();
                 return true;
             });
             Poll.until(node + " accepts a login", TIMEOUT, () -> query(node, "SELECT 1")
@@ -112,7 +112,7 @@ class SmokeIT {
                 .isEqualTo("rw-------");
 
         assertThat(runCli("status"))
-                .contains("LEADING", "FOLLOWING", "127.0.0.1:" + cluster.node(0).mysqlPort());
+                .contains("LEADING", "FOLLOWING", "127.0.0.1:" + cluster.node(0).clientPort());
         JsonNode nodes = JsonMapper.builder()
                 .build()
                 .readTree(runCli("status", "-o", "json"))
@@ -134,7 +134,7 @@ class SmokeIT {
                 Launcher.run(directory, up.arguments(directory.resolve("other")).toArray(String[]::new));
         assertThat(samePorts.exitCode()).isEqualTo(ExitCodes.CANNOT_START);
         assertThat(samePorts.output())
-                .contains("--client-port: " + cluster.node(0).mysqlPort() + " for node1 is in use");
+                .contains("--client-port: " + cluster.node(0).clientPort() + " for node1 is in use");
     }
 
     @Test
@@ -222,7 +222,7 @@ class SmokeIT {
         cluster.awaitHealthy();
         for (TestNode node : cluster.nodes()) {
             String url =
-                    "jdbc:mysql://127.0.0.1:" + node.mysqlPort() + "/guarded?allowPublicKeyRetrieval=true&sslMode=";
+                    "jdbc:mysql://127.0.0.1:" + node.clientPort() + "/guarded?allowPublicKeyRetrieval=true&sslMode=";
             try (Connection connection = DriverManager.getConnection(url + "REQUIRED", "app", "secret");
                     Statement statement = connection.createStatement()) {
                 assertThat(Engines.column(statement, "SELECT COUNT(*) FROM t")).containsExactly("0");
@@ -326,7 +326,7 @@ class SmokeIT {
                         .get("/v1/changes?tables=streamed.t&from=" + currentSeq())
                         .text())
                 .contains("\"after\":{\"id\":4711,\"v\":\"new\"}");
-        assertThat(new BinlogReader(cluster.follower().mysqlPort(), "root")
+        assertThat(new BinlogReader(cluster.follower().clientPort(), "root")
                         .atPosition("", 4)
                         .read())
                 .endsWith("streamed.t", "row 4711");

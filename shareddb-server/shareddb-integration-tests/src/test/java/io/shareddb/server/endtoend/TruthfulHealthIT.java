@@ -59,7 +59,7 @@ class TruthfulHealthIT {
         follower.kill();
         follower.start();
         Poll.until("the follower's client port opens", Duration.ofMinutes(1), () -> {
-            try (Socket socket = new Socket(follower.host(), follower.mysqlPort())) {
+            try (Socket socket = new Socket(follower.host(), follower.clientPort())) {
                 return socket.isConnected();
             } catch (ConnectException e) {
                 return false;

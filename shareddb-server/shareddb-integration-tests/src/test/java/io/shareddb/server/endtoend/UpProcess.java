@@ -45,7 +45,7 @@ final class UpProcess implements AutoCloseable {
                 "up",
                 "--dir=" + directory,
                 "--password=" + cluster.password(),
-                "--client-port=" + first.mysqlPort(),
+                "--client-port=" + first.clientPort(),
                 "--admin-port=" + first.uiPort(),
                 "--cluster-port=" + first.apiPort(),
                 "--set=LEADER_TIMEOUT=10s"));

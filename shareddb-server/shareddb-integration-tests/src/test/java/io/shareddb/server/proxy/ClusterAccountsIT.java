@@ -41,10 +41,10 @@ class ClusterAccountsIT {
     static void startCluster(TestCluster shared) throws Exception {
 
         cluster = shared;
-        TestProxy.connect(cluster.leader().mysqlPort(), ROOT, "&createDatabaseIfNotExist=true")
+        TestProxy.connect(cluster.leader().clientPort(), ROOT, "&createDatabaseIfNotExist=true")
                 .close();
         execute(
-                cluster.leader().mysqlPort(),
+                cluster.leader().clientPort(),
                 ROOT,
                 "CREATE USER admin@'%' IDENTIFIED BY 'a password'",
                 "GRANT ALL ON *.* TO admin@'%' WITH GRANT OPTION");
@@ -89,7 +89,7 @@ class ClusterAccountsIT {
     void passwordChangeThroughAnyNodeAppliesToAllNodes() throws Exception {
         Credentials changed = new Credentials(ROOT.user(), "another password");
         for (int port :
-                new int[] {cluster.leader().mysqlPort(), cluster.follower().mysqlPort()}) {
+                new int[] {cluster.leader().clientPort(), cluster.follower().clientPort()}) {
             execute(port, ROOT, "ALTER USER 'root'@'%' IDENTIFIED BY 'another password'");
             awaitLogin(changed, true);
             awaitLogin(ROOT, false);
@@ -102,7 +102,7 @@ class ClusterAccountsIT {
     void droppingRemoteRootKeepsOtherAccountsAndAPasswordResetRestoresIt() throws Exception {
         String table = mySql ? "mysql.user" : "mysql.global_priv";
         execute(
-                cluster.follower().mysqlPort(),
+                cluster.follower().clientPort(),
                 ADMIN,
                 "DELETE FROM " + table + " WHERE User = ''",
                 "DELETE FROM " + table + " WHERE User = 'root' AND Host NOT IN ('localhost', '127.0.0.1', '::1')",
@@ -127,7 +127,7 @@ class ClusterAccountsIT {
     @Test
     void revokedPrivilegesApplyToTheNextLogin() throws Exception {
         execute(
-                cluster.leader().mysqlPort(),
+                cluster.leader().clientPort(),
                 ROOT,
                 "CREATE DATABASE IF NOT EXISTS shop",
                 "CREATE TABLE IF NOT EXISTS shop.t (id INT PRIMARY KEY)",
@@ -139,11 +139,11 @@ class ClusterAccountsIT {
         for (int port : ports()) {
             execute(port, clerk, "SELECT * FROM shop.t"); // Leaves a backend connection in the pool.
         }
-        execute(cluster.leader().mysqlPort(), ROOT, "REVOKE SELECT ON *.* FROM clerk@'%'");
+        execute(cluster.leader().clientPort(), ROOT, "REVOKE SELECT ON *.* FROM clerk@'%'");
         SQLException refused = catchThrowableOfType(
-                SQLException.class, () -> execute(cluster.leader().mysqlPort(), clerk, "SELECT * FROM shop.t"));
+                SQLException.class, () -> execute(cluster.leader().clientPort(), clerk, "SELECT * FROM shop.t"));
         assertThat(refused.getErrorCode()).isEqualTo(1142);
-        execute(cluster.leader().mysqlPort(), ROOT, "DROP USER clerk@'%'");
+        execute(cluster.leader().clientPort(), ROOT, "DROP USER clerk@'%'");
     }
 
     @Test
@@ -157,14 +157,14 @@ class ClusterAccountsIT {
                 }
             }
         }
-        execute(cluster.leader().mysqlPort(), ROOT, "SET GLOBAL group_concat_max_len = DEFAULT");
+        execute(cluster.leader().clientPort(), ROOT, "SET GLOBAL group_concat_max_len = DEFAULT");
     }
 
     @Test
     void initConnectAppliesToEveryLogin() throws Exception {
         Credentials unprivileged = new Credentials("plain", "its password");
         execute(
-                cluster.leader().mysqlPort(),
+                cluster.leader().clientPort(),
                 ROOT,
                 "CREATE USER plain IDENTIFIED BY 'its password'",
                 "GRANT SELECT ON test.* TO plain",
@@ -180,13 +180,13 @@ class ClusterAccountsIT {
                 }
             }
         } finally {
-            execute(cluster.leader().mysqlPort(), ROOT, "SET GLOBAL init_connect = DEFAULT", "DROP USER plain");
+            execute(cluster.leader().clientPort(), ROOT, "SET GLOBAL init_connect = DEFAULT", "DROP USER plain");
         }
     }
 
     @Test
     void followersShowTheLeadersStrictMode() throws Exception {
-        try (Connection connection = TestProxy.connect(cluster.follower().mysqlPort(), ROOT, "");
+        try (Connection connection = TestProxy.connect(cluster.follower().clientPort(), ROOT, "");
                 Statement statement = connection.createStatement()) {
             assertThat(ProxyEngine.queryValue(connection, "SELECT @@innodb_strict_mode"))
                     .isEqualTo("1");
@@ -198,7 +198,7 @@ class ClusterAccountsIT {
 
     @Test
     void globalWaitTimeoutClosesIdleSessionsOnEveryNode() throws Exception {
-        try (Connection existingSession = TestProxy.connect(cluster.leader().mysqlPort(), ROOT, "");
+        try (Connection existingSession = TestProxy.connect(cluster.leader().clientPort(), ROOT, "");
                 Statement statement = existingSession.createStatement()) {
             for (int port : ports()) {
                 statement.execute("SET GLOBAL wait_timeout = 2");
@@ -243,13 +243,13 @@ class ClusterAccountsIT {
     void accountThatRequiresTlsLogsInOnlyWithTls() throws Exception {
         Credentials tlsAccount = new Credentials("careful", "careful");
         execute(
-                cluster.leader().mysqlPort(),
+                cluster.leader().clientPort(),
                 ROOT,
                 "CREATE TABLE secured (port INT PRIMARY KEY)",
                 "CREATE USER careful@'%' IDENTIFIED BY 'careful'",
                 "GRANT ALL ON test.* TO careful@'%'");
         awaitLogin(tlsAccount, true);
-        execute(cluster.leader().mysqlPort(), ROOT, "ALTER USER careful@'%' REQUIRE SSL");
+        execute(cluster.leader().clientPort(), ROOT, "ALTER USER careful@'%' REQUIRE SSL");
         awaitLogin(tlsAccount, false);
         for (int port : ports()) {
             try (Connection connection = TestProxy.connect(port, tlsAccount, "&sslMode=REQUIRED");
@@ -265,13 +265,13 @@ class ClusterAccountsIT {
                     .as("login while the pool has idle connections of the account")
                     .isFalse();
         }
-        execute(cluster.leader().mysqlPort(), ROOT, "DROP USER careful@'%'");
+        execute(cluster.leader().clientPort(), ROOT, "DROP USER careful@'%'");
     }
 
     @Test
     void threadsConnectedCountsTheClientsOfAllNodes() throws Exception {
-        try (Connection onLeader = TestProxy.connect(cluster.leader().mysqlPort(), ROOT, "");
-                Connection onFollower = TestProxy.connect(cluster.follower().mysqlPort(), ROOT, "")) {
+        try (Connection onLeader = TestProxy.connect(cluster.leader().clientPort(), ROOT, "");
+                Connection onFollower = TestProxy.connect(cluster.follower().clientPort(), ROOT, "")) {
             String countQuery = "SELECT COUNT(*) AS Value FROM information_schema.processlist";
             String likeQuery = "SHOW GLOBAL STATUS LIKE 'Threads_connected'";
             String whereQuery = "SHOW STATUS WHERE `variable_name` = 'Threads_connected'";
@@ -296,19 +296,19 @@ class ClusterAccountsIT {
         String otherPassword = "the other server's";
         List<String> dump = new ArrayList<>(List.of("/*!40000 DROP DATABASE IF EXISTS `mysql`*/", "USE mysql"));
         execute(
-                cluster.leader().mysqlPort(),
+                cluster.leader().clientPort(),
                 ROOT,
                 "CREATE USER other@'%' IDENTIFIED BY 'the other server''s'",
                 "GRANT SELECT ON *.* TO other@'%'");
-        try (Connection source = TestProxy.connect(cluster.leader().mysqlPort(), ROOT, "")) {
+        try (Connection source = TestProxy.connect(cluster.leader().clientPort(), ROOT, "")) {
             dump.addAll(dumpTable(source, accountsTable, "User NOT IN ('admin', 'shareddb_operator')"));
             dump.addAll(dumpTable(source, replicationTable, "FALSE"));
         }
-        execute(cluster.leader().mysqlPort(), ROOT, "DROP USER other@'%'");
+        execute(cluster.leader().clientPort(), ROOT, "DROP USER other@'%'");
         dump.add("/*! FLUSH PRIVILEGES */");
 
         int warnings = 0;
-        try (Connection target = TestProxy.connect(cluster.follower().mysqlPort(), ROOT, "");
+        try (Connection target = TestProxy.connect(cluster.follower().clientPort(), ROOT, "");
                 Statement statement = target.createStatement()) {
             for (String sql : dump) {
                 statement.execute(sql);
@@ -322,7 +322,7 @@ class ClusterAccountsIT {
         awaitLogin(ADMIN, false);
         awaitLogin(ROOT, true);
         execute(
-                cluster.follower().mysqlPort(),
+                cluster.follower().clientPort(),
                 ROOT,
                 "DROP USER other@'%'", // The engines and their operators still work.
                 "CREATE USER admin@'%' IDENTIFIED BY 'a password'",
@@ -379,12 +379,12 @@ class ClusterAccountsIT {
                 : "SELECT IFNULL(GROUP_CONCAT(User), '-') FROM mysql.roles_mapping"
                         + " WHERE Role = 'importer' AND User <> 'admin'";
         execute(
-                cluster.leader().mysqlPort(),
+                cluster.leader().clientPort(),
                 ADMIN,
                 "CREATE ROLE importer",
                 "GRANT importer TO root@'%' WITH ADMIN OPTION");
         execute(
-                cluster.follower().mysqlPort(),
+                cluster.follower().clientPort(),
                 ROOT,
                 "SET sql_mode = ''",
                 "GRANT importer TO CURRENT_USER()",
@@ -392,9 +392,9 @@ class ClusterAccountsIT {
         awaitOnEngines("SELECT GROUP_CONCAT(User) FROM mysql.user WHERE User IN ('', 'marker')", "marker");
         awaitOnEngines(granteesQuery, "root");
 
-        execute(cluster.leader().mysqlPort(), ROOT, "REVOKE importer FROM CURRENT_USER");
+        execute(cluster.leader().clientPort(), ROOT, "REVOKE importer FROM CURRENT_USER");
         awaitOnEngines(granteesQuery, "-");
-        execute(cluster.leader().mysqlPort(), ROOT, "DROP ROLE importer, marker");
+        execute(cluster.leader().clientPort(), ROOT, "DROP ROLE importer, marker");
     }
 
     /**
@@ -406,7 +406,7 @@ class ClusterAccountsIT {
         String table = mySql ? "mysql.user" : "mysql.global_priv";
         String assignment = mySql ? "max_questions = 999999" : "Priv = JSON_SET(Priv, '$.max_questions', 999999)";
         execute(
-                cluster.leader().mysqlPort(),
+                cluster.leader().clientPort(),
                 ROOT,
                 "UPDATE " + table + " SET " + assignment + " WHERE User LIKE 'shareddb%'",
                 "FLUSH PRIVILEGES",
@@ -420,6 +420,6 @@ class ClusterAccountsIT {
     }
 
     private static List<Integer> ports() {
-        return cluster.nodes().stream().map(TestNode::mysqlPort).toList();
+        return cluster.nodes().stream().map(TestNode::clientPort).toList();
     }
 }

@@ -41,8 +41,8 @@ class ClusterDifferentialIT {
                         List.of(),
                         List.of(
                                 new Server("engine", engine.port()),
-                                new Server("leader", cluster.leader().mysqlPort()),
-                                new Server("follower", cluster.follower().mysqlPort())))) {
+                                new Server("leader", cluster.leader().clientPort()),
+                                new Server("follower", cluster.follower().clientPort())))) {
             for (Mode mode : fullRun ? Mode.values() : new Mode[] {Mode.TEXT, Mode.OLD_PREPARED}) {
                 for (Corpus corpus : Corpus.all(seed, mode.usesPreparedStatements())) {
                     if (fullRun || DEFAULT_CORPORA.contains(corpus.name())) {

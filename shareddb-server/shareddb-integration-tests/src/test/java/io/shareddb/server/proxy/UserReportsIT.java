@@ -50,7 +50,8 @@ class UserReportsIT {
     @ParameterizedTest(name = "{0}")
     @MethodSource("cases")
     void everyNodeRespondsLikeAStandaloneServer(List<String> lines) throws Exception {
-        for (int port : List.of(cluster.leader().mysqlPort(), cluster.follower().mysqlPort())) {
+        for (int port :
+                List.of(cluster.leader().clientPort(), cluster.follower().clientPort())) {
             try (Connection connection = connect(port, "", "")) {
                 assertThat(execute(connection, "CREATE OR REPLACE DATABASE c")).isEmpty();
             }
@@ -128,6 +129,6 @@ class UserReportsIT {
     }
 
     private static List<Integer> ports() {
-        return cluster.nodes().stream().map(TestNode::mysqlPort).toList();
+        return cluster.nodes().stream().map(TestNode::clientPort).toList();
     }
 }

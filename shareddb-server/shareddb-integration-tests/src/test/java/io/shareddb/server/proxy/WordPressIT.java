@@ -85,7 +85,7 @@ class WordPressIT {
     }
 
     /** Creates a site with the packaged code and a test configuration. */
-    private static Path createSite(Path site, int mysqlPort) throws IOException {
+    private static Path createSite(Path site, int clientPort) throws IOException {
         Files.createDirectories(site.resolve("wp-content"));
         for (String linkedDirectory : List.of("wp-includes", "wp-content/plugins", "wp-content/languages")) {
             if (Files.exists(PACKAGE_DIRECTORY.resolve(linkedDirectory))) {
@@ -136,7 +136,7 @@ class WordPressIT {
                 """.formatted(
                         ProxyEngine.CLIENT.user(),
                         ProxyEngine.CLIENT.password().replace("\\", "\\\\").replace("'", "\\'"),
-                        mysqlPort));
+                        clientPort));
         return site;
     }
 

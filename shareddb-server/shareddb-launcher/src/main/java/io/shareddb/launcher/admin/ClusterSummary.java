@@ -16,7 +16,7 @@ public final class ClusterSummary {
             Column.of("ROLE", "/role"),
             Column.of("STATE", "/state"),
             Column.of("VOTER", "/votes").formattedWith(ValueFormats::yesNo),
-            Column.of("CLIENT ADDRESS", "/mysql"),
+            Column.of("CLIENT ADDRESS", "/clientAddress"),
             Column.of("WEB UI", "/ui"),
             Column.of("SEQ", "/appliedSeq"),
             Column.of("BEHIND", "/lagTransactions"),

@@ -118,7 +118,7 @@ public final class ProxyView implements ProxyHost {
     }
 
     private static InetSocketAddress endpoint(Member node) {
-        return InetSocketAddress.createUnresolved(node.host(), node.mysqlPort());
+        return InetSocketAddress.createUnresolved(node.host(), node.clientPort());
     }
 
     @Override

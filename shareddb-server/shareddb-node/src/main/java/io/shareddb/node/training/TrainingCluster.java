@@ -93,7 +93,7 @@ public final class TrainingCluster implements AutoCloseable {
     }
 
     private void sendStatements(SharedDbNode node) {
-        String url = "jdbc:" + family.name() + "://" + HOST + ":" + node.mysqlPort() + "/";
+        String url = "jdbc:" + family.name() + "://" + HOST + ":" + node.clientPort() + "/";
         try (Connection connection = DriverManager.getConnection(url, Setting.DB_USER.defaultText(family), password);
                 Statement statement = connection.createStatement()) {
             for (String sql : STATEMENTS) {

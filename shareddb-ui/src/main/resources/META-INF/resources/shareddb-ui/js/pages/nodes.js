@@ -114,7 +114,7 @@ function NodeDetail({ id, cluster }) {
       <${Panel} title="Machine">
         <${Facts} items=${[
           ['Engine', `${engineName(node)}`],
-          ['MySQL address', html`<span class="mono">${node.mysql}</span>`],
+          ['Client address', html`<span class="mono">${node.clientAddress}</span>`],
           ['Started', html`<${TimeAgo} at=${node.startedAt} />`],
           node.disk && ['Data', bytes(node.disk.dataBytes)],
           node.disk && ['Raft log', bytes(node.disk.logBytes)],

@@ -113,7 +113,7 @@ const NEW_CLUSTER_TRANSACTIONS = 1000; // the cluster writes some by itself
 function GettingStarted({ cluster }) {
   const { data } = useApi(endpoints.databases());
   if (!data || data.items.some(({ tables }) => tables.length)) return null;
-  const [, host, port] = cluster.nodes.find(({ id }) => id === cluster.answeredBy).mysql.match(/^(.*):(\d+)$/);
+  const [, host, port] = cluster.nodes.find(({ id }) => id === cluster.answeredBy).clientAddress.match(/^(.*):(\d+)$/);
   return html`<${Panel} title="Getting started">
     <ol class="steps">
       <li>

@@ -174,7 +174,7 @@ components:
     Node:
       type: object
       description: Unknown values are null.
-      required: [id, memberId, name, role, state, reason, kind, votes, address, mysql, ui, console, ageSeconds]
+      required: [id, memberId, name, role, state, reason, kind, votes, address, clientAddress, ui, console, ageSeconds]
       properties:
         id: {type: string, description: "The node's name, or its member id while several members have that name."}
         memberId: {type: string, description: "A unique id, which changes when the node loses its data."}
@@ -185,7 +185,7 @@ components:
         kind: {type: string, enum: [full, replica, witness]}
         votes: {type: [boolean, "null"]}
         address: {type: string}
-        mysql: {type: string}
+        clientAddress: {type: string}
         ui: {type: string}
         console: {type: string}
         committedSeq: {type: [string, "null"]}
