@@ -138,8 +138,8 @@ class ManagementCommandsTest {
     @Test
     void queryPrintsExactValuesInEachFormat() {
         api.on("POST /v1/query", 200, """
-                {"columns":[{"name":"id","type":"bigint unsigned"},{"name":"price","type":"decimal(10,2)"},\
-                {"name":"pic","type":"blob"}]}
+                {"columns":[{"name":"id","format":"integer"},{"name":"price","format":"decimal"},\
+                {"name":"pic","format":"binary"}]}
                 ["18446744073709551615","1.10","AQ8="]
                 [2,null,null]
                 {"truncated":false,"millis":1.2,"node":"node2","seq":"77"}
@@ -156,7 +156,7 @@ class ManagementCommandsTest {
 
     @Test
     void truncatedResultIsAnError() {
-        api.on("POST /v1/query", 200, "{\"columns\":[{\"name\":\"a\",\"type\":\"int\"}]}\n[1]\n");
+        api.on("POST /v1/query", 200, "{\"columns\":[{\"name\":\"a\",\"format\":\"integer\"}]}\n[1]\n");
 
         Outcome outcome = run("query", "SELECT 1");
 

@@ -8,8 +8,9 @@ import { Icon, Logo } from './components/icons.js';
 import { Shortcuts } from './components/shortcuts.js';
 import { ValueDialog } from './components/value-dialog.js';
 import { cancelOperation, logout } from './endpoints.js';
+import { loadEngine } from './engine.js';
 import { number } from './format.js';
-import { loadedPages, loadPage, PAGES } from './pages.js';
+import { loadedPages, loadPage, supportedPages } from './pages.js';
 import Login from './pages/login.js';
 import { isDark, preferences, toggleTheme } from './preferences.js';
 import { href, useRoute } from './router.js';
@@ -24,7 +25,7 @@ async function logOut() {
 function Sidebar({ current, open, onNavigate }) {
   const { cluster } = useStore(live);
   const { user } = useStore(session);
-  const groups = [...new Set(PAGES.map(({ group }) => group))];
+  const groups = [...new Set(supportedPages().map(({ group }) => group))];
   return html`<aside class="sidebar ${open ? 'open' : ''}">
     <a class="brand" href=${href('overview')} onClick=${onNavigate}>
       <${Logo} />
@@ -35,7 +36,7 @@ function Sidebar({ current, open, onNavigate }) {
       ${groups.map((group) => html`<div key=${group} class=${group.toLowerCase()}>
         <h2>${group}</h2>
         <ul>
-          ${PAGES.filter((page) => page.group === group).map(({ path, name, icon }) => html`<li key=${path}>
+          ${supportedPages().filter((page) => page.group === group).map(({ path, name, icon }) => html`<li key=${path}>
             <a href=${href(path)} aria-current=${path === current ? 'page' : undefined} onClick=${onNavigate}>
               <${Icon} name=${icon} />
               ${name}
@@ -130,7 +131,7 @@ function App() {
   const { path, query } = useRoute();
   useStore(session); // pages offer what the account may do
   const [current = 'overview', ...rest] = path;
-  const page = PAGES.find((one) => one.path === current);
+  const page = supportedPages().find((one) => one.path === current);
   const [menuOpen, setMenuOpen] = useState(false);
   const closeMenu = () => setMenuOpen(false);
   const main = useRef();
@@ -147,7 +148,7 @@ function App() {
   }, [current]);
 
   if (current === 'login') return html`<${Login} next=${query.next} />`;
-  const tabs = PAGES.filter((one) => ['overview', 'nodes', 'data', 'query'].includes(one.path));
+  const tabs = supportedPages().filter((one) => ['overview', 'nodes', 'data', 'query'].includes(one.path));
   return html`
     <a class="skip-link" href="#main"
         onClick=${(event) => {
@@ -185,4 +186,4 @@ function App() {
   `;
 }
 
-render(html`<${App} />`, document.getElementById('app'));
+loadEngine().then(() => render(html`<${App} />`, document.getElementById('app')));

@@ -1,5 +1,6 @@
 // Every request of the UI with its command line equivalent. The same object is sent and shown, so the two cannot differ.
 import { toQuery } from './router.js';
+import { engine, quoted, sessionDatabase, sqlName } from './engine.js';
 
 export const shellQuote = (value) =>
   /^[\w.,:/@=-]+$/.test(value) ? String(value) : `'${String(value).replaceAll("'", `'\\''`)}'`;
@@ -87,12 +88,15 @@ export const restorePreview = (id) => get(`/v1/previews/${encodeURIComponent(id)
 export const restoreBackup = (id, only) => restore(`${backupPath(id)}/restore`, id, only);
 /** `to`: a sequence number or a time. */
 export const restoreTo = (to, only) => restore('/v1/restore', to, only, { [/^\d+$/.test(to) ? 'toSeq' : 'toTime']: to });
+export const branches = () => get('/v1/branches', 'branch list');
+export const createBranch = ({ at, hours }) =>
+  endpoint('POST', '/v1/branches', {
+    body: { at: at || undefined, seconds: hours * 3600 },
+    cli: `branch create${flags({ at, for: `${hours}h` })}`,
+  });
+export const deleteBranch = (id) => endpoint('DELETE', `/v1/branches/${id}`, { cli: `branch delete ${id}` });
 
-// Data and queries
-const quoted = (name) => `\`${name.replaceAll('`', '``')}\``;
-/** Names joined by dots. A name alone may be a reserved word, so it is always in backticks. */
-export const sqlName = (...names) =>
-  names.map((name) => (names.length > 1 && /^[a-z_]\w*$/i.test(name) ? name : quoted(name))).join('.');
+// Data and queries. A `table` is a path as pathOf() returns it.
 /** The option for a :parameter; bytes are { base64 }. */
 const parameter = (name, value) =>
   ` -p ${name}${typeof value === 'string' ? `=${shellQuote(value)}` : `:=${shellQuote(JSON.stringify(value))}`}`;
@@ -100,15 +104,16 @@ const parameter = (name, value) =>
 const equalities = (values, prefix = '') =>
   Object.entries(values).map(([column, value], index) => {
     const name = prefix + (/^[a-z_]\w*$/i.test(column) ? column : `p${index + 1}`);
-    return value === null
-      ? { sql: `${sqlName(column)} = NULL`, option: '' }
-      : { sql: `${sqlName(column)} = :${name}`, option: parameter(name, value) };
+    const [term, option] = value === null ? ['NULL', ''] : [`:${name}`, parameter(name, value)];
+    return { sql: `${quoted(column)} = ${term}`, term, option };
   });
 const joined = (parts, separator) => parts.map(({ sql }) => sql).join(separator);
-const statement = (sql, ...parts) => `query --write ${shellQuote(sql)}${parts.flat().map(({ option }) => option).join('')}`;
-const tablePath = (db, name) => `/v1/databases/${encodeURIComponent(db)}/tables/${encodeURIComponent(name)}`;
-export const databases = () => get('/v1/databases', `query 'SHOW DATABASES'`);
-export const table = (db, name) => get(tablePath(db, name), `query ${shellQuote(`SHOW CREATE TABLE ${sqlName(db, name)}`)}`);
+const statement = (table, write, sql, ...parts) =>
+  `query${flags({ database: sessionDatabase(table), write })} ${shellQuote(sql)}${parts.flat().map(({ option }) => option).join('')}`;
+const tablePath = (table) => `/v1/databases/${encodeURIComponent(table[0])}/tables/${encodeURIComponent(table.at(-1))}`;
+const schemaOf = (table) => ({ schema: table.slice(1, -1)[0] });
+export const databases = () => get('/v1/databases', engine.syntax && `query ${shellQuote(engine.syntax.listDatabases)}`);
+export const structure = (table) => get(tablePath(table), undefined, schemaOf(table));
 const CONDITIONS = {
   eq: '= :value', ne: '<> :value', gt: '> :value', ge: '>= :value', lt: '< :value', le: '<= :value',
   contains: 'LIKE :value', starts: 'LIKE :value', null: 'IS NULL', notnull: 'IS NOT NULL',
@@ -121,46 +126,51 @@ function whereClause({ column, operator, text } = {}) {
   const literal = text.replace(/[%_\\]/g, '\\$&');
   const value = { contains: `%${literal}%`, starts: `${literal}%` }[operator] ?? text;
   const option = operator.endsWith('null') ? '' : parameter('value', value);
-  return { sql: ` WHERE ${sqlName(column)} ${CONDITIONS[operator]}`, option };
+  const cast = CONDITIONS[operator].startsWith('LIKE') ? engine.syntax.textCast : '';
+  return { sql: ` WHERE ${quoted(column)}${cast} ${CONDITIONS[operator]}`, option };
 }
 /** `after`: the answer's `next`; quick however far down. Without it `offset` rows are passed over. */
-export const rows = (db, name, page) => {
+export const rows = (table, page) => {
   const { offset, after, limit, sort, filter } = page;
   const where = whereClause(parseFilter(filter));
-  const order = sort && ` ORDER BY ${sqlName(sort.replace(/^-/, ''))}${sort.startsWith('-') ? ' DESC' : ''}`;
+  const order = sort && ` ORDER BY ${quoted(sort.replace(/^-/, ''))}${sort.startsWith('-') ? ' DESC' : ''}`;
   const sql =
-    `SELECT * FROM ${sqlName(db, name)}${where.sql}${order} LIMIT ${limit}${offset ? ` OFFSET ${offset}` : ''}`;
-  const cli = `query ${shellQuote(sql)}${where.option}`;
-  return get(`${tablePath(db, name)}/rows`, cli, { ...page, offset: (!after && offset) || '' });
+    `SELECT * FROM ${sqlName(table)}${where.sql}${order} LIMIT ${limit}${offset ? ` OFFSET ${offset}` : ''}`;
+  const cli = statement(table, false, sql, where);
+  return get(`${tablePath(table)}/rows`, cli, { ...schemaOf(table), ...page, offset: (!after && offset) || '' });
 };
 /** All of a value of which a page of rows has the beginning. */
-export const wholeValue = (db, name, key, column) => {
-  const where = Object.keys(key).map((part) => `${sqlName(part)} = ?`).join(' AND ');
-  const sql = `SELECT ${sqlName(column)} FROM ${sqlName(db, name)} WHERE ${where}`;
-  return query({ sql, parameters: Object.values(key), consistency: 'node', write: false });
+export const wholeValue = (table, key, column) => {
+  const where = Object.keys(key).map((part) => `${quoted(part)} = ?`).join(' AND ');
+  const sql = `SELECT ${quoted(column)} FROM ${sqlName(table)} WHERE ${where}`;
+  return query({ sql, database: sessionDatabase(table), parameters: Object.values(key), consistency: 'node', write: false });
 };
 /** Rows are named by their primary key, { column: value }. */
-const rowPath = (db, name, key) =>
-  `${tablePath(db, name)}/rows/${Object.values(key).map((one) => encodeURIComponent(one.base64 ?? one)).join(',')}`;
+const rowPath = (table, key) =>
+  `${tablePath(table)}/rows/${Object.values(key).map((one) => encodeURIComponent(one.base64 ?? one)).join(',')}`;
 /** `expected`: the values as they were read, so that nobody's newer change is overwritten. */
-export const updateRow = (db, name, key, values, expected) => {
+export const updateRow = (table, key, values, expected) => {
   const [set, where] = [equalities(values), equalities(key, 'old_')];
-  return endpoint('PATCH', rowPath(db, name, key), {
+  return endpoint('PATCH', rowPath(table, key), {
     body: { values, expected },
-    cli: statement(`UPDATE ${sqlName(db, name)} SET ${joined(set, ', ')} WHERE ${joined(where, ' AND ')}`, set, where),
+    query: schemaOf(table),
+    cli: statement(table, true, `UPDATE ${sqlName(table)} SET ${joined(set, ', ')} WHERE ${joined(where, ' AND ')}`, set, where),
   });
 };
-export const insertRow = (db, name, values) => {
+export const insertRow = (table, values) => {
   const set = equalities(values);
-  return endpoint('POST', `${tablePath(db, name)}/rows`, {
+  const row = `(${Object.keys(values).map(quoted).join(', ')}) VALUES (${set.map(({ term }) => term).join(', ')})`;
+  return endpoint('POST', `${tablePath(table)}/rows`, {
     body: { values },
-    cli: statement(`INSERT INTO ${sqlName(db, name)} ${set.length ? `SET ${joined(set, ', ')}` : '() VALUES ()'}`, set),
+    query: schemaOf(table),
+    cli: statement(table, true, `INSERT INTO ${sqlName(table)} ${set.length ? row : engine.syntax.defaultRow}`, set),
   });
 };
-export const deleteRow = (db, name, key) => {
+export const deleteRow = (table, key) => {
   const where = equalities(key);
-  return endpoint('DELETE', rowPath(db, name, key), {
-    cli: statement(`DELETE FROM ${sqlName(db, name)} WHERE ${joined(where, ' AND ')}`, where),
+  return endpoint('DELETE', rowPath(table, key), {
+    query: schemaOf(table),
+    cli: statement(table, true, `DELETE FROM ${sqlName(table)} WHERE ${joined(where, ' AND ')}`, where),
   });
 };
 export const query = ({ sql, database, parameters = {}, consistency, write, limit, atSeq }) =>

@@ -76,13 +76,12 @@ export const dateTime = (time) =>
 /** Today: the time. Any other day: date and time. */
 export const shortTime = (time) => (date(time) === date(now()) ? clock(time) : `${date(time)}, ${minute(time)}`);
 
-/* Bytes arrive as Base64: as the column's type says, or as { base64 } where text is none. */
+/* Bytes arrive as Base64: as the column's format says, or as { base64 } where text is none. */
 
-const BINARY = /^(?:(?:var)?binary|\w*blob|vector|geom|(?:multi)?(?:point|linestring|polygon))/i;
 /** The Base64 of a value; null if it is none of bytes. */
-export function base64Of(value, { type = '' }) {
+export function base64Of(value, { format }) {
   if (value === null || value === undefined) return null;
-  return value.base64 ?? (BINARY.test(type) ? value : null);
+  return value.base64 ?? (format === 'binary' ? value : null);
 }
 
 export const byteCount = (base64) => (base64.length / 4) * 3 - base64.slice(-2).match(/=*$/)[0].length;

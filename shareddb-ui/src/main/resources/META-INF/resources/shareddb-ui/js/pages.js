@@ -1,18 +1,21 @@
 // The pages in the order of the navigation. Each one is the default export of pages/PATH.js.
 import { createStore } from './preact.js';
+import { supports } from './engine.js';
 
-export const PAGES = [
+const PAGES = [
   { path: 'overview', name: 'Overview', icon: 'overview', group: 'Cluster' },
   { path: 'nodes', name: 'Nodes', icon: 'nodes', group: 'Cluster' },
   { path: 'events', name: 'Events', icon: 'events', group: 'Cluster' },
-  { path: 'data', name: 'Data', icon: 'data', group: 'Database' },
-  { path: 'query', name: 'Query', icon: 'query', group: 'Database' },
+  { path: 'data', name: 'Data', icon: 'data', group: 'Database', feature: 'sql' },
+  { path: 'query', name: 'Query', icon: 'query', group: 'Database', feature: 'sql' },
   { path: 'sessions', name: 'Sessions', icon: 'sessions', group: 'Database' },
   { path: 'statements', name: 'Statements', icon: 'statements', group: 'Database' },
-  { path: 'transactions', name: 'Transactions', icon: 'history', group: 'History' },
-  { path: 'backups', name: 'Backups', icon: 'backups', group: 'History' },
+  { path: 'transactions', name: 'Transactions', icon: 'history', group: 'History', feature: 'history' },
+  { path: 'backups', name: 'Backups', icon: 'backups', group: 'History', feature: 'backups' },
   { path: 'settings', name: 'Settings', icon: 'settings', group: 'Administration' },
 ];
+
+export const supportedPages = () => PAGES.filter(({ feature }) => !feature || supports(feature));
 
 /** By path: { component } or { error }. */
 export const loadedPages = createStore({});

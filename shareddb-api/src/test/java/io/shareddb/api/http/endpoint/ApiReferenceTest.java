@@ -32,7 +32,7 @@ class ApiReferenceTest {
             new Section("Login and API tokens", List.of("login", "token")),
             new Section("Secrets", List.of("secret")),
             new Section("Audit log", List.of("audit")),
-            new Section("Probes and node information", List.of("api")),
+            new Section("Probes and node information", List.of("api", "engine")),
             new Section("Flux-compatible routes", List.of("flux", "flux-backup")));
     private static final String INTRODUCTION = """
             # API reference

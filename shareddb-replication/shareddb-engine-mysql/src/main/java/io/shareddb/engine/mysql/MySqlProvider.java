@@ -25,13 +25,16 @@ import io.shareddb.engine.spi.EngineInstallation;
 import io.shareddb.engine.spi.EngineProvider;
 import io.shareddb.engine.spi.EngineReplication;
 import io.shareddb.engine.spi.ExternalServer;
+import io.shareddb.engine.spi.Feature;
 import io.shareddb.engine.sql.Undo;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** Provides MariaDB and MySQL servers as engines. Stateless. */
@@ -56,6 +59,11 @@ public final class MySqlProvider implements EngineProvider {
     @Override
     public String clientCommand(String host, int port, String user, Optional<String> password) {
         return "mysql -h " + host + " -P " + port + " -u " + user + " -p" + password.orElse("");
+    }
+
+    @Override
+    public Set<Feature> features() {
+        return EnumSet.allOf(Feature.class);
     }
 
     @Override

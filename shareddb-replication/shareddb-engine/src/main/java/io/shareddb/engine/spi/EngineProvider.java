@@ -1,6 +1,5 @@
 package io.shareddb.engine.spi;
 
-import java.util.Map;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineFamily;
 import io.shareddb.engine.EngineProcess;
@@ -10,8 +9,10 @@ import io.shareddb.engine.sql.Undo;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.Set;
 
 /**
  * The entry point of an engine family. A node finds it with {@link ServiceLoader}, so an implementation is a public
@@ -88,6 +89,11 @@ public interface EngineProvider {
      */
     default String clientCommand(String host, int port, String user, Optional<String> password) {
         return user + "@" + host + ":" + port;
+    }
+
+    /** Returns the optional features that the family implements. */
+    default Set<Feature> features() {
+        return Set.of();
     }
 
     /** Returns the default port of an external engine. */

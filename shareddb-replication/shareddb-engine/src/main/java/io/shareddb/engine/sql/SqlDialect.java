@@ -61,6 +61,27 @@ public interface SqlDialect {
      */
     default void throwIfSyntaxError(String sql, SQLException error) {}
 
+    /** Returns the rules with which the web UI reads and writes SQL. */
+    Syntax syntax();
+
+    /**
+     * The syntax of a dialect. The patterns are regular expressions for JavaScript, and also match unterminated text.
+     *
+     * @param identifierQuote the character that encloses a name
+     * @param textCast the suffix that lets {@code LIKE} match a column of any type; may be empty
+     * @param defaultRow the clause of an {@code INSERT} without values
+     * @param generatedKey the definition of an integer primary key whose values the engine generates
+     * @param listDatabases a statement that lists the databases
+     */
+    record Syntax(
+            String identifierQuote,
+            String commentPattern,
+            String stringPattern,
+            String textCast,
+            String defaultRow,
+            String generatedKey,
+            String listDatabases) {}
+
     /**
      * All databases that are visible to an account, with their tables.
      *

@@ -84,17 +84,20 @@ final class BranchCommands {
                     .findFirst()
                     .orElseThrow(() -> new CommandException(
                             ExitCodes.FAILED, id.asText() + " has already expired or was deleted"));
+            String command = cluster.call(ApiRequest.get("/v1/engine"))
+                    .path("clientCommandWithPassword")
+                    .asText();
+            for (String field : List.of("host", "port", "user", "password")) {
+                command = command.replace("{" + field + "}", branch.path(field).asText());
+            }
             output.printMessage(
                     branch,
-                    "%s runs on %s until %s:%n  mysql -h %s -P %s -u %s -p%s"
+                    "%s runs on %s until %s:%n  %s"
                             .formatted(
                                     id.asText(),
                                     branch.path("node").asText(),
                                     ValueFormats.time(branch.path("expiresAt")),
-                                    branch.path("host").asText(),
-                                    branch.path("port"),
-                                    branch.path("user").asText(),
-                                    branch.path("password").asText()));
+                                    command));
             return ExitCodes.OK;
         }
     }

@@ -3,8 +3,9 @@ import { createStore, html, useEffect, useId, useLayoutEffect, useRef, useState,
 import * as actions from '../actions.js';
 import { live, may, send } from '../api.js';
 import { databases } from '../endpoints.js';
+import { pathOf } from '../engine.js';
 import { visible } from '../format.js';
-import { PAGES } from '../pages.js';
+import { supportedPages } from '../pages.js';
 import { toggleTheme } from '../preferences.js';
 import { navigate } from '../router.js';
 import { Icon } from './icons.js';
@@ -31,7 +32,7 @@ function commands({ nodes: all, leader }) {
   const nodes = may('operate') ? all : [];
   const followers = nodes.filter(({ id }) => id !== leader);
   return [
-    ...PAGES.map(({ path, name, icon }) => ({ icon, name, group: 'Page', run: () => navigate(path) })),
+    ...supportedPages().map(({ path, name, icon }) => ({ icon, name, group: 'Page', run: () => navigate(path) })),
     ...VIEWS.map(([name, path, view]) => ({ icon: path, name, group: 'Page', run: () => navigate(path, { view }) })),
     ...followers.map(({ id }) => ({
       icon: 'leader',
@@ -66,11 +67,11 @@ function Palette({ onClose }) {
       ({ items }) =>
         setTables(
           items.flatMap((db) =>
-            db.tables.map(({ name }) => ({
+            db.tables.map((table) => ({
               icon: 'table',
-              name: `${db.name}.${name}`,
+              name: pathOf(db, table).join('.'),
               group: 'Table',
-              run: () => navigate(['data', db.name, name]),
+              run: () => navigate(['data', ...pathOf(db, table)]),
             })),
           ),
         ),

@@ -1,6 +1,7 @@
 // Small building blocks used on every page.
 import { html, useEffect, useId, useRef, useState, useStore } from '../preact.js';
 import { curl } from '../endpoints.js';
+import { engine } from '../engine.js';
 import {
   base64Of, byteCount, bytes, dateTime, duration, hex, number, plural, sentence, shortened, shortTime, timeAgo, visible,
 } from '../format.js';
@@ -217,7 +218,7 @@ export const Progress = ({ percent, label }) =>
 export const Empty = ({ title, action, children }) => html`<div class="empty"><b>${title}</b><p>${children}</p>${action}</div>`;
 
 export const NotAllowed = ({ what }) => html`<${Empty} title=${`Your account is not allowed to ${what}`}>
-  Log in with an account that has all privileges, such as root.
+  Log in with an account that has all privileges, such as ${engine.defaultUser}.
 </${Empty}>`;
 
 export const Skeleton = ({ rows = 5 }) => html`<div class="skeleton" role="status">

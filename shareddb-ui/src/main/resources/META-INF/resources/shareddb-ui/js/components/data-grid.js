@@ -10,8 +10,7 @@ const CHARACTER_REM = 0.455; // of the monospace font at its size in the grid
 const STEP = 8; // rows and columns enter and leave by so many at once
 const MOST_INLINE_CHARACTERS = 120;
 
-export const isNumeric = ({ type = '' }) =>
-  /^(?:(?:tiny|small|medium|big)?int|decimal|float|double|year|numeric)/i.test(type);
+export const isNumeric = ({ format }) => ['integer', 'decimal', 'float'].includes(format);
 function length(value, column = {}) {
   if (value === null || value === '') return 5;
   const characters = String(value.beginning ?? value).length;
@@ -40,7 +39,7 @@ function inSight(ends, from, to) {
 }
 
 /**
- * `columns`: [{ name, type }]; `rows`: arrays of values; `sort`: "column" or "-column".
+ * `columns`: [{ name, type, format }]; `rows`: arrays of values; `sort`: "column" or "-column".
  * `edit` makes cells editable: { allows(column), valueOf(row, column): the unsaved value or undefined, set(row, column, value) }.
  * `load(row, index)` completes a value of which the row has only the beginning, and resolves to whether it could.
  */

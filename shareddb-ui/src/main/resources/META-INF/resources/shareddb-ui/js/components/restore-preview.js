@@ -2,6 +2,7 @@
 import { html, useEffect, useState, useStore } from '../preact.js';
 import { live, send, useApi } from '../api.js';
 import * as endpoints from '../endpoints.js';
+import { supports } from '../engine.js';
 import { duration, plural, visible } from '../format.js';
 import { href, setQuery } from '../router.js';
 import { Button, Empty, ErrorMessage, Page, Panel, Seq, Skeleton, Status, Table, Time } from './common.js';
@@ -11,7 +12,9 @@ import { RowChanges, RowCounts } from './row-changes.js';
 const POLL_MILLIS = 500;
 const ACTIONS = { patch: 'Change rows', reload: 'Replace table', create: 'Create table', drop: 'Drop table' };
 
-export const restoreLink = (to, only) => href(['transactions', 'restore'], { to, only });
+/** The page from which a point-in-time recovery starts: [path, name]. */
+const startPage = () => (supports('history') ? ['transactions', 'Transactions'] : ['backups', 'Backups']);
+export const restoreLink = (to, only) => href([startPage()[0], 'restore'], { to, only });
 
 /** A slow preview is an operation. It is cancelled when nobody waits for it any more. */
 async function fetchPreview(request, signal, onProgress) {
@@ -48,7 +51,7 @@ function Changes({ tables, definitions, only }) {
       <th scope="row" class="long-name">${visible(table.name)}</th>
       <td>${ACTIONS[table.action]} <${RowCounts} ...${table} /></td>
       <td class="row-actions">
-        ${only !== table.name && html`<${Button} label=${`Only this: ${table.name}`}
+        ${supports('partial-restore') && only !== table.name && html`<${Button} label=${`Only this: ${table.name}`}
             onClick=${() => setQuery({ only: table.name })}>Only this</${Button}>`}
       </td>
     </tr>`)}
@@ -130,12 +133,13 @@ function Preview({ title, action, request, only }) {
 /** A whole page. `request` does the restore, and `action` names it. */
 export function RestorePreview({ title, action, back, request, only = '' }) {
   return html`<${Page} title=${title} back=${back} request=${endpoints.dryRun(request)}
-      actions=${html`<${ScopeChoice} only=${only} />`}>
+      actions=${supports('partial-restore') && html`<${ScopeChoice} only=${only} />`}>
     <${Preview} key=${JSON.stringify(request)} title=${title} action=${action} request=${request} only=${only} />
   </${Page}>`;
 }
 
 export function PointInTimePreview({ query: { to = '', only } }) {
+  const [path, name] = startPage();
   return html`<${RestorePreview} title=${`Restore to ${/^\d+$/.test(to) ? 'transaction ' : ''}${to}`} action="Restore"
-      back=${[href('transactions'), 'Transactions']} request=${endpoints.restoreTo(to, only)} only=${only} />`;
+      back=${[href(path), name]} request=${endpoints.restoreTo(to, only)} only=${only} />`;
 }

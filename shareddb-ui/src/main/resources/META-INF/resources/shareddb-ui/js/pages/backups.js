@@ -1,13 +1,15 @@
 // Backup files, their schedule, and how far back the database can be restored.
 import { html, useEffect, useRef, useState, useStore } from '../preact.js';
 import { live, may, send, useApi } from '../api.js';
+import { Branches } from '../components/branches.js';
 import {
   Button, Empty, Input, Loaded, NotAllowed, Page, Panel, Segmented, Seq, Status, Table, Time, TimeAgo,
 } from '../components/common.js';
 import { confirmAction, notifyFailure, OperationProgress } from '../components/dialog.js';
 import { Icon } from '../components/icons.js';
-import { RestorePreview } from '../components/restore-preview.js';
+import { PointInTimePreview, restoreLink, RestorePreview } from '../components/restore-preview.js';
 import * as endpoints from '../endpoints.js';
+import { supports } from '../engine.js';
 import { bytes, now, shortTime, visible } from '../format.js';
 import { href } from '../router.js';
 
@@ -48,6 +50,23 @@ function Coverage({ coverage, items }) {
     </div>
     <div class="axis" aria-hidden="true"><span>${shortTime(coverage.from)}</span><span>now</span></div>
   </figure>`;
+}
+
+/** Opens the preview of a point-in-time recovery. The time is in the reader's zone. */
+function RestorePoint() {
+  const [time, setTime] = useState('');
+  const [seq, setSeq] = useState('');
+  const open = (event) => {
+    event.preventDefault();
+    location.hash = restoreLink(seq || new Date(time).toISOString());
+  };
+  return html`<form class="toolbar restore-point" onSubmit=${open}>
+    <${Input} label="Point in time" type="datetime-local" step="1" required disabled=${Boolean(seq)} value=${time}
+        onInput=${(event) => setTime(event.target.value)} />
+    <${Input} label="Or transaction" inputmode="numeric" pattern="[0-9]*" value=${seq}
+        onInput=${(event) => setSeq(event.target.value.trim())} />
+    <button class="button">Preview restore</button>
+  </form>`;
 }
 
 function Verification({ verification: { state, at, reason } }) {
@@ -101,7 +120,7 @@ function Upload() {
         upload(event.dataTransfer.files);
       }}>
     <${Icon} name="upload" />
-    <span>Drop a dump of any MySQL or MariaDB server here (<code>.sql</code>, <code>.sql.gz</code>)</span>
+    <span>Drop a SQL dump of another server here (<code>.sql</code>, <code>.sql.gz</code>)</span>
     <${Button} onClick=${() => input.current.click()}>Choose file</${Button}>
     <input ref=${input} type="file" hidden accept=".sql,.gz,.gpg"
         onChange=${(event) => {
@@ -116,7 +135,7 @@ const verify = ({ id, name }) =>
     title: `Verify ${name}`,
     action: 'Verify',
     request: endpoints.verifyBackup(id),
-    text: 'Loads the file into a scratch engine and compares the checksums of all tables.',
+    text: 'Loads the file into a scratch engine and checks its contents.',
   });
 
 const remove = ({ id, name }, onDone) =>
@@ -167,7 +186,7 @@ function BackupList() {
   }, [ended]);
   const shown = operations.filter(({ state }, index) => state === 'running' || (state === 'failed' && index === 0));
   return html`<${Page} title="Backups" request=${endpoints.backups()}
-      lead=${html`To undo a single mistake, the <a href=${href('transactions')}>Transactions</a> page is usually faster.`}
+      lead=${supports('history') && html`To undo a single mistake, the <a href=${href('transactions')}>Transactions</a> page is usually faster.`}
       actions=${html`<${Button} kind="primary" icon="plus" onClick=${create}>Create backup</${Button}>`}>
     ${shown.map((operation) => html`<div class="panel" key=${operation.id}>
       <${OperationProgress} operation=${operation}
@@ -178,7 +197,7 @@ function BackupList() {
         ${warnings.map((text) => html`<div class="message warn" role="status" key=${text}>
           <${Icon} name="warn" /><p>${text}</p>
         </div>`)}
-        ${coverage && html`<div class="panel"><${Coverage} coverage=${coverage} items=${items} /></div>`}
+        ${coverage && html`<div class="panel"><${Coverage} coverage=${coverage} items=${items} /><${RestorePoint} /></div>`}
         <${Panel} title="Files" flush hint=${`${bytes(storage.usedBytes)} used, ${bytes(storage.freeBytes)} free`}
             tools=${html`
               <span class="hint"><${ScheduleText} ...${schedule} /></span>
@@ -186,9 +205,10 @@ function BackupList() {
             `}>
           ${items.length ? html`<${Table} label="Backup files" columns=${COLUMNS}>
             ${items.map((backup) => html`<${BackupRow} key=${backup.id} backup=${backup} reload=${api.reload} />`)}
-          </${Table}>` : html`<${Empty} title="No backups yet">Create one now, or upload a dump.</${Empty}>`}
+          </${Table}>` : html`<${Empty} title="No backups yet">Create one now${supports('dump-import') && ', or upload a dump'}.</${Empty}>`}
         </${Panel}>
-        <${Upload} />
+        ${supports('dump-import') && html`<${Upload} />`}
+        <${Branches} />
       `}
     </${Loaded}>
   </${Page}>`;
@@ -202,5 +222,6 @@ function Restore({ id, only }) {
 
 export default function Backups({ path: [id], query }) {
   if (!may('admin')) return html`<${Page} title="Backups"><${NotAllowed} what="manage backups" /></${Page}>`;
+  if (id === 'restore') return html`<${PointInTimePreview} query=${query} />`;
   return id ? html`<${Restore} key=${id} id=${id} only=${query.only} />` : html`<${BackupList} />`;
 }

@@ -9,6 +9,7 @@ import { confirmAction, notify, notifyFailure } from '../components/dialog.js';
 import { Icon } from '../components/icons.js';
 import { rowHistory } from '../components/row-changes.js';
 import * as endpoints from '../endpoints.js';
+import { engine, pathOf, supports } from '../engine.js';
 import { base64Of, bytes, compact, number, shortened, visible } from '../format.js';
 import { href, setQuery } from '../router.js';
 
@@ -31,9 +32,11 @@ const needsNoValue = (operator) => operator.endsWith('null');
 
 const MOST_LISTED_TABLES = 500;
 
+const labelOf = ({ schema = 'public', name }) => (schema === 'public' ? name : `${schema}.${name}`);
+
 function TableList({ databases, current }) {
   const [filter, setFilter] = useState('');
-  const matches = ({ name }) => name.toLowerCase().includes(filter.toLowerCase());
+  const matches = (table) => labelOf(table).toLowerCase().includes(filter.toLowerCase());
   return html`<nav class="table-list panel" aria-label="Tables">
     <input type="search" placeholder="Find table" aria-label="Find table" value=${filter}
         onInput=${(event) => setFilter(event.target.value)} />
@@ -41,11 +44,11 @@ function TableList({ databases, current }) {
         open=${Boolean(filter) || db === databases[0] || current.startsWith(`${db.name}.`)}>
       <summary>${visible(db.name)}<small>${db.tables.length ? bytes(db.bytes) : 'empty'}</small></summary>
       <ul>
-        ${db.tables.filter(matches).slice(0, MOST_LISTED_TABLES).map(({ name, rows }) => html`<li key=${name}>
-          <a href=${href(['data', db.name, name])} aria-current=${current === `${db.name}.${name}` ? 'page' : undefined}>
+        ${db.tables.filter(matches).slice(0, MOST_LISTED_TABLES).map((table) => html`<li key=${labelOf(table)}>
+          <a href=${href(['data', ...pathOf(db, table)])} aria-current=${current === pathOf(db, table).join('.') ? 'page' : undefined}>
             <${Icon} name="table" size=${14} />
-            <span class="name" title=${name}>${visible(name)}</span>
-            <small>${compact(rows)}</small>
+            <span class="name" title=${labelOf(table)}>${visible(labelOf(table))}</span>
+            <small>${compact(table.rows)}</small>
           </a>
         </li>`)}
       </ul>
@@ -96,13 +99,13 @@ function whenOmitted({ extra, default: value, nullable }) {
 const typed = (value, column) => (base64Of(value, column) === null ? value : { base64: base64Of(value, column) });
 const isGenerated = ({ extra = '' }) => /(?:virtual|stored) generated/i.test(extra);
 
-function Rows({ db, name, structure, query, onRequest }) {
-  const { columns } = structure;
+function Rows({ table, structure, query, onRequest }) {
+  const { name, columns } = structure;
   const offset = Number(query.offset) || 0;
   const sort = query.sort ?? (structure.key.length === 1 ? `-${structure.key[0]}` : ''); // the newest ones first
   const { after, filter } = query;
   const maxValueBytes = structure.key.length ? MAX_VALUE_BYTES : undefined;
-  const page = endpoints.rows(db, name, { offset, after, limit: PAGE_SIZE, sort, filter, maxValueBytes });
+  const page = endpoints.rows(table, { offset, after, limit: PAGE_SIZE, sort, filter, maxValueBytes });
   const api = useApi(page);
   useLayoutEffect(() => {
     onRequest(page);
@@ -125,7 +128,7 @@ function Rows({ db, name, structure, query, onRequest }) {
     Boolean(other && structure.key.length) && structure.key.map(indexOf).every((index) => row[index] === other[index]);
   const selected = api.data?.rows.find((row) => isSame(row, chosen));
   const load = (row, index) =>
-    send(endpoints.wholeValue(db, name, keyOf(row), columns[index].name)).then(({ rows: [found] }) => {
+    send(endpoints.wholeValue(table, keyOf(row), columns[index].name)).then(({ rows: [found] }) => {
       if (found) row[index] = found[0];
       else notify('Another client has deleted the row', 'warn');
       return Boolean(found);
@@ -144,7 +147,7 @@ function Rows({ db, name, structure, query, onRequest }) {
   };
   const turnTo = (place, next = places[place]) => setQuery({ offset: place || '', after: next });
   const before = draft && pick(draft.row, Object.keys(draft.values));
-  const request = draft && endpoints.updateRow(db, name, keyOf(draft.row), draft.values, before);
+  const request = draft && endpoints.updateRow(table, keyOf(draft.row), draft.values, before);
   const discard = () => {
     setDraft(null);
     setError(null);
@@ -175,7 +178,7 @@ function Rows({ db, name, structure, query, onRequest }) {
       success: 'Row inserted',
       onDone: api.reload,
       request: (values) =>
-        endpoints.insertRow(db, name, Object.fromEntries(Object.entries(values)
+        endpoints.insertRow(table, Object.fromEntries(Object.entries(values)
           .filter(([, value]) => value !== undefined)
           .map(([column, value]) => [column, typed(value, columns[indexOf(column)])]))),
       form: ({ values, set }) => html`<div class="form-grid">
@@ -187,18 +190,18 @@ function Rows({ db, name, structure, query, onRequest }) {
     });
   const showHistory = () => {
     const key = Object.values(keyOf(selected)).map((value) => value.base64 ?? value).join(',');
-    location.hash = rowHistory(`${db}.${name}`, key);
+    location.hash = rowHistory(table.join('.'), key);
   };
   const deleteRow = () =>
     confirmAction({
       title: `Delete row ${titleOf(selected)}`,
       action: 'Delete',
       kind: 'danger',
-      request: endpoints.deleteRow(db, name, keyOf(selected)),
+      request: endpoints.deleteRow(table, keyOf(selected)),
       success: `Row ${titleOf(selected)} was deleted`,
       onDone: api.reload,
       typeToConfirm: /^[ -~]+$/.test(name) ? name : 'delete', // what every keyboard has
-      text: visible(`From ${db}.${name}:`),
+      text: visible(`From ${table.join('.')}:`),
       form: () => html`<${Facts} items=${columns.slice(0, PREVIEWED_COLUMNS).map((column, index) =>
         [column.name, html`<${Value} value=${selected[index]} column=${column} />`])} />`,
     });
@@ -209,7 +212,7 @@ function Rows({ db, name, structure, query, onRequest }) {
       <div class="tools">
         <${Button} kind="plain" icon="reload" label="Reload rows" onClick=${api.reload} />
         <${Button} icon="plus" onClick=${insertRow}>Insert row</${Button}>
-        ${may('operate') && structure.key.length > 0 && html`<${Button} icon="history" label="History of selected row"
+        ${may('operate') && supports('history') && structure.key.length > 0 && html`<${Button} icon="history" label="History of selected row"
             disabledReason=${!selected && 'Select a row first'} onClick=${showHistory} />`}
         <${Button} icon="trash" label="Delete selected row"
             disabledReason=${readOnly ?? (!selected && 'Select a row first')} onClick=${deleteRow} />
@@ -217,7 +220,7 @@ function Rows({ db, name, structure, query, onRequest }) {
     </div>
     <${Loaded} api=${api} rows=${14}>
       ${({ rows, total, estimated, more, next, seq }) => html`
-        ${rows.length ? html`<${DataGrid} label=${`Rows of ${db}.${name}`} columns=${columns} rows=${rows} offset=${offset}
+        ${rows.length ? html`<${DataGrid} label=${`Rows of ${table.join('.')}`} columns=${columns} rows=${rows} offset=${offset}
             sort=${sort} onSort=${(column) => setQuery({ sort: column, offset: '', after: '' })}
               edit=${edit} load=${load}
             isSelected=${(row) => isSame(row, selected)} onSelect=${setChosen} />` : html`<${Empty} title="No rows">
@@ -253,7 +256,7 @@ function Rows({ db, name, structure, query, onRequest }) {
   `;
 }
 
-function Structure({ structure: { columns, key, indexes, foreignKeys, engine, charset } }) {
+function Structure({ structure: { columns, key, indexes, foreignKeys, engine: storage, charset } }) {
   return html`
     <${Table} label="Columns" columns=${[['Column'], ['Type'], ['Nullable', 'wide'], ['Default', 'wide']]}>
       ${columns.map((column) => html`<tr key=${column.name}>
@@ -276,47 +279,48 @@ function Structure({ structure: { columns, key, indexes, foreignKeys, engine, ch
       </tr>`)}
     </${Table}>
     <p class="hint">
-      ${engine}, ${charset}
+      ${[storage, charset].filter(Boolean).join(', ')}
       ${foreignKeys.map(({ columns, references }) => html`, <code>${columns.join(', ')}</code> references <code>${references}</code>`)}
     </p>
   `;
 }
 
-function TableView({ db, name, query, onRequest }) {
-  const api = useApi(endpoints.table(db, name));
+function TableView({ table, query, onRequest }) {
+  const api = useApi(endpoints.structure(table));
   const view = query.view ?? 'rows';
   return html`<div class="panel flush table-view">
     <${Tabs} label="View" value=${view}
         options=${[['rows', 'Rows'], ['structure', 'Structure']]} onChange=${(next) => setQuery({ view: next })} />
     <${Loaded} api=${api} rows=${14}>
-      ${(structure) => (view === 'structure' ? html`<${Structure} structure=${structure} />` : html`<${Rows} db=${db}
-          name=${name} structure=${structure} query=${query} onRequest=${onRequest} />`)}
+      ${(structure) => (view === 'structure' ? html`<${Structure} structure=${structure} />` : html`<${Rows} table=${table}
+          structure=${structure} query=${query} onRequest=${onRequest} />`)}
     </${Loaded}>
   </div>`;
 }
 
 const firstStatement = ([db]) => (db
-  ? `CREATE TABLE ${endpoints.sqlName(db.name, 'customers')} (id INT PRIMARY KEY AUTO_INCREMENT, name VARCHAR(80))`
-  : 'CREATE DATABASE shop');
+  ? { database: db.name, sql: `CREATE TABLE customers (id ${engine.syntax.generatedKey}, name VARCHAR(80))` }
+  : { sql: 'CREATE DATABASE shop' });
 
-export default function Data({ path: [db, name], query }) {
+export default function Data({ path: table, query }) {
+  const name = table.length > 1 && table.at(-1);
   const api = useApi(endpoints.databases());
   const [rowsRequest, setRowsRequest] = useState(null);
   const first = api.data?.items.find(({ tables }) => tables.length);
   const wide = matchMedia('(min-width: 52rem)').matches;
   useEffect(() => {
-    if (first && !name && wide) location.replace(href(['data', first.name, first.tables[0].name]));
+    if (first && !name && wide) location.replace(href(['data', ...pathOf(first, first.tables[0])]));
   }, [first, name]);
-  return html`<${Page} title=${name ? `${db}.${name}` : 'Data'} back=${name && [href('data'), 'Tables']}
-      request=${rowsRequest ?? (name ? endpoints.table(db, name) : endpoints.databases())}>
+  return html`<${Page} title=${name ? table.join('.') : 'Data'} back=${name && [href('data'), 'Tables']}
+      request=${rowsRequest ?? (name ? endpoints.structure(table) : endpoints.databases())}>
     <${Loaded} api=${api} rows=${10}>
       ${({ items }) => (first || name ? html`<div class="data-browser ${name ? 'with-table' : ''}">
-        <${TableList} databases=${items} current=${`${db}.${name}`} />
-        ${name && html`<${TableView} key=${`${db}.${name}`} db=${db} name=${name} query=${query}
+        <${TableList} databases=${items} current=${table.join('.')} />
+        ${name && html`<${TableView} key=${table.join('.')} table=${table} query=${query}
             onRequest=${setRowsRequest} />`}
       </div>` : html`<${Empty} title=${items.length ? 'No tables yet' : 'No databases yet'}
-          action=${html`<a class="button" href=${href('query', { sql: firstStatement(items) })}>Open the editor</a>`}>
-        Create one here or with any MySQL client, or import a dump.
+          action=${html`<a class="button" href=${href('query', firstStatement(items))}>Open the editor</a>`}>
+        Create one here or with any database client, or import a dump.
       </${Empty}>`)}
     </${Loaded}>
   </${Page}>`;

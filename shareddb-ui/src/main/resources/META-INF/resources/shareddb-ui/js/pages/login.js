@@ -4,6 +4,7 @@ import { send } from '../api.js';
 import { ErrorMessage, Input } from '../components/common.js';
 import { Logo } from '../components/icons.js';
 import { login } from '../endpoints.js';
+import { engine } from '../engine.js';
 import { navigate } from '../router.js';
 
 export default function Login({ next }) {
@@ -26,14 +27,14 @@ export default function Login({ next }) {
     <form class="panel" onSubmit=${submit}>
       <${Logo} size=${40} />
       <h1>Log in to Shared DB</h1>
-      <p class="hint">Use a database account, such as <b>root</b>.</p>
+      <p class="hint">Use a database account, such as <b>${engine.defaultUser}</b>.</p>
       <${Input} label="User" autocomplete="username" required value=${user}
           onInput=${(event) => setUser(event.target.value)} />
       <${Input} label="Password" type="password" autocomplete="current-password" value=${password}
           onInput=${(event) => setPassword(event.target.value)} />
       ${state.error && html`<${ErrorMessage} error=${state.error} />`}
       <button class="button primary" disabled=${state.busy}><span>Log in</span></button>
-      <small>After <code>./shareddb up</code>, the password of root is in <code>shareddb-data/password</code>.</small>
+      <small>After <code>./shareddb up</code>, the password of ${engine.defaultUser} is in <code>shareddb-data/password</code>.</small>
     </form>
   </main>`;
 }

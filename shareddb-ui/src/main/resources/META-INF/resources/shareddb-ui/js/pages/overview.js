@@ -5,6 +5,7 @@ import { Chart } from '../components/chart.js';
 import { Empty, Facts, Loaded, Page, Panel, Segmented, Skeleton, Status, TimeAgo } from '../components/common.js';
 import { Topology } from '../components/topology.js';
 import * as endpoints from '../endpoints.js';
+import { clientCommand, engine } from '../engine.js';
 import { compact } from '../format.js';
 import { href, setQuery } from '../router.js';
 import { EventList } from './events.js';
@@ -114,17 +115,18 @@ function GettingStarted({ cluster }) {
   const { data } = useApi(endpoints.databases());
   if (!data || data.items.some(({ tables }) => tables.length)) return null;
   const [, host, port] = cluster.nodes.find(({ id }) => id === cluster.answeredBy).clientAddress.match(/^(.*):(\d+)$/);
+  const connect = clientCommand({ host, port, user: engine.defaultUser });
   return html`<${Panel} title="Getting started">
     <ol class="steps">
       <li>
         <h3>Connect</h3>
-        <p>Connect any MySQL client to any node:</p>
-        <pre class="code-block">mysql -h ${host} -P ${port} -u root -p</pre>
+        <p>Connect a database client to any node:</p>
+        <pre class="code-block">${connect}</pre>
       </li>
       <li>
         <h3>Import</h3>
-        <p>Load a dump from any MySQL or MariaDB server:</p>
-        <pre class="code-block">mysql -h ${host} -P ${port} -u root -p ${'<'} dump.sql</pre>
+        <p>Load a SQL dump from another server:</p>
+        <pre class="code-block">${connect} ${'<'} dump.sql</pre>
       </li>
       <li>
         <h3>Explore</h3>

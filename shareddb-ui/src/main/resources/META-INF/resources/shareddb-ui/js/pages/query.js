@@ -7,6 +7,7 @@ import { notify } from '../components/dialog.js';
 import { Icon } from '../components/icons.js';
 import { parametersOf, SqlEditor, statementAt } from '../components/sql-editor.js';
 import * as endpoints from '../endpoints.js';
+import { pathOf, sessionDatabase, sqlName } from '../engine.js';
 import { download, toCsv, toJson } from '../export.js';
 import { duration, number, plural, shortened } from '../format.js';
 import { href } from '../router.js';
@@ -75,11 +76,11 @@ function Result({ result, place }) {
 
 /** What to begin with in a database that one does not know. */
 function Suggestions({ databases, onChoose }) {
-  const tables = databases.flatMap((db) => db.tables.map(({ name }) => endpoints.sqlName(db.name, name))).slice(0, 6);
+  const tables = databases.flatMap((db) => db.tables.map((table) => pathOf(db, table))).slice(0, 6);
   return html`<${Empty} title="No result yet"
       action=${html`<div class="suggestions">
-        ${tables.map((table) => html`<${Button} key=${table} onClick=${() => onChoose(`SELECT * FROM ${table} LIMIT 100`)}>
-          ${shortened(table, 32)}
+        ${tables.map((table) => html`<${Button} key=${table.join('.')} onClick=${() => onChoose(table)}>
+          ${shortened(table.join('.'), 32)}
         </${Button}>`)}
       </div>`}>
     Press <kbd>Ctrl Enter</kbd> to run the query.${tables.length > 0 && ' Or open a table:'}
@@ -121,10 +122,10 @@ export default function Query({ query }) {
 
   const update = (changes) => setTabs(tabs.map((one) => (one === tab ? { ...one, ...changes } : one)));
   const names = parametersOf(tab.sql);
-  const requestFor = (sql, write = tab.write) =>
+  const requestFor = (sql, write = tab.write, database = tab.database) =>
     endpoints.query({
       sql,
-      database: tab.database,
+      database,
       parameters: Object.fromEntries(names.map((name) => [name, tab.parameters[name] ?? ''])),
       consistency: tab.consistency ?? 'node',
       write: Boolean(write) && !tab.at,
@@ -132,12 +133,12 @@ export default function Query({ query }) {
       limit: tab.limit ?? LIMITS[0],
     });
   const request = requestFor(tab.sql);
-  const execute = async ({ text, place }, write = tab.write) => {
+  const execute = async ({ text, place, database }, write = tab.write) => {
     if (result?.running || !text.trim()) return;
     const finish = (outcome) => setResults((before) => ({ ...before, [tab.id]: outcome }));
     const abort = (running.current[tab.id] = new AbortController());
     finish({ running: true });
-    await send(requestFor(text, write), abort.signal).then(
+    await send(requestFor(text, write, database), abort.signal).then(
       (data) => finish({ data, place }),
       (error) => finish(error.name === 'AbortError' ? undefined : { error, text, place, past: tab.at }),
     );
@@ -149,9 +150,11 @@ export default function Query({ query }) {
   };
   const run = () => execute(chosen());
   const explain = () => tab.sql.trim() && execute({ text: `EXPLAIN ${chosen().text}`, place: 'Plan' }, false);
-  const lookInto = (sql) => {
-    update({ sql });
-    execute({ text: sql }, false);
+  const lookInto = (table) => {
+    const sql = `SELECT * FROM ${sqlName(table)} LIMIT 100`;
+    const database = sessionDatabase(table) ?? tab.database;
+    update({ sql, database });
+    execute({ text: sql, database }, false);
   };
   const addTab = () => {
     const id = Date.now();
@@ -197,7 +200,7 @@ export default function Query({ query }) {
         </label>`)}
         <div class="tools">
           <select aria-label="Database" value=${tab.database ?? ''} onChange=${(event) => update({ database: event.target.value })}>
-            <option value="">No database</option>
+            <option value="">Default database</option>
             ${items.map(({ name }) => html`<option key=${name} value=${name}>${name}</option>`)}
           </select>
           <select aria-label="Row limit" value=${tab.limit ?? LIMITS[0]}

@@ -46,6 +46,18 @@ public final class MySqlDialect implements SqlDialect {
     }
 
     @Override
+    public Syntax syntax() {
+        return new Syntax(
+                "`",
+                "--(?=\\s|$)[^\\n]*|#[^\\n]*|/\\*[^]*?(?:\\*/|$)",
+                "'(?:[^'\\\\]|\\\\.|'')*'?|\"(?:[^\"\\\\]|\\\\.)*\"?",
+                "",
+                "() VALUES ()",
+                "INT PRIMARY KEY AUTO_INCREMENT",
+                "SHOW DATABASES");
+    }
+
+    @Override
     public boolean isolatesDatabases() {
         return false;
     }
