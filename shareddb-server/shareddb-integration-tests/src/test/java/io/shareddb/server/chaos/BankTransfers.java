@@ -33,7 +33,9 @@ final class BankTransfers implements Workload {
     public void prepare(Statement statement) throws SQLException {
         statement.execute("CREATE TABLE accounts (id INT PRIMARY KEY, balance INT NOT NULL)");
         statement.execute("CREATE TABLE transfers (name VARCHAR(40) NOT NULL, source INT NOT NULL, target INT NOT NULL,"
-                + " amount INT NOT NULL, KEY (source), KEY (target))");
+                + " amount INT NOT NULL)");
+        statement.execute("CREATE INDEX by_source ON transfers (source)");
+        statement.execute("CREATE INDEX by_target ON transfers (target)");
         for (int account = 0; account < ACCOUNTS; account++) {
             statement.execute("INSERT INTO accounts VALUES (" + account + ", " + OPENING_BALANCE + ")");
         }
@@ -42,7 +44,6 @@ final class BankTransfers implements Workload {
     @Override
     public Session session(int client, int node, Connection connection) throws SQLException {
         Statement statement = connection.createStatement();
-        statement.execute("SET SESSION innodb_lock_wait_timeout = 5");
         return () -> {
             int number = sequence.incrementAndGet();
             if (number % READ_EVERY == 0) {
@@ -74,8 +75,8 @@ final class BankTransfers implements Workload {
         try {
             connection.setAutoCommit(false);
             statement
-                    .executeQuery(
-                            "SELECT balance FROM accounts WHERE id IN (" + source + ", " + target + ") FOR UPDATE")
+                    .executeQuery("SELECT balance FROM accounts WHERE id IN (" + source + ", " + target
+                            + ") ORDER BY id FOR UPDATE")
                     .close();
             statement.executeUpdate("UPDATE accounts SET balance = balance - " + amount + " WHERE id = " + source);
             statement.executeUpdate("UPDATE accounts SET balance = balance + " + amount + " WHERE id = " + target);

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -16,6 +15,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** The command behind {@code bench/chaos.sh}, which starts a chaos run of any length. */
@@ -65,7 +65,16 @@ final class Chaos implements Callable<Integer> {
     @Option(names = "--nodes", defaultValue = "3", description = "Number of nodes. Default: ${DEFAULT-VALUE}")
     private int nodes;
 
-    @Option(names = "--engine-binary", description = "Path of mariadbd or mysqld. Default: the packaged engine.")
+    @Option(
+            names = "--engine",
+            defaultValue = "mysql",
+            paramLabel = "FAMILY",
+            description = "Engine family: mysql or postgresql. Default: ${DEFAULT-VALUE}")
+    private String familyName;
+
+    @Option(
+            names = "--engine-binary",
+            description = "Path of mariadbd, mysqld or postgres. Default: the packaged engine.")
     private Optional<Path> engine = Optional.empty();
 
     @Option(
@@ -88,13 +97,11 @@ final class Chaos implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, SQLException, InterruptedException {
-        engine.ifPresent(path ->
-                System.setProperty("shareddb.engine", path.toAbsolutePath().toString()));
-        List<FaultKind> kinds = kinds();
+        ChaosFamily family = family();
+        List<FaultKind> kinds = kinds(family);
         long effectiveSeed = seed.orElseGet(() -> ThreadLocalRandom.current().nextLong(1_000_000));
         if (list) {
-            Arrays.stream(FaultKind.values())
-                    .forEach(kind -> print("%-15s %s".formatted(kind.id(), kind.description())));
+            family.kinds().forEach(kind -> print("%-15s %s".formatted(kind.id(), kind.description())));
             FaultSchedule schedule = new FaultSchedule(effectiveSeed, kinds);
             Stream.generate(schedule::next).limit(20).forEach(fault -> print(fault.toString()));
             return 0;
@@ -102,6 +109,8 @@ final class Chaos implements Callable<Integer> {
         Path runDirectory = directory.toAbsolutePath().normalize();
         print("seed " + effectiveSeed + ", " + runDirectory);
         Report report = ChaosRun.run(new Settings(
+                family,
+                engine.map(Path::toAbsolutePath),
                 effectiveSeed,
                 Duration.parse("PT" + duration.toUpperCase(Locale.ROOT)),
                 maxFaults,
@@ -113,10 +122,23 @@ final class Chaos implements Callable<Integer> {
         return report.violations().isEmpty() ? 0 : 1;
     }
 
-    private List<FaultKind> kinds() {
+    private ChaosFamily family() {
+        return Stream.of(new MySqlChaos(), new PostgresChaos())
+                .filter(family -> family.name().equals(familyName))
+                .findFirst()
+                .orElseThrow(() -> new ParameterException(
+                        spec.commandLine(), "--engine: " + familyName + " (expected: mysql or postgresql)"));
+    }
+
+    private List<FaultKind> kinds(ChaosFamily family) {
         List<FaultKind> included = faults.isEmpty()
-                ? List.of(FaultKind.values())
+                ? family.kinds()
                 : faults.stream().map(FaultKind::ofId).toList();
+        if (!family.kinds().containsAll(included)) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--faults: " + faults + " (expected: faults that --list shows for this engine)");
+        }
         List<FaultKind> excluded = without.stream().map(FaultKind::ofId).toList();
         return included.stream().filter(kind -> !excluded.contains(kind)).toList();
     }

@@ -7,7 +7,7 @@ import io.shareddb.testing.Seed;
 import io.shareddb.testing.Tags;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -19,14 +19,26 @@ class ChaosIT {
 
     @Test
     void guaranteesHoldThroughASeriesOfFaults() throws Exception {
+        assertGuaranteesHold(new MySqlChaos());
+    }
+
+    @Test
+    @Tag(Tags.POSTGRESQL)
+    void guaranteesHoldOnPostgres() throws Exception {
+        assertGuaranteesHold(new PostgresChaos());
+    }
+
+    private static void assertGuaranteesHold(ChaosFamily family) throws Exception {
         Report report = ChaosRun.run(new ChaosRun.Settings(
+                family,
+                Optional.empty(),
                 Seed.of(11),
                 Duration.ofMinutes(Integer.getInteger("shareddb.chaos.minutes", 30)),
                 Integer.MAX_VALUE,
                 10,
-                List.of(FaultKind.values()),
+                family.kinds(),
                 3,
-                DIRECTORY));
+                DIRECTORY.resolve(family.name())));
         assertThat(report.violations()).as("%s", report).isEmpty();
         assertThat(report.faults()).isGreaterThan(1);
     }

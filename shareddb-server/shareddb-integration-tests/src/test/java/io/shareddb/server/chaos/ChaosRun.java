@@ -1,13 +1,13 @@
 package io.shareddb.server.chaos;
 
-import io.shareddb.engine.mysql.EngineUnderTest;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.junit.NodeMode;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.FileTrees;
-import io.shareddb.junit.internal.MySqlContent;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.node.config.Setting;
+import io.shareddb.server.chaos.ChaosFamily.Dialect;
 import io.shareddb.server.endtoend.SmallDisk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,10 +16,10 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
-import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -39,6 +39,7 @@ final class ChaosRun {
     private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(3);
     private static final Duration DDL_PAUSE = Duration.ofSeconds(1);
     private static final Duration WARM_UP = Duration.ofSeconds(2);
+    private static final int COMMITS_BETWEEN_FAULTS = 100;
 
     private final Settings settings;
     private final FaultSchedule schedule;
@@ -48,6 +49,7 @@ final class ChaosRun {
     /**
      * The parameters of a run.
      *
+     * @param engineBinary an installed engine, or empty for the default of test clusters
      * @param seed the seed of the fault schedule
      * @param duration the time after the cluster has formed during which new faults may start
      * @param faultsPerRound the number of faults between two checks
@@ -55,6 +57,8 @@ final class ChaosRun {
      *     deleted if the run finds no violation
      */
     record Settings(
+            ChaosFamily family,
+            Optional<Path> engineBinary,
             long seed,
             Duration duration,
             int maxFaults,
@@ -82,14 +86,15 @@ final class ChaosRun {
         }
         Files.createDirectories(settings.directory());
         report.putHeader("seed", settings.seed());
-        report.putHeader("engine", EngineUnderTest.binaries().describe());
         long startNanos = System.nanoTime();
-        TestCluster cluster = TestCluster.builder()
+        TestCluster.Builder builder = TestCluster.builder()
                 .nodes(settings.nodes())
                 .mode(NodeMode.PROCESS)
                 .directory(settings.directory())
-                .set(Setting.LEADER_TIMEOUT, Setting.LEADER_TIMEOUT.defaultText())
-                .build();
+                .set(Setting.ENGINE_FAMILY, settings.family().name())
+                .set(Setting.LEADER_TIMEOUT, ""); // Selects the default of production nodes.
+        settings.engineBinary().ifPresent(path -> builder.set(Setting.ENGINE_BINARY, path.toString()));
+        TestCluster cluster = builder.build();
         Machines machines = new Machines(cluster, settings.kinds());
         try (machines) {
             cluster.startNodes();
@@ -98,6 +103,11 @@ final class ChaosRun {
                     "unsupported on this machine",
                     ids(settings.kinds().stream().filter(kind -> !machines.supports(kind))));
             machines.cluster().awaitHealthy(SYNC_TIMEOUT);
+            JsonNode engine = cluster.leader().status().path("engine");
+            report.putHeader(
+                    "engine",
+                    engine.path("product").asText() + " "
+                            + engine.path("version").asText());
             endNanos = System.nanoTime() + settings.duration().toNanos();
             int round = 0;
             while (shouldContinue() && report.violations().isEmpty()) {
@@ -140,16 +150,17 @@ final class ChaosRun {
 
     private void runWorkloads(Machines machines, String database, History history)
             throws IOException, SQLException, InterruptedException {
-        List<Workload> workloads = List.of(
-                new UniqueInserts(history),
+        Dialect dialect = settings.family().dialect();
+        List<Workload> workloads = new ArrayList<>(List.of(
+                new UniqueInserts(history, dialect),
                 new BankTransfers(history),
-                new ListAppends(history),
+                new ListAppends(history, dialect),
                 new Counters(history),
                 new ReadModifyWrites(history),
-                new ConsistencyTokenReads(history, machines.cluster(), database),
-                new DdlWorkload(history));
+                new DdlWorkload(history, dialect)));
+        workloads.addAll(settings.family().workloads(history, machines.cluster(), database));
         prepare(machines, database, workloads);
-        try (Clients clients = new Clients(machines.cluster(), database, history)) {
+        try (Clients clients = new Clients(machines.cluster(), database, history, dialect)) {
             for (Workload workload : workloads) {
                 boolean ddl = workload instanceof DdlWorkload;
                 clients.start(workload, ddl ? 1 : machines.cluster().nodes().size(), ddl ? DDL_PAUSE : Duration.ZERO);
@@ -169,12 +180,10 @@ final class ChaosRun {
 
     private static void prepare(Machines machines, String database, List<Workload> workloads) {
         Poll.until("database " + database + " is created", Duration.ofMinutes(1), () -> {
-            int leader = machines.cluster().leader().index();
-            try (Connection connection = machines.cluster().node(leader).connect("", "");
+            TestNode leader = machines.cluster().leader();
+            leader.execute("DROP DATABASE IF EXISTS " + database, "CREATE DATABASE " + database);
+            try (Connection connection = leader.connect(database);
                     Statement statement = connection.createStatement()) {
-                statement.execute("DROP DATABASE IF EXISTS " + database);
-                statement.execute("CREATE DATABASE " + database);
-                statement.execute("USE " + database);
                 for (Workload workload : workloads) {
                     workload.prepare(statement);
                 }
@@ -203,12 +212,12 @@ final class ChaosRun {
                         % machines.cluster().nodes().size();
         boolean overlaps = !machines.allReady();
         log.info("{} at node{}", fault, node + 1);
+        machines.cluster().forwardLogs(); // The fault may destroy the log files.
         history.recordEvent("fault", fault + " at node" + (node + 1));
         long faultStartMillis = history.elapsedMillis();
-        FaultInjector.Healing healing = FaultInjector.Healing.NOTHING;
+        Healing healing = Healing.NOTHING;
         try {
-            healing =
-                    new FaultInjector(machines, EngineUnderTest.isMySql()).inject(fault.kind(), node, random, database);
+            healing = new FaultInjector(machines, settings.family()).inject(fault.kind(), node, random, database);
             if (hasDuration(fault.kind())) {
                 pause(fault.duration());
             }
@@ -227,8 +236,10 @@ final class ChaosRun {
             pause(Duration.ofSeconds(1)); // The cluster must detect the fault before it can recover.
             awaitRecovery(machines, history);
             recovery = Duration.ofMillis(history.elapsedMillis() - healedMillis);
+            awaitCommits(history);
+        } else {
+            pause(fault.pause());
         }
-        pause(fault.pause());
         Duration outage = history.longestOutage(faultStartMillis, history.elapsedMillis());
         log.info("{}: no write for {} ms, recovered after {} ms", fault, outage.toMillis(), recovery.toMillis());
         report.recordFault(fault.group() + (overlaps ? ", overlapping" : ""), outage, recovery);
@@ -254,6 +265,8 @@ final class ChaosRun {
                     BACKUP,
                     RESTORE,
                     KILL_ENGINE,
+                    KILL_PARENT,
+                    KILL_CHILD,
                     KILL_BOTH,
                     KILL_MAJORITY,
                     KILL_ALL,
@@ -286,27 +299,24 @@ final class ChaosRun {
         }
     }
 
+    /** Waits until the clients write again, so that the next fault hits a cluster under load. */
+    private static void awaitCommits(History history) {
+        int target = history.commitCount() + COMMITS_BETWEEN_FAULTS;
+        Poll.until("the recovered cluster accepts writes", RECOVERY_TIMEOUT, () -> history.commitCount() >= target);
+    }
+
     /** Checks that all engines have the same data, and that it matches the outcomes reported to clients. */
     private void check(Machines machines, String database, History history, List<Workload> workloads)
             throws IOException, SQLException, InterruptedException {
         machines.cluster().awaitHealthy(SYNC_TIMEOUT);
-        Map<String, String> first = content(machines, 0);
-        for (int node = 1; node < machines.cluster().nodes().size(); node++) {
-            Map<String, String> other = content(machines, node);
-            TreeSet<String> names = new TreeSet<>(first.keySet());
-            names.addAll(other.keySet());
-            for (String name : names) {
-                String expected = first.getOrDefault(name, "(missing)");
-                String actual = other.getOrDefault(name, "(missing)");
-                if (!expected.equals(actual)) {
-                    history.recordViolation(name + " is " + expected + " in the engine of node1, " + actual
-                            + " in the engine of node" + (node + 1));
-                }
-            }
+        try {
+            machines.cluster().assertEnginesEqual();
+        } catch (AssertionError e) {
+            history.recordViolation(String.valueOf(e.getMessage()));
         }
-        try (Connection connection = machines.cluster().node(0).connectEngine();
+        settings.family().findCorruption(machines.cluster()).forEach(history::recordViolation);
+        try (Connection connection = machines.cluster().node(0).connectEngine(database);
                 Statement statement = connection.createStatement()) {
-            statement.execute("USE " + database);
             for (Workload workload : workloads) {
                 workload.check(statement);
             }
@@ -318,13 +328,6 @@ final class ChaosRun {
             } catch (SQLException e) {
                 log.info("cannot drop database {}: {}", database, e.getMessage());
             }
-        }
-    }
-
-    private static Map<String, String> content(Machines machines, int node)
-            throws IOException, SQLException, InterruptedException {
-        try (Connection connection = machines.cluster().node(node).connectEngine()) {
-            return MySqlContent.read(connection);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.shareddb.server.chaos;
 
 import io.shareddb.junit.TestCluster;
+import io.shareddb.server.chaos.ChaosFamily.Dialect;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -24,13 +25,15 @@ final class Clients implements AutoCloseable {
     private final TestCluster cluster;
     private final String database;
     private final History history;
+    private final Dialect dialect;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final List<Thread> threads = new ArrayList<>();
 
-    Clients(TestCluster cluster, String database, History history) {
+    Clients(TestCluster cluster, String database, History history, Dialect dialect) {
         this.cluster = cluster;
         this.database = database;
         this.history = history;
+        this.dialect = dialect;
     }
 
     /** Starts {@code count} clients of {@code workload}. */
@@ -47,10 +50,12 @@ final class Clients implements AutoCloseable {
     private void run(Workload workload, int client, Duration thinkTime) {
         ThreadLocalRandom random = ThreadLocalRandom.current();
         int node = client % cluster.nodes().size();
-        String options = client % 2 == 0 ? "" : "&useServerPrepStmts=true";
+        String options =
+                dialect.driverOptions().get(client % dialect.driverOptions().size());
         try {
             while (stopped.getCount() > 0) {
-                try (Connection connection = cluster.node(node).connect(database, "&connectTimeout=3000" + options)) {
+                try (Connection connection = cluster.node(node).connect(database, options)) {
+                    connection.createStatement().execute(dialect.limitLockWaits());
                     Workload.Session session = workload.session(client, node, connection);
                     long deadlineNanos = System.nanoTime() + random.nextLong(MAX_CONNECTION_AGE.toNanos());
                     while (stopped.getCount() > 0 && System.nanoTime() < deadlineNanos && session.step()) {

@@ -34,7 +34,6 @@ final class Counters implements Workload {
 
     @Override
     public Session session(int client, int node, Connection connection) throws SQLException {
-        connection.createStatement().execute("SET SESSION innodb_lock_wait_timeout = 5");
         PreparedStatement increment = connection.prepareStatement("UPDATE counters SET n = n + 1 WHERE id = ?");
         return () -> {
             int counter = ThreadLocalRandom.current().nextInt(COUNTERS);

@@ -1,5 +1,6 @@
 package io.shareddb.server.chaos;
 
+import io.shareddb.server.chaos.ChaosFamily.Dialect;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -11,12 +12,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** A workload that creates, alters and drops tables. */
 final class DdlWorkload implements Workload {
     private final History history;
+    private final Dialect dialect;
     private final AtomicInteger sequence = new AtomicInteger();
     // Whether each table must exist. Omits tables with an unknown outcome.
     private final Map<String, Boolean> expected = new ConcurrentHashMap<>();
 
-    DdlWorkload(History history) {
+    DdlWorkload(History history, Dialect dialect) {
         this.history = history;
+        this.dialect = dialect;
     }
 
     @Override
@@ -32,7 +35,6 @@ final class DdlWorkload implements Workload {
     @Override
     public Session session(int client, int node, Connection connection) throws SQLException {
         Statement statement = connection.createStatement();
-        statement.execute("SET SESSION lock_wait_timeout = 5");
         return () -> {
             int number = sequence.incrementAndGet();
             String table = "made_" + number;
@@ -82,8 +84,8 @@ final class DdlWorkload implements Workload {
     public void check(Statement statement) throws SQLException {
         List<String> found = Rows.column(
                 statement,
-                "SELECT table_name FROM information_schema.tables WHERE table_schema = DATABASE() AND"
-                        + " table_name LIKE 'made%'");
+                "SELECT table_name FROM information_schema.tables WHERE table_schema = " + dialect.currentSchema()
+                        + " AND table_name LIKE 'made%'");
         expected.forEach((table, exists) -> {
             if (found.contains(table) != exists) {
                 history.recordViolation(

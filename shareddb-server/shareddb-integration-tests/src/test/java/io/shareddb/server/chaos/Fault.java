@@ -9,7 +9,7 @@ import java.time.Duration;
  * @param leader whether it targets the current leader rather than a follower
  * @param duration how long the fault lasts, for kinds of fault that are not instantaneous
  * @param awaitRecovery whether the run waits for the cluster to recover before the next fault
- * @param pause the time until the next fault
+ * @param pause the time until the next fault, unless the run waits for the recovery
  * @param seed the seed for random choices during the injection
  */
 record Fault(

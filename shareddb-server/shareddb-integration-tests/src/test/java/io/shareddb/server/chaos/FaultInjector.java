@@ -7,45 +7,32 @@ import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Processes;
 import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.server.endtoend.DamagedFiles;
-import io.shareddb.server.endtoend.FatalStatement;
 import io.shareddb.server.endtoend.SmallDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Injects faults into nodes. Not thread-safe. */
 final class FaultInjector {
-    private static final Logger log = LoggerFactory.getLogger(FaultInjector.class);
     private static final Duration HEAL_TIMEOUT = Duration.ofSeconds(30);
-    private static final int FATAL_STATEMENT_REPETITIONS = 5;
     private static final int TWO_DAYS_SECONDS = 2 * 24 * 3600;
 
     private final Machines machines;
     private final TestCluster cluster;
-    private final boolean mySql;
+    private final ChaosFamily family;
 
-    /** Ends an ongoing fault. */
-    interface Healing {
-        Healing NOTHING = () -> {};
-
-        void heal();
-    }
-
-    FaultInjector(Machines machines, boolean mySql) {
+    FaultInjector(Machines machines, ChaosFamily family) {
         this.machines = machines;
         this.cluster = machines.cluster();
-        this.mySql = mySql;
+        this.family = family;
     }
 
     /**
@@ -57,10 +44,11 @@ final class FaultInjector {
             throws IOException, SQLException, InterruptedException {
         Network network = machines.network();
         switch (kind) {
-            case KILL_OPERATOR -> kill(cluster.node(node).operatorPid());
-            case KILL_ENGINE -> kill(cluster.node(node).enginePid());
-            case FATAL_STATEMENT -> {
-                return repeatFatalStatement(node, random);
+            case KILL_OPERATOR -> Processes.kill(cluster.node(node).operatorPid());
+            case KILL_ENGINE -> cluster.node(node).killEngine();
+            case FATAL_STATEMENT, ERRANT_ROW, MISSING_ROW, RESTORE, KILL_PARENT, KILL_CHILD -> {
+                ChaosFamily.Target target = new ChaosFamily.Target(cluster, cluster.node(node), database);
+                return Objects.requireNonNull(family.faults().get(kind)).inject(target, random);
             }
             case KILL_BOTH -> killBoth(node);
             case KILL_MAJORITY -> {
@@ -69,20 +57,20 @@ final class FaultInjector {
                 }
             }
             case KILL_ALL -> cluster.nodes().forEach(each -> killBoth(each.index()));
-            case TERMINATE -> signal(cluster.node(node).operatorPid(), Processes::terminate);
+            case TERMINATE -> Processes.terminate(cluster.node(node).operatorPid());
             case DOWN -> {
                 cluster.node(node).kill();
                 return () -> start(node);
             }
             case STOP_OPERATOR -> {
-                return stop(cluster.node(node).operatorPid());
+                return stopOperator(node);
             }
             case STOP_ENGINE -> {
-                return stop(cluster.node(node).enginePid());
+                return stopEngine(node);
             }
             case STOP_BOTH -> {
-                Healing operator = stop(cluster.node(node).operatorPid());
-                Healing engine = stop(cluster.node(node).enginePid());
+                Healing operator = stopOperator(node);
+                Healing engine = stopEngine(node);
                 return () -> {
                     engine.heal();
                     operator.heal();
@@ -105,19 +93,6 @@ final class FaultInjector {
                 Duration delay = Duration.ofMillis(100L + random.nextInt(300));
                 otherNodes(node).forEach(other -> network.delay(node, other, delay));
             }
-            case ERRANT_ROW -> {
-                executeOnEngine(
-                        node,
-                        "SET GLOBAL " + (mySql ? "super_read_only" : "rpl_semi_sync_master_enabled") + " = 0",
-                        "UPDATE " + database + ".counters SET n = n + 1000000 WHERE id = 0");
-                kill(cluster.node(node).operatorPid());
-            }
-            case MISSING_ROW ->
-                executeOnEngine(
-                        node,
-                        mySql ? "SET GLOBAL super_read_only = 0" : "DO 0",
-                        "SET SESSION sql_log_bin = 0",
-                        "DELETE FROM " + database + ".counters");
             case TRANSFER ->
                 machines.runOperation(
                         node, "POST", "/v1/cluster/switchover", "{\"to\":null,\"force\":" + random.nextBoolean() + "}");
@@ -129,16 +104,6 @@ final class FaultInjector {
                 });
             }
             case BACKUP -> cluster.node(node).send("POST", "/v1/backups", "{\"verify\":true}");
-            case RESTORE -> {
-                InterruptedRestore restore = InterruptedRestore.start(cluster, random);
-                if (random.nextInt(4) > 0) {
-                    kill(
-                            random.nextBoolean()
-                                    ? cluster.node(node).operatorPid()
-                                    : cluster.node(node).enginePid());
-                }
-                return restore::assertAtomic;
-            }
             case FILL_DISK -> {
                 SmallDisk disk = machines.disk(node);
                 disk.fill();
@@ -165,36 +130,10 @@ final class FaultInjector {
             case LOSE_ENGINE -> whileDown(node, layout -> deleteDirectory(layout.data()));
             case LOSE_INDEX -> whileDown(node, layout -> deleteDirectory(layout.archive()));
             case LOSE_LOG -> whileDown(node, layout -> deleteDirectory(layout.log()));
-            case DAMAGE_ENGINE -> whileDown(node, DamagedFiles::truncateTablespace);
+            case DAMAGE_ENGINE -> whileDown(node, family::damageEngine);
             case DAMAGE_LOG -> whileDown(node, DamagedFiles::flipBitInLog);
         }
         return network::heal;
-    }
-
-    /** Repeats a fatal statement, like an application that retries after each error. */
-    private Healing repeatFatalStatement(int node, Random random) {
-        FatalStatement fatal = FatalStatement.watch(cluster.nodes());
-        String firstStatement = random.nextBoolean() ? "DO 0" : "BEGIN";
-        String suffix = random.nextBoolean() ? "" : " FOR UPDATE"; // A locking read runs on the leader.
-        Thread client = new Thread(
-                () -> {
-                    for (int i = 0; i < FATAL_STATEMENT_REPETITIONS; i++) {
-                        try (Connection connection = cluster.node(node).connect("", "");
-                                Statement statement = connection.createStatement()) {
-                            statement.execute(firstStatement);
-                            statement.execute(FatalStatement.READ + " FROM DUAL" + suffix);
-                        } catch (SQLException e) {
-                            log.debug("the fatal statement failed: {}", e.getMessage());
-                        }
-                    }
-                },
-                "fatal-client");
-        client.setDaemon(true);
-        client.start();
-        return () -> {
-            fatal.close();
-            log.info("engines crashed by the fatal statement: {}", fatal.crashCount());
-        };
     }
 
     /**
@@ -205,10 +144,8 @@ final class FaultInjector {
         List<TestNode> nodes = IntStream.range(first, first + count)
                 .mapToObj(index -> cluster.node(index % cluster.nodes().size()))
                 .toList();
-        nodes.stream()
-                .flatMap(node -> Stream.of(node.operatorPid(), node.enginePid()))
-                .toList()
-                .forEach(pid -> signal(pid, Processes::suspend));
+        nodes.stream().map(TestNode::operatorPid).toList().forEach(Processes::suspend);
+        nodes.forEach(TestNode::suspendEngine);
         nodes.forEach(node -> machines.disk(node.index()).cutPower());
         nodes.forEach(machines::killAllProcesses);
         for (TestNode node : nodes) {
@@ -254,39 +191,22 @@ final class FaultInjector {
                 .toList();
     }
 
-    private interface Signal {
-        void send(long pid);
-    }
-
-    /** Sends a signal, unless the process has already exited. */
-    private static void signal(long pid, Signal signal) {
-        if (pid > 0) {
-            signal.send(pid);
-        }
-    }
-
-    private static void kill(long pid) {
-        signal(pid, Processes::kill);
-    }
-
     private void killBoth(int node) {
         long engine = cluster.node(node).enginePid();
-        kill(cluster.node(node).operatorPid());
-        kill(engine);
+        Processes.kill(cluster.node(node).operatorPid());
+        Processes.killTree(engine);
     }
 
-    private static Healing stop(long pid) {
-        signal(pid, Processes::suspend);
-        return () -> signal(Processes.isAlive(pid) ? pid : 0, Processes::resume);
+    private Healing stopOperator(int node) {
+        long pid = cluster.node(node).operatorPid();
+        Processes.suspend(pid);
+        return () -> Processes.resume(pid);
     }
 
-    private void executeOnEngine(int node, String... sql) throws IOException, SQLException, InterruptedException {
-        try (Connection connection = cluster.node(node).connectEngine();
-                Statement statement = connection.createStatement()) {
-            for (String command : sql) {
-                statement.execute(command);
-            }
-        }
+    private Healing stopEngine(int node) {
+        long pid = cluster.node(node).enginePid();
+        Processes.suspendTree(pid);
+        return () -> Processes.resumeTree(pid);
     }
 
     private interface FileDamage {

@@ -3,11 +3,14 @@ package io.shareddb.server.chaos;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 
 /** The kinds of fault that can be injected into a cluster. */
 enum FaultKind {
     KILL_OPERATOR("kill -9 of a node's operator"),
     KILL_ENGINE("kill -9 of a node's engine"),
+    KILL_PARENT("kill -9 of an engine's main process, but not of its children"),
+    KILL_CHILD("kill -9 of one child process of an engine, as by the out-of-memory killer"),
     FATAL_STATEMENT("clients repeat a statement that crashes the engine that executes it"),
     KILL_BOTH("kill -9 of operator and engine"),
     KILL_MAJORITY("kill -9 of the operators and engines of a majority that includes the leader"),
@@ -69,6 +72,12 @@ enum FaultKind {
                 || this == LOSE_ENGINE
                 || this == DAMAGE_ENGINE
                 || this == REMOVE;
+    }
+
+    /** Returns whether each engine family injects the fault in its own way, if at all. */
+    boolean dependsOnFamily() {
+        return Set.of(FATAL_STATEMENT, ERRANT_ROW, MISSING_ROW, RESTORE, KILL_PARENT, KILL_CHILD)
+                .contains(this);
     }
 
     /** Returns whether the fault needs a separate file system for each node. */

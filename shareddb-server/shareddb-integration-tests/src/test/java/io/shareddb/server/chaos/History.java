@@ -117,6 +117,10 @@ final class History implements AutoCloseable {
         }
     }
 
+    synchronized int commitCount() {
+        return commitTimesMillis.size();
+    }
+
     synchronized List<String> violations() {
         return List.copyOf(violations);
     }

@@ -1,10 +1,12 @@
 package io.shareddb.server.chaos;
 
+import io.shareddb.server.chaos.ChaosFamily.Dialect;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,12 +23,14 @@ final class ListAppends implements Workload {
     private static final int CONCURRENT_LISTS = 4;
 
     private final History history;
+    private final Dialect dialect;
     private final ReportedOutcomes outcomes = new ReportedOutcomes();
     private final AtomicInteger sequence = new AtomicInteger();
     private final Map<Integer, String> longestReads = new ConcurrentHashMap<>();
 
-    ListAppends(History history) {
+    ListAppends(History history, Dialect dialect) {
         this.history = history;
+        this.dialect = dialect;
     }
 
     @Override
@@ -36,13 +40,12 @@ final class ListAppends implements Workload {
 
     @Override
     public void prepare(Statement statement) throws SQLException {
-        statement.execute("CREATE TABLE lists (id INT PRIMARY KEY, items MEDIUMTEXT NOT NULL)");
+        statement.execute("CREATE TABLE lists (id INT PRIMARY KEY, items TEXT NOT NULL)");
     }
 
     @Override
     public Session session(int client, int node, Connection connection) throws SQLException {
         Statement statement = connection.createStatement();
-        statement.execute("SET SESSION innodb_lock_wait_timeout = 5");
         Map<Integer, String> previousReads = new ConcurrentHashMap<>();
         return () -> {
             int number = sequence.incrementAndGet();
@@ -51,8 +54,8 @@ final class ListAppends implements Workload {
             String item = client + "." + number + ",";
             History.Attempt attempt = history.begin(name(), node, list + " " + item);
             try {
-                statement.executeUpdate("INSERT INTO lists VALUES (" + list + ", '" + item
-                        + "') ON DUPLICATE KEY UPDATE items = CONCAT(items, VALUES(items))");
+                statement.executeUpdate(
+                        "INSERT INTO lists VALUES (" + list + ", '" + item + "') " + dialect.appendOnConflict());
                 attempt.committed();
                 outcomes.recordCommit(item);
             } catch (SQLException e) {
@@ -102,15 +105,20 @@ final class ListAppends implements Workload {
     @Override
     public void check(Statement statement) throws SQLException {
         List<String> found = new ArrayList<>();
+        Map<Integer, String> stored = new HashMap<>();
         for (String row : Rows.column(statement, "SELECT CONCAT(id, ':', items) FROM lists")) {
             int colon = row.indexOf(':');
             String items = row.substring(colon + 1);
-            checkPrefix(
-                    "append: at the end, list " + row.substring(0, colon) + " is …" + tail(items),
-                    Integer.parseInt(row.substring(0, colon)),
-                    items);
+            stored.put(Integer.parseInt(row.substring(0, colon)), items);
             Arrays.stream(items.split(",")).map(item -> item + ",").forEach(found::add);
         }
+        longestReads.forEach((list, read) -> {
+            String items = stored.getOrDefault(list, "");
+            if (!items.startsWith(read)) {
+                history.recordViolation("append: at the end, list " + list + " is …" + tail(items)
+                        + " but a read returned …" + tail(read));
+            }
+        });
         outcomes.contradictions(found).forEach(contradiction -> history.recordViolation("append: " + contradiction));
     }
 }

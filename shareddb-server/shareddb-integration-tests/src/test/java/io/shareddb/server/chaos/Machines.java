@@ -132,7 +132,7 @@ final class Machines implements AutoCloseable {
                     .filter(pid ->
                             Processes.commandLineContains(pid, node.layout().directory()))
                     .toList();
-            remaining.forEach(Processes::kill);
+            remaining.forEach(Processes::killTree);
             return remaining.isEmpty();
         });
     }

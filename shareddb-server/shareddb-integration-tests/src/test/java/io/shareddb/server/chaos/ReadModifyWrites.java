@@ -56,7 +56,6 @@ final class ReadModifyWrites implements Workload {
         CounterSession(int node, Connection connection) throws SQLException {
             this.node = node;
             this.connection = connection;
-            connection.createStatement().execute("SET SESSION innodb_lock_wait_timeout = 5");
             plainSelect = connection.prepareStatement("SELECT n, version FROM versions WHERE id = ?");
             lockingSelect = connection.prepareStatement("SELECT n, version FROM versions WHERE id = ? FOR UPDATE");
             write = connection.prepareStatement(

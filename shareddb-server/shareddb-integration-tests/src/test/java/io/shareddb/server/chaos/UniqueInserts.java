@@ -1,5 +1,6 @@
 package io.shareddb.server.chaos;
 
+import io.shareddb.server.chaos.ChaosFamily.Dialect;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -12,11 +13,13 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class UniqueInserts implements Workload {
     private final History history;
+    private final Dialect dialect;
     private final ReportedOutcomes outcomes = new ReportedOutcomes();
     private final AtomicInteger nextNumber = new AtomicInteger();
 
-    UniqueInserts(History history) {
+    UniqueInserts(History history, Dialect dialect) {
         this.history = history;
+        this.dialect = dialect;
     }
 
     @Override
@@ -26,9 +29,8 @@ final class UniqueInserts implements Workload {
 
     @Override
     public void prepare(Statement statement) throws SQLException {
-        statement.execute(
-                "CREATE TABLE inserts (id BIGINT AUTO_INCREMENT PRIMARY KEY, name VARCHAR(40) NOT NULL, at TIMESTAMP(6)"
-                        + " NOT NULL DEFAULT CURRENT_TIMESTAMP(6))");
+        statement.execute("CREATE TABLE inserts (id " + dialect.generatedKey() + " PRIMARY KEY,"
+                + " name VARCHAR(40) NOT NULL, at TIMESTAMP(6) NOT NULL DEFAULT CURRENT_TIMESTAMP(6))");
     }
 
     @Override

@@ -10,13 +10,13 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** Runs the start script {@code ./shareddb}, as a user does. Stateless. */
-final class Launcher {
+public final class Launcher {
     static final Path REPOSITORY = Path.of("..", "..").toAbsolutePath().normalize();
 
     private Launcher() {}
 
     /** The exit code and the merged standard output and standard error of a command. */
-    record Outcome(int exitCode, String output) {}
+    public record Outcome(int exitCode, String output) {}
 
     /** Starts the script with {@code arguments} in the background, and appends its output to {@code output}. */
     static Process start(Path output, Map<String, String> environment, List<String> arguments) throws IOException {
@@ -32,12 +32,12 @@ final class Launcher {
     }
 
     /** Runs the script with {@code arguments} and waits for it to exit. */
-    static Outcome run(Path directory, String... arguments) throws IOException, InterruptedException {
+    public static Outcome run(Path directory, String... arguments) throws IOException, InterruptedException {
         return run(directory, Map.of(), arguments);
     }
 
     /** Runs the script with additional environment variables and waits for it to exit. */
-    static Outcome run(Path directory, Map<String, String> environment, String... arguments)
+    public static Outcome run(Path directory, Map<String, String> environment, String... arguments)
             throws IOException, InterruptedException {
         Path output = Files.createTempFile(directory, "launcher", ".out");
         Process process = start(output, environment, List.of(arguments));
@@ -50,7 +50,7 @@ final class Launcher {
     }
 
     /** Runs a management command against {@code node}. */
-    static Outcome run(TestNode node, String... arguments) throws IOException, InterruptedException {
+    public static Outcome run(TestNode node, String... arguments) throws IOException, InterruptedException {
         return run(node.layout().directory().resolveSibling("."), Map.of("SHAREDDB_URL", node.url()), arguments);
     }
 }

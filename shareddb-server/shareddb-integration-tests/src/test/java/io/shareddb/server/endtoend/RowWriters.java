@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The clients run at full speed while the test waits for acknowledged rows, and for one more second, during which
  * the test injects its fault. Otherwise they pause between rows, so that they do not starve a restarting node.
  */
-final class RowWriters implements AutoCloseable {
+public final class RowWriters implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofMillis(100);
     private static final Duration FULL_SPEED_PERIOD = Duration.ofSeconds(1);
 
@@ -41,6 +41,7 @@ final class RowWriters implements AutoCloseable {
     record Acknowledged(Row row, long sentNanos, long acknowledgedNanos) {}
 
     private final TestCluster cluster;
+    private final String database;
     private final String table;
     private final List<Thread> threads = new ArrayList<>();
     private final List<Acknowledged> acknowledged = new ArrayList<>(); // Guarded by itself.
@@ -50,8 +51,9 @@ final class RowWriters implements AutoCloseable {
     private final AtomicInteger reconnects = new AtomicInteger();
     private volatile long fullSpeedUntilNanos = System.nanoTime();
 
-    private RowWriters(TestCluster cluster, String table) {
+    private RowWriters(TestCluster cluster, String database, String table) {
         this.cluster = cluster;
+        this.database = database;
         this.table = table;
     }
 
@@ -64,7 +66,12 @@ final class RowWriters implements AutoCloseable {
                     + " (id BIGINT AUTO_INCREMENT PRIMARY KEY, writer INT NOT NULL, number INT NOT NULL,"
                     + " at TIMESTAMP(6) NOT NULL DEFAULT CURRENT_TIMESTAMP(6), KEY (writer, number))");
         }
-        RowWriters writers = new RowWriters(cluster, table);
+        return start(cluster, "load_test", table, count);
+    }
+
+    /** Starts {@code count} clients on an existing table with the integer columns {@code writer} and {@code number}. */
+    public static RowWriters start(TestCluster cluster, String database, String table, int count) {
+        RowWriters writers = new RowWriters(cluster, database, table);
         for (int i = 0; i < count; i++) {
             int writer = i;
             Thread thread = new Thread(() -> writers.write(writer), "writer-" + i);
@@ -78,7 +85,7 @@ final class RowWriters implements AutoCloseable {
         int node = writer % cluster.nodes().size();
         int number = 0;
         while (stopped.getCount() > 0) {
-            try (Connection connection = cluster.node(node).connect("load_test", "&connectTimeout=3000");
+            try (Connection connection = cluster.node(node).connect(database);
                     PreparedStatement insert =
                             connection.prepareStatement("INSERT INTO " + table + " (writer, number) VALUES (?, ?)")) {
                 while (stopped.getCount() > 0 && insert(insert, new Row(writer, number))) {
@@ -138,7 +145,7 @@ final class RowWriters implements AutoCloseable {
     }
 
     /** Waits until {@code count} more rows have been acknowledged. */
-    void awaitAcknowledged(int count, Duration timeout) {
+    public void awaitAcknowledged(int count, Duration timeout) {
         int target = acknowledgedCount() + count;
         Poll.until(() -> target + " rows acknowledged; " + this, timeout, () -> {
             fullSpeedUntilNanos = System.nanoTime() + FULL_SPEED_PERIOD.toNanos();
@@ -177,7 +184,7 @@ final class RowWriters implements AutoCloseable {
     }
 
     /** Returns the number of inserts that were not acknowledged. */
-    int failureCount() {
+    public int failureCount() {
         return rolledBack.size() + unknown.size();
     }
 
@@ -202,9 +209,10 @@ final class RowWriters implements AutoCloseable {
      * {@link #stop} first.
      */
     void assertOutcomesMatch(Connection connection) throws SQLException {
+        connection.setCatalog(database);
         Map<Row, Integer> found = new HashMap<>();
         try (Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery("SELECT writer, number FROM load_test." + table)) {
+                ResultSet rows = statement.executeQuery("SELECT writer, number FROM " + table)) {
             while (rows.next()) {
                 found.merge(new Row(rows.getInt(1), rows.getInt(2)), 1, Integer::sum);
             }
@@ -246,11 +254,11 @@ final class RowWriters implements AutoCloseable {
     }
 
     /** Stops the clients, and asserts that all engines are equal and match the outcomes reported to the clients. */
-    void stopAndVerify() throws InterruptedException, SQLException {
+    public void stopAndVerify() throws InterruptedException, SQLException {
         stop();
         cluster.assertEnginesEqual();
         for (TestNode node : cluster.nodes()) {
-            try (Connection connection = node.connectEngine()) {
+            try (Connection connection = node.connectEngine(database)) {
                 assertOutcomesMatch(connection);
             }
         }

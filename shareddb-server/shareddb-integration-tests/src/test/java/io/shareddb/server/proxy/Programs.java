@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Runs client programs that are installed on this machine. */
-final class Programs {
+public final class Programs {
     private Programs() {}
 
     /** Fails unless {@code command} succeeds, which shows that a program or library is installed. */
@@ -26,13 +26,14 @@ final class Programs {
      *
      * @param output the combined standard output and standard error
      */
-    record Result(int exitCode, String output) {}
+    public record Result(int exitCode, String output) {}
 
     /**
      * Runs {@code command} with {@code input} and waits up to a minute for it to exit. Temporary files are written to
      * {@code directory}.
      */
-    static Result execute(Path directory, String input, List<String> command) throws IOException, InterruptedException {
+    public static Result execute(Path directory, String input, List<String> command)
+            throws IOException, InterruptedException {
         Path in = Files.writeString(directory.resolve("input.txt"), input, StandardCharsets.UTF_8);
         Path out = directory.resolve("output.txt");
         Process process = new ProcessBuilder(command)
