@@ -292,12 +292,18 @@ final class LeaderState {
         }
         promotion = null;
         context.statusReason().set(reason);
+        if (inputs.leadingTerm() == former.term()) {
+            follower.recordFailedPromotion();
+        }
+        boolean engineLed = follower.isReconciled() && former.stoppedFollowing();
+        if (engineLed) {
+            follower.invalidate(); // The engine may be ahead of the history, so the next view must not allow reads.
+        }
         transfer.onLeadershipLost(inputs, reason);
         context.publish().run();
         log.info("{} is no longer the leader: term={} {}", context.selfId(), former.term(), reason);
         reseeding.requestIfDiverged(former.captureFailure());
         if (inputs.leadingTerm() == former.term()) {
-            follower.recordFailedPromotion();
             long retryAtNanos = context.nanoTime() + STEP_DOWN_PERIOD.toNanos();
             lastFailure = new Failure(
                     former.term(), retryAtNanos, context.supervisor().generation());
@@ -313,11 +319,7 @@ final class LeaderState {
             }
         }
         former.closeCapture();
-        if (!follower.isReconciled() || !former.stoppedFollowing()) {
-            return; // The engine has exited, or it never stopped following.
-        }
-        follower.invalidate();
-        if (follower.isUnresponsive() || !makeReadOnly(former)) {
+        if (engineLed && (follower.isUnresponsive() || !makeReadOnly(former))) {
             context.supervisor().kill();
         }
     }

@@ -156,6 +156,19 @@ class NodeRoleTest {
         assertThat(node.engine.calls).containsSubsequence("closeCapture", "closeForWrites", "kill", "start", "prepare");
     }
 
+    /** The position of a stuck commit would satisfy a read's wait for the new leader's transactions. */
+    @Test
+    void deposedLeaderServesNoReadsBeforeItsEngineIsReconciled() {
+        node.start();
+        node.elect(5);
+        node.awaitLeading();
+        node.engine.stuckCommit = true;
+        node.views.clear();
+        node.depose(6);
+        node.awaitFollowing();
+        assertThat(node.views.get(0).readable()).isFalse();
+    }
+
     @Test
     void engineCrashOnLeaderCausesFailover() {
         node.log.transfersSucceed = true;
