@@ -7,6 +7,7 @@ import io.shareddb.engine.CommitTimings;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.flavor.CaptureDialect;
+import io.shareddb.engine.role.StageTimings;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.Position;
 import io.shareddb.log.ReplicatedLog;
@@ -298,7 +299,8 @@ public final class Capture implements AutoCloseable {
                 }
             }
             acknowledgeStart(now);
-            transactions.forEach(transaction -> timings.recordCommit(transaction, appendedNanos, now));
+            transactions.forEach(transaction ->
+                    timings.recordCommit(transaction.beginNanos(), transaction.completeNanos(), appendedNanos, now));
         }
 
         @Override

@@ -4,6 +4,7 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineVersion;
 import io.shareddb.engine.NoEngineException;
+import io.shareddb.engine.managed.EngineFiles;
 import io.shareddb.engine.spi.EngineConfig;
 import io.shareddb.log.io.Folders;
 import java.io.File;

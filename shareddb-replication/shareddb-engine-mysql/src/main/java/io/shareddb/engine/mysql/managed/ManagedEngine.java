@@ -5,6 +5,11 @@ import io.shareddb.engine.Credentials;
 import io.shareddb.engine.DataDirectory;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.MachineBoot;
+import io.shareddb.engine.managed.EngineFiles;
+import io.shareddb.engine.managed.EngineLog;
+import io.shareddb.engine.managed.EngineResources;
+import io.shareddb.engine.managed.LastGoodOptions;
+import io.shareddb.engine.managed.OrphanedProcesses;
 import io.shareddb.engine.mysql.admin.OperatorAccountGuard;
 import io.shareddb.engine.mysql.flavor.DataSourceFactory;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
@@ -17,7 +22,6 @@ import io.shareddb.log.position.EnginePosition;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -64,9 +68,6 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
     private static final Duration KILL_TIMEOUT = Duration.ofSeconds(20);
     private static final int POLL_MILLIS = 10;
 
-    /** The disk space that an engine needs for its temporary files, plus a margin. */
-    private static final long MIN_FREE_BYTES = 128_000_000;
-
     private final ManagedEngineConfig config;
     private final ManagedData data;
     private final EngineProgram program;
@@ -95,7 +96,7 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
         this.committedPosition = () -> flavor.parsePosition("");
         this.data = new ManagedData(config.directory().resolve("data"), config.cache(), config.binaries());
         this.powerLoss = new PowerLossCheck(config.directory().resolve("engine.boot"), data.path(), MachineBoot.id());
-        this.lastGoodOptions = new LastGoodOptions(config);
+        this.lastGoodOptions = new LastGoodOptions(config.directory(), config.bufferPoolMegabytes(), config.options());
         this.snapshots = new ManagedFileSnapshots(
                 config.directory(),
                 data.path(),
@@ -124,7 +125,7 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
         }
         long startNanos = System.nanoTime();
         acquireDirectory();
-        requireFreePort();
+        EngineResources.requireFreePort(config.port());
         boolean initialized =
                 EngineFiles.call("cannot initialize the engine's data in " + data.path(), data::createIfMissing);
         boolean needsAccounts = !data.hasAccounts();
@@ -267,18 +268,6 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
         }
     }
 
-    private void requireFreePort() {
-        try (ServerSocket socket = new ServerSocket()) {
-            socket.setReuseAddress(true);
-            socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), config.port()));
-        } catch (IOException e) {
-            throw new EngineException(
-                    "port " + config.port() + " of the engine is in use: " + e.getMessage()
-                            + " (expected: free on 127.0.0.1)",
-                    e);
-        }
-    }
-
     private void acquireDirectory() throws InterruptedException {
         Path directory = config.directory();
         boolean firstStart = lock == null;
@@ -289,10 +278,15 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
                 lockDirectory();
             }
         });
-        OrphanedProcesses.kill(data.path());
+        killOrphans(data.path());
         if (firstStart) {
             EngineFiles.run("cannot use " + directory + " for an engine", snapshots::deleteLeftovers);
         }
+    }
+
+    /** Kills the engines that a killed operator has left on {@code data}, and returns their number. */
+    public static int killOrphans(Path data) throws InterruptedException {
+        return OrphanedProcesses.kill(data, OrphanedProcesses.hasArgument(EngineOptions.dataOption(data)));
     }
 
     private void lockDirectory() throws IOException {
@@ -473,11 +467,7 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
 
     @Override
     public boolean hasDiskSpace() {
-        try {
-            return Files.getFileStore(config.directory()).getUsableSpace() >= MIN_FREE_BYTES;
-        } catch (IOException e) {
-            return false; // a disk that cannot report its free space counts as full
-        }
+        return EngineResources.hasDiskSpace(config.directory());
     }
 
     private Path logFile() {

@@ -3,6 +3,7 @@ package io.shareddb.engine.mysql.managed;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineVersion;
+import io.shareddb.engine.managed.EngineLog;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.mysql.flavor.mysql.BinlogTail;

@@ -1,6 +1,7 @@
 package io.shareddb.engine.mysql.managed;
 
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.managed.EngineLog;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.Writer;

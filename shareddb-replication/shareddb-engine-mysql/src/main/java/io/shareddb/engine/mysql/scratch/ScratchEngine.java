@@ -16,7 +16,6 @@ import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.mysql.managed.EngineBinaries;
 import io.shareddb.engine.mysql.managed.ManagedEngine;
 import io.shareddb.engine.mysql.managed.ManagedEngineConfig;
-import io.shareddb.engine.mysql.managed.OrphanedProcesses;
 import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.io.Folders;
@@ -98,7 +97,7 @@ public final class ScratchEngine implements AutoCloseable {
         if (Files.isDirectory(parent)) {
             try (DirectoryStream<Path> folders = Files.newDirectoryStream(parent)) {
                 for (Path folder : folders) {
-                    OrphanedProcesses.kill(folder.resolve("data"));
+                    ManagedEngine.killOrphans(folder.resolve("data"));
                     Folders.delete(folder);
                 }
             }

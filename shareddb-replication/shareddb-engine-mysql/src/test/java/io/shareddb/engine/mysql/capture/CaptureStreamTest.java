@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFlavor;
+import io.shareddb.engine.role.StageTimings;
 import io.shareddb.log.archive.Fragment;
 import java.nio.ByteBuffer;
 import java.time.Clock;

@@ -147,7 +147,7 @@ class ManagedEngineIT {
         Process unrelated = new ProcessBuilder("sleep", "60").start();
         try {
             long pid = first.process().pid();
-            int killed = OrphanedProcesses.kill(directory.resolve("data"));
+            int killed = ManagedEngine.killOrphans(directory.resolve("data"));
             assertThat(killed).isEqualTo(1);
             assertThat(ProcessHandle.of(pid).map(ProcessHandle::isAlive).orElse(false))
                     .isFalse();

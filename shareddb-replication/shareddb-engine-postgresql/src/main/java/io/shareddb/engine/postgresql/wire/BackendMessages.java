@@ -44,7 +44,10 @@ public final class BackendMessages {
     }
 
     public static ByteBuf parameterStatus(ByteBuf out, String name, String value) {
-        return MessageWriter.begin(out, PARAMETER_STATUS).string(name).string(value).end();
+        return MessageWriter.begin(out, PARAMETER_STATUS)
+                .string(name)
+                .string(value)
+                .end();
     }
 
     public static ByteBuf commandComplete(ByteBuf out, String tag) {

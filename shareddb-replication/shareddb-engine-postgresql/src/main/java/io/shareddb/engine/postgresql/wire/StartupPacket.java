@@ -81,12 +81,19 @@ public sealed interface StartupPacket {
 
         /** Appends {@code BackendKeyData}. */
         public ByteBuf writeKey(ByteBuf out) {
-            return MessageWriter.begin(out, BackendMessages.BACKEND_KEY_DATA).int32(processId).int32(secret).end();
+            return MessageWriter.begin(out, BackendMessages.BACKEND_KEY_DATA)
+                    .int32(processId)
+                    .int32(secret)
+                    .end();
         }
 
         @Override
         public ByteBuf write(ByteBuf out) {
-            return MessageWriter.beginUntyped(out).int32(CODE).int32(processId).int32(secret).end();
+            return MessageWriter.beginUntyped(out)
+                    .int32(CODE)
+                    .int32(processId)
+                    .int32(secret)
+                    .end();
         }
     }
 
@@ -124,7 +131,8 @@ public sealed interface StartupPacket {
 
         @Override
         public ByteBuf write(ByteBuf out) {
-            MessageWriter writer = MessageWriter.beginUntyped(out).int16(MAJOR_VERSION).int16(minorVersion);
+            MessageWriter writer =
+                    MessageWriter.beginUntyped(out).int16(MAJOR_VERSION).int16(minorVersion);
             parameters.forEach((name, value) -> writer.string(name).string(value));
             return writer.int8(0).end();
         }

@@ -28,6 +28,8 @@ public enum TransactionStatus {
 
     /** Appends {@code ReadyForQuery}. */
     public ByteBuf write(ByteBuf out) {
-        return MessageWriter.begin(out, BackendMessages.READY_FOR_QUERY).int8(code).end();
+        return MessageWriter.begin(out, BackendMessages.READY_FOR_QUERY)
+                .int8(code)
+                .end();
     }
 }

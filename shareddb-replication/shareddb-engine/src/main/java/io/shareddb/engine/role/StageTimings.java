@@ -1,4 +1,4 @@
-package io.shareddb.engine.mysql.capture;
+package io.shareddb.engine.role;
 
 import io.shareddb.engine.CommitTimings;
 import java.util.concurrent.TimeUnit;
@@ -6,20 +6,20 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
 /** Records the latencies of the stages of a commit. Thread-safe. */
-final class StageTimings implements CommitTimings {
+public final class StageTimings implements CommitTimings {
     private final StageHistogram receive = new StageHistogram();
     private final StageHistogram queue = new StageHistogram();
     private final StageHistogram log = new StageHistogram();
     private final StageHistogram acknowledge = new StageHistogram();
 
     /** Records the latencies of one transaction. The times come from {@link System#nanoTime}. */
-    void recordCommit(CapturedTransaction transaction, long appendedNanos, long committedNanos) {
-        receive.record(transaction.completeNanos() - transaction.beginNanos());
-        queue.record(appendedNanos - transaction.completeNanos());
+    public void recordCommit(long beginNanos, long completeNanos, long appendedNanos, long committedNanos) {
+        receive.record(completeNanos - beginNanos);
+        queue.record(appendedNanos - completeNanos);
         log.record(committedNanos - appendedNanos);
     }
 
-    void recordAcknowledgement(long nanos) {
+    public void recordAcknowledgement(long nanos) {
         acknowledge.record(nanos);
     }
 

@@ -1,4 +1,4 @@
-package io.shareddb.engine.mysql.managed;
+package io.shareddb.engine.managed;
 
 import io.shareddb.engine.BrokenEngineException;
 import io.shareddb.engine.EngineException;
@@ -6,29 +6,30 @@ import io.shareddb.log.io.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * Records the configured options of the engine's last successful start. A start that fails with different options does
  * not indicate damaged data, and must not lead to a reseed, which deletes the data. Not thread-safe.
  */
-final class LastGoodOptions {
+public final class LastGoodOptions {
     private final Path file;
     private final String current;
 
-    LastGoodOptions(ManagedEngineConfig config) {
-        this.file = config.directory().resolve("engine.options");
-        this.current = (config.bufferPoolMegabytes() + "MiB " + String.join(" ", config.options())).strip();
+    public LastGoodOptions(Path directory, int memoryMegabytes, List<String> options) {
+        this.file = directory.resolve("engine.options");
+        this.current = (memoryMegabytes + "MiB " + String.join(" ", options)).strip();
     }
 
     /** Records that the engine has started with the current options. */
-    void record() throws IOException {
+    public void record() throws IOException {
         if (!isRecorded()) {
             DurableFiles.write(file, current + "\n");
         }
     }
 
     /** Returns {@code failure} if the options are unchanged, or else an exception that blames the new options. */
-    EngineException explain(BrokenEngineException failure) {
+    public EngineException explain(BrokenEngineException failure) {
         return isRecorded()
                 ? failure
                 : new EngineException("the engine has never started with the current ENGINE_OPTIONS and ENGINE_MEMORY."

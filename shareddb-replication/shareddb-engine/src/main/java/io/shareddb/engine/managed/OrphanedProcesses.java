@@ -1,4 +1,4 @@
-package io.shareddb.engine.mysql.managed;
+package io.shareddb.engine.managed;
 
 import io.shareddb.engine.EngineException;
 import java.io.IOException;
@@ -10,12 +10,13 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Kills an engine that was orphaned when its operator was killed. The process is identified by the data directory on
- * its command line, so neither a stale pid file nor a reused pid can affect an unrelated process.
+ * Kills an engine that was orphaned when its operator was killed. The process is identified by its data directory,
+ * so neither a stale pid file nor a reused pid can affect an unrelated process.
  */
 public final class OrphanedProcesses {
     private static final Logger log = LoggerFactory.getLogger(OrphanedProcesses.class);
@@ -25,19 +26,25 @@ public final class OrphanedProcesses {
 
     private OrphanedProcesses() {}
 
-    /** Kills every process that uses {@code data}, waits until they have exited, and returns their number. */
-    public static int kill(Path data) throws InterruptedException {
+    /**
+     * Kills every process that uses {@code data}, waits until they have exited, and returns their number.
+     *
+     * @param usesData tests the directory of a process in {@code /proc}
+     */
+    public static int kill(Path data, Predicate<Path> usesData) throws InterruptedException {
         int killed = 0;
         if (!Files.isDirectory(PROC_DIRECTORY)) {
             return killed;
         }
         try (DirectoryStream<Path> processes = Files.newDirectoryStream(PROC_DIRECTORY, "[0-9]*")) {
             for (Path process : processes) {
-                if (usesDataDirectory(process, data)) {
+                if (usesData.test(process)) {
                     long pid = Long.parseLong(process.getFileName().toString());
                     Optional<ProcessHandle> handle = ProcessHandle.of(pid);
                     if (handle.isPresent()) {
-                        log.warn("stopping the engine of an earlier operator: pid={} data={}", pid, data);
+                        if (killed == 0) {
+                            log.warn("stopping the engine of an earlier operator: pid={} data={}", pid, data);
+                        }
                         kill(handle.get());
                         killed++;
                     }
@@ -62,11 +69,16 @@ public final class OrphanedProcesses {
         }
     }
 
-    private static boolean usesDataDirectory(Path process, Path data) {
+    /** Matches the processes whose command line has exactly this argument. */
+    public static Predicate<Path> hasArgument(String argument) {
+        return process -> hasArgument(process, argument);
+    }
+
+    private static boolean hasArgument(Path process, String argument) {
         try {
             String[] arguments = Files.readString(process.resolve("cmdline"), StandardCharsets.ISO_8859_1)
                     .split("\0", -1);
-            byte[] optionBytes = EngineOptions.dataOption(data).getBytes(StandardCharsets.UTF_8);
+            byte[] optionBytes = argument.getBytes(StandardCharsets.UTF_8);
             String option = new String(optionBytes, StandardCharsets.ISO_8859_1);
             return !arguments[0].equals("") && Arrays.asList(arguments).contains(option);
         } catch (IOException e) {

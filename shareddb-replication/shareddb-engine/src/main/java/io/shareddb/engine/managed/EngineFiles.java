@@ -1,25 +1,25 @@
-package io.shareddb.engine.mysql.managed;
+package io.shareddb.engine.managed;
 
 import io.shareddb.engine.EngineException;
 import io.shareddb.log.io.FailureText;
 import java.io.IOException;
 
 /** Converts failures of file operations to {@link EngineException}. */
-final class EngineFiles {
+public final class EngineFiles {
     private EngineFiles() {}
 
-    interface IoSupplier<T> {
+    public interface IoSupplier<T> {
         T run() throws IOException;
     }
 
-    interface IoRunnable {
+    public interface IoRunnable {
         void run() throws IOException;
     }
 
     /**
      * Runs {@code step}. An I/O failure becomes an {@link EngineException} whose message starts with {@code message}.
      */
-    static void run(String message, IoRunnable step) {
+    public static void run(String message, IoRunnable step) {
         call(message, () -> {
             step.run();
             return true;
@@ -27,7 +27,7 @@ final class EngineFiles {
     }
 
     /** Returns the result of {@code action}, and converts failures like {@link #run}. */
-    static <T> T call(String message, IoSupplier<T> action) {
+    public static <T> T call(String message, IoSupplier<T> action) {
         try {
             return action.run();
         } catch (IOException e) {
@@ -35,7 +35,7 @@ final class EngineFiles {
         }
     }
 
-    static String reason(IOException e) {
+    public static String reason(IOException e) {
         return FailureText.of(e);
     }
 }

@@ -1,4 +1,4 @@
-package io.shareddb.engine.mysql.managed;
+package io.shareddb.engine.managed;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -8,13 +8,15 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Rotates and reads the error log of an engine. */
-final class EngineLog {
+public final class EngineLog {
     private static final long MAX_BYTES = 8L << 20;
     private static final int TAIL_BYTES = 8 << 10;
     private static final int TAIL_LINES = 12;
+    private static final Pattern ERROR_LEVEL = Pattern.compile("ERROR|FATAL|PANIC");
 
     private EngineLog() {}
 
@@ -22,7 +24,7 @@ final class EngineLog {
      * Appends {@code .1} to the name of a log that has grown too large, replacing any file of that name. Called before
      * the engine starts.
      */
-    static void rotate(Path file) throws IOException {
+    public static void rotate(Path file) throws IOException {
         if (Files.isRegularFile(file) && Files.size(file) > MAX_BYTES) {
             Files.move(file, file.resolveSibling(file.getFileName() + ".1"), StandardCopyOption.REPLACE_EXISTING);
         }
@@ -31,15 +33,16 @@ final class EngineLog {
     /**
      * Returns the last lines for use in an error message. If the end of the log contains errors, returns only those.
      */
-    static String tail(Path file) {
+    public static String tail(Path file) {
         try (RandomAccessFile log = new RandomAccessFile(file.toFile(), "r")) {
             long from = Math.max(0, log.length() - TAIL_BYTES);
             byte[] bytes = new byte[(int) (log.length() - from)];
             log.seek(from);
             log.readFully(bytes);
             List<String> lines = Arrays.asList(new String(bytes, StandardCharsets.UTF_8).split("\n", -1));
-            List<String> errors =
-                    lines.stream().filter(line -> line.contains("ERROR")).collect(Collectors.toList());
+            List<String> errors = lines.stream()
+                    .filter(line -> ERROR_LEVEL.matcher(line).find())
+                    .collect(Collectors.toList());
             List<String> selected = errors.isEmpty() ? lines : errors;
             return "last lines of " + file + ":\n"
                     + String.join("\n", selected.subList(Math.max(0, selected.size() - TAIL_LINES), selected.size()));

@@ -1,0 +1,38 @@
+package io.shareddb.engine.managed;
+
+import io.shareddb.engine.EngineException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Checks the resources without which a managed engine fails although its data is intact. Stateless. */
+public final class EngineResources {
+    /** The disk space that an engine needs for its temporary files, plus a margin. */
+    private static final long MIN_FREE_BYTES = 128_000_000;
+
+    private EngineResources() {}
+
+    /** Throws {@link EngineException} if {@code port} is in use on 127.0.0.1. */
+    public static void requireFreePort(int port) {
+        try (ServerSocket socket = new ServerSocket()) {
+            socket.setReuseAddress(true);
+            socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+        } catch (IOException e) {
+            throw new EngineException(
+                    "port " + port + " of the engine is in use: " + e.getMessage() + " (expected: free on 127.0.0.1)",
+                    e);
+        }
+    }
+
+    /** Returns whether an engine's files in {@code directory} have space to grow. */
+    public static boolean hasDiskSpace(Path directory) {
+        try {
+            return Files.getFileStore(directory).getUsableSpace() >= MIN_FREE_BYTES;
+        } catch (IOException e) {
+            return false; // A disk that cannot report its free space counts as full.
+        }
+    }
+}
