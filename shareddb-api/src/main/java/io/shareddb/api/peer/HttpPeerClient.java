@@ -27,9 +27,12 @@ import io.shareddb.log.NodeId;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.tls.NodeTls;
+import io.shareddb.log.transport.EngineTunnel;
+import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -37,6 +40,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -300,6 +304,14 @@ public final class HttpPeerClient
             throw new IOException(e.getMessage(), e);
         }
         return new ReadTimeoutInputStream(body, SNAPSHOT_READ_TIMEOUT, timer);
+    }
+
+    @Override
+    public Closeable tunnel(Member donor, Path socket) throws IOException {
+        return EngineTunnel.listen(
+                socket,
+                new InetSocketAddress(donor.host(), donor.apiPort()),
+                tls.orElseThrow(() -> new IOException("a connection to another node's engine needs CLUSTER_TLS")));
     }
 
     private HttpRequest.Builder newRequest(PeerAddress address, String method, String path, byte[] body) {

@@ -31,6 +31,11 @@ final class ContentComparison {
      */
     static String describe(Map<String, EngineProbeResult> engines) {
         List<String> summaries = new ArrayList<>();
+        if (engines.values().stream().allMatch(engine -> engine.content().files() != null)) {
+            engines.forEach((node, engine) ->
+                    summaries.add(node + " (" + engine.content().files() + ")"));
+            return String.join(" and ", summaries);
+        }
         engines.forEach((node, engine) -> summaries.add(node + " ("
                 + engine.content().databases().stream()
                         .map(ContentComparison::summary)

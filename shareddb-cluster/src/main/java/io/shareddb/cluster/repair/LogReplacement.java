@@ -144,7 +144,7 @@ public final class LogReplacement {
         }
     }
 
-    private static boolean isWritableLeader(PeerStatus peer) {
+    static boolean isWritableLeader(PeerStatus peer) {
         NodeStatus status = peer.lastKnown();
         return peer.reachable() && status != null && status.state() == NodeState.LEADING && status.writable();
     }

@@ -5,12 +5,15 @@ import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.snapshot.FileSnapshots;
+import io.shareddb.engine.snapshot.PhysicalReplica;
 import io.shareddb.engine.snapshot.SnapshotFormat;
 import io.shareddb.engine.snapshot.SnapshotProgress;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.position.EnginePosition;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -59,6 +62,14 @@ public final class SnapshotInstaller {
         return !DonorSelector.candidates(peers.get(), requiredSeq.getAsLong()).isEmpty();
     }
 
+    /** Returns a tunnel to the engine of the leader, or empty if no other node is known to accept writes. */
+    public Optional<PhysicalReplica.Tunnel> tunnelToLeader() {
+        return peers.get().stream()
+                .filter(LogReplacement::isWritableLeader)
+                .findFirst()
+                .map(leader -> socket -> fetcher.tunnel(leader.member(), socket));
+    }
+
     /**
      * Fetches and loads a snapshot. Blocks, possibly for hours.
      *
@@ -78,11 +89,16 @@ public final class SnapshotInstaller {
         }
         Optional<FileSnapshots> files = target.fileReceiver();
         if (files.isPresent()) {
-            Optional<EnginePosition> position = receiveFiles(files.get(), seq, progress);
+            boolean filesOnly = files.get() instanceof PhysicalReplica;
+            Optional<EnginePosition> position =
+                    receiveFiles(files.get(), filesOnly ? donors : DonorSelector.followers(peers.get(), seq), progress);
             if (position.isPresent()) {
                 progress.accept("starting the engine on the copy");
                 target.replaceFiles();
                 return position.get();
+            }
+            if (filesOnly) {
+                throw new ReseedException("no other node provided a complete copy; this node's log has the reasons");
             }
         }
         List<String> failures = new ArrayList<>();
@@ -102,12 +118,12 @@ public final class SnapshotInstaller {
     }
 
     /**
-     * Receives a file snapshot from a follower.
+     * Receives a file snapshot from the first donor that provides one.
      *
      * @return the position of the snapshot, or empty if no donor provided compatible files
      */
-    private Optional<EnginePosition> receiveFiles(FileSnapshots files, long seq, Consumer<String> progress) {
-        for (Member donor : DonorSelector.followers(peers.get(), seq)) {
+    private Optional<EnginePosition> receiveFiles(FileSnapshots files, List<Member> donors, Consumer<String> progress) {
+        for (Member donor : donors) {
             progress.accept("requesting a file copy from " + donor.name());
             long startNanos = System.nanoTime();
             try (InputStream in = fetcher.open(donor, SnapshotFormat.FILES)) {
@@ -216,5 +232,10 @@ public final class SnapshotInstaller {
          * @throws IOException if the donor provides no snapshot; the message states why
          */
         InputStream open(Member donor, SnapshotFormat format) throws IOException;
+
+        /** Creates the Unix domain socket {@code socket}, and forwards its connections to the engine of {@code donor}. */
+        default Closeable tunnel(Member donor, Path socket) throws IOException {
+            throw new IOException("this node cannot connect to other engines");
+        }
     }
 }

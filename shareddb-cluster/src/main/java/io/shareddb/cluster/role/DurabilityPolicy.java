@@ -72,7 +72,7 @@ final class DurabilityPolicy {
      * @param leadershipDuration how long this node has been the leader
      */
     void poll(Engine engine, Duration leadershipDuration) {
-        if (!dependencies.engine().isManaged() || dependencies.bootId().isEmpty()) {
+        if (!dependencies.engine().isManaged() || dependencies.bootId().isEmpty() || !engine.canSkipSyncs()) {
             return;
         }
         try {

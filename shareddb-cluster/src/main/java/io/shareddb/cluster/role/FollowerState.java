@@ -264,6 +264,14 @@ final class FollowerState {
             reseeding.request(reseed.reason());
             return true;
         }
+        if (result instanceof Reconciliation.Rewind rewind) {
+            reseeding.requestRewind(rewind.reason());
+            return true;
+        }
+        if (result instanceof Reconciliation.InstallImage image) {
+            reseeding.installImage(image.seq());
+            return true;
+        }
         if (result instanceof Reconciliation.Ahead aheadResult) {
             return handleAhead(aheadResult, state);
         }

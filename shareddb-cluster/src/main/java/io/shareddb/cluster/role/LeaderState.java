@@ -209,7 +209,7 @@ final class LeaderState {
         }
         Throwable captureFailure = current.captureFailure();
         if (captureFailure != null) {
-            return "the binlog capture ended: " + captureFailure.getMessage();
+            return "the capture ended: " + captureFailure.getMessage();
         }
         if (follower.isUnresponsive() && !transfer.candidates().isEmpty()) {
             return follower.unresponsiveMessage();
@@ -235,8 +235,9 @@ final class LeaderState {
             return reasonToYield();
         }
         long index = context.archive().committed().logIndex();
-        if (current.nextStep() == Promotion.Step.AWAIT_CAPTURED
-                && index != lastSeenCommitIndex) { // A large backlog is making progress, so restart the timeout.
+        boolean awaitsLog =
+                current.nextStep() == Promotion.Step.AWAIT_EPOCH || current.nextStep() == Promotion.Step.AWAIT_CAPTURED;
+        if (awaitsLog && index != lastSeenCommitIndex) { // A large backlog is making progress, so restart the timeout.
             lastSeenCommitIndex = index;
             restartOpenTimeout();
         }
@@ -319,7 +320,8 @@ final class LeaderState {
             }
         }
         former.closeCapture();
-        if (engineLed && (follower.isUnresponsive() || !makeReadOnly(former))) {
+        boolean mustRestart = context.physicalReplica().isPresent() || follower.isUnresponsive();
+        if (engineLed && (mustRestart || !makeReadOnly(former))) {
             context.supervisor().kill();
         }
     }

@@ -318,6 +318,9 @@ final class LeadershipTransfer {
             mode = requestedMode;
             closedCleanly = true;
             quiesceAttempt = 0;
+            if (supervisor.isReady()) {
+                supervisor.engine().prepareToClose();
+            }
             quiesce();
         }
         var unused = result.whenComplete((leader, failure) -> {

@@ -139,7 +139,7 @@ final class Promotion {
             case OPEN_EPOCH -> {
                 CaptureSession session = capture;
                 if (session == null) {
-                    throw new IllegalStateException("no binlog capture is running to open epoch " + term);
+                    throw new IllegalStateException("no capture is running to open epoch " + term);
                 }
                 CompletableFuture<Void> opening = session.openEpoch().toCompletableFuture();
                 // Keep this future rather than the dependent stage, which is not yet done when the role wakes.

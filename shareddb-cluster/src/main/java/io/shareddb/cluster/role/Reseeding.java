@@ -8,8 +8,12 @@ import io.shareddb.cluster.role.reconcile.PersistentRoleState;
 import io.shareddb.engine.DataDirectory;
 import io.shareddb.engine.DivergedException;
 import io.shareddb.engine.Engine;
+import io.shareddb.engine.EngineException;
 import io.shareddb.engine.IncompleteSnapshotException;
 import io.shareddb.engine.snapshot.FileSnapshots;
+import io.shareddb.engine.snapshot.PhysicalReplica;
+import io.shareddb.log.io.FailureText;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -28,8 +32,10 @@ import org.slf4j.LoggerFactory;
 final class Reseeding {
     private static final Logger log = LoggerFactory.getLogger(Reseeding.class);
 
-    /** How long a leader with untrusted data waits for a node that can provide a snapshot. */
+    /** How long a node with untrusted or diverged data waits for a node that can provide better data. */
     private static final Duration DONOR_TIMEOUT = Duration.ofSeconds(15);
+
+    private static final Duration DONOR_POLL_INTERVAL = Duration.ofMillis(100);
 
     private final RoleContext context;
     private final PersistentRoleState savedState;
@@ -38,6 +44,9 @@ final class Reseeding {
     private long stoppedAtSeq = -1;
     private OptionalLong untrustedLeaderSinceNanos = OptionalLong.empty();
     private ReplayPolicy replayPolicy = ReplayPolicy.FIRST;
+
+    /** The time until which a pending reseed waits for a leader to rewind from; empty if it must not rewind. */
+    private OptionalLong rewindDeadlineNanos = OptionalLong.empty();
 
     /** The order of the reseed methods: a replay of the history is tried before a snapshot, after it, or never. */
     private enum ReplayPolicy {
@@ -68,6 +77,28 @@ final class Reseeding {
         log.warn("{} must be reseeded: {}", context.selfId(), reason);
         savedState.startReseed(reason);
         context.statusReason().set(reason);
+    }
+
+    /** Requests a rewind. It is stored as a reseed, so that a failed or interrupted rewind never leads to a start. */
+    void requestRewind(String reason) {
+        log.info("{} must be rewound: {}", context.selfId(), reason);
+        savedState.startReseed(reason);
+        context.statusReason().set(reason);
+        rewindDeadlineNanos = OptionalLong.of(context.nanoTime() + DONOR_TIMEOUT.toNanos());
+    }
+
+    /** Replaces the engine's files with the image {@code seq}. The step is atomic, so it needs no record on disk. */
+    void installImage(long seq) {
+        log.info("{} installs the database from the Raft log: seq={}", context.selfId(), seq);
+        context.statusReason().set("installing the database from the Raft log");
+        PhysicalReplica replica = context.physicalReplica().orElseThrow();
+        context.supervisor()
+                .reload(
+                        () -> {
+                            replica.stageImage(seq);
+                            return context.supervisor().replaceAndStart(replica);
+                        },
+                        failure -> context.statusReason().clear());
     }
 
     /**
@@ -163,6 +194,9 @@ final class Reseeding {
         if (reason == null || !commitHorizon.isSettled(isLeader) || !backOff.isDue(context.wake())) {
             return;
         }
+        if (startOrAwaitRewind()) {
+            return;
+        }
         EngineSupervisor supervisor = context.supervisor();
         boolean wipe = context.dependencies().engine().isManaged() && (backOff.failures() > 0 || !supervisor.isReady());
         Engine running = wipe ? null : supervisor.engine();
@@ -180,11 +214,41 @@ final class Reseeding {
                                 && canReplay(lastResort);
                     case NEVER -> false;
                 };
-        Optional<FileSnapshots>
-                files = // Try a file snapshot only once, because the engine may be unable to use the files.
-                backOff.failures() == 0 ? data().flatMap(DataDirectory::fileSnapshots) : Optional.empty();
+        // An engine that can load rows tries a file snapshot only once, because it may be unable to use the files.
+        Optional<FileSnapshots> files =
+                backOff.failures() == 0 || context.physicalReplica().isPresent()
+                        ? data().flatMap(DataDirectory::fileSnapshots)
+                        : Optional.empty();
         long minSeq = Math.min(stoppedAtSeq + 1, context.archive().committed().seq());
         supervisor.reload(() -> load(running, useReplay, files, minSeq), this::onFinished);
+    }
+
+    /** Starts a requested rewind, or waits for a leader. Returns false if the engine must be reseeded instead. */
+    private boolean startOrAwaitRewind() {
+        if (rewindDeadlineNanos.isEmpty() || context.nanoTime() - rewindDeadlineNanos.getAsLong() >= 0) {
+            rewindDeadlineNanos = OptionalLong.empty();
+            return false;
+        }
+        Optional<PhysicalReplica.Tunnel> leader =
+                context.dependencies().snapshotInstaller().tunnelToLeader();
+        if (leader.isEmpty()) {
+            context.wakeAfter(DONOR_POLL_INTERVAL);
+            return true;
+        }
+        rewindDeadlineNanos = OptionalLong.empty();
+        context.statusReason().set("rewinding, because " + savedState.reseedReason());
+        context.supervisor().reload(() -> rewind(leader.get()), this::onFinished);
+        return true;
+    }
+
+    private Engine rewind(PhysicalReplica.Tunnel leader) throws InterruptedException {
+        PhysicalReplica replica = context.physicalReplica().orElseThrow();
+        try {
+            replica.stageRewound(leader);
+            return context.supervisor().replaceAndStart(replica);
+        } catch (IOException | EngineException e) {
+            throw new ReseedException("the rewind failed, so the node copies all data: " + FailureText.of(e), e);
+        }
     }
 
     /**

@@ -4,9 +4,11 @@ import io.shareddb.cluster.role.loop.BackOff;
 import io.shareddb.cluster.role.loop.RoleExecutor;
 import io.shareddb.cluster.role.loop.RoleInputs;
 import io.shareddb.cluster.role.loop.StatusReason;
+import io.shareddb.engine.snapshot.PhysicalReplica;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.archive.TransactionArchive;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * The state and services that the components of one role share.
@@ -47,5 +49,10 @@ record RoleContext(
 
     long millisSince(long startNanos) {
         return (executor.nanoTime() - startNanos) / 1_000_000;
+    }
+
+    /** Returns the engine's data if the engine replicates changes of files. */
+    Optional<PhysicalReplica> physicalReplica() {
+        return dependencies.engine().physicalReplica();
     }
 }

@@ -55,6 +55,8 @@ final class RoleViewBuilder {
                 && promotion != null
                 && !stopped
                 && (!promotion.isDone() || transfer.isHoldingClients());
+        boolean shutDown =
+                transfer.isClosedForWrites() && context.physicalReplica().isPresent();
         NodeState state = stopped ? NodeState.STOPPED : state(inputs, isLeader && serving);
         String reason = reason(inputs, state, promotion);
         long epoch = promotion != null && isLeader
@@ -66,7 +68,7 @@ final class RoleViewBuilder {
                 epoch,
                 inputs.leader(),
                 writable,
-                serving && !unresponsive && inputs.fatalError() == null && !stopped,
+                serving && !shutDown && !unresponsive && inputs.fatalError() == null && !stopped,
                 switching);
     }
 

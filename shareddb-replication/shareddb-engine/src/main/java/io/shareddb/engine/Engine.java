@@ -51,7 +51,7 @@ public interface Engine {
      * Waits for the transactions that are being applied. After a failure, the applier may stay stopped until the next
      * call of {@link #follow}.
      */
-    void applyInParallel(boolean parallel);
+    default void applyInParallel(boolean parallel) {}
 
     /** Returns whether the two modes of {@link #applyInParallel} differ. Does not block. */
     default boolean hasApplyModes() {
@@ -79,9 +79,13 @@ public interface Engine {
     /** Allows client writes and scheduled jobs. The capture must be connected. */
     void openForWrites();
 
+    /** Does work that shortens {@link #closeForWrites}, while clients still write. Failures are only logged. */
+    default void prepareToClose() {}
+
     /**
      * Blocks new writes. This method first waits until the capture has acknowledged all pending commits, so it succeeds
-     * only if no commit is stuck.
+     * only if no commit is stuck. A physical replica shuts down instead, which may exceed the timeout, and must
+     * restart before any further step.
      *
      * @return false if the timeout elapsed first
      */
@@ -106,18 +110,27 @@ public interface Engine {
      *
      * @param writers 0 or more
      */
-    void expectWriters(int writers);
+    default void expectWriters(int writers) {}
 
     /**
      * Sets whether the leader's engine syncs every commit, as it does after {@link #prepareToLead}. Without syncing, a
      * process crash loses nothing. A power loss, however, may lose the last commits and leave the engine's replication
      * log and its data inconsistent.
      */
-    void syncCommits(boolean everyCommit);
+    default void syncCommits(boolean everyCommit) {}
+
+    /** Returns whether {@link #syncCommits} has an effect. Does not block. */
+    default boolean canSkipSyncs() {
+        return true;
+    }
 
     /** Returns a source that takes consistent snapshots while the engine is in use. */
-    SnapshotSource snapshotSource();
+    default SnapshotSource snapshotSource() {
+        throw new EngineException("this engine supplies only file snapshots");
+    }
 
     /** Returns a loader that replaces all of the engine's data. */
-    SnapshotLoader snapshotLoader();
+    default SnapshotLoader snapshotLoader() {
+        throw new EngineException("this engine loads only file snapshots");
+    }
 }

@@ -1,13 +1,16 @@
 package io.shareddb.engine;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A summary of the client data in an engine, obtained without reading rows. Immutable.
  *
  * @param databases the non-empty databases, sorted by name, excluding the engine's system databases
+ * @param files a description of data that cannot be listed because its engine is not running; otherwise null
  */
-public record EngineContent(List<Database> databases) {
+public record EngineContent(
+        List<Database> databases, @Nullable String files) {
     /** The content of an empty engine. */
     public static final EngineContent EMPTY = new EngineContent(List.of());
 
@@ -16,6 +19,10 @@ public record EngineContent(List<Database> databases) {
 
     public EngineContent {
         databases = List.copyOf(databases);
+    }
+
+    public EngineContent(List<Database> databases) {
+        this(databases, null);
     }
 
     /**
@@ -42,6 +49,6 @@ public record EngineContent(List<Database> databases) {
 
     /** Returns whether the engine holds no client data. */
     public boolean hasNoData() {
-        return databases.isEmpty();
+        return databases.isEmpty() && files == null;
     }
 }

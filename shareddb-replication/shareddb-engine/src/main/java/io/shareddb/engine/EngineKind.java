@@ -31,6 +31,6 @@ public record EngineKind(String product, EngineVersion version) {
 
     /** Returns the product and series, which all engines of a cluster share, for example {@code MySQL 9.7}. */
     public String series() {
-        return product + " " + version.major() + "." + version.minor();
+        return product + " " + version.series();
     }
 }

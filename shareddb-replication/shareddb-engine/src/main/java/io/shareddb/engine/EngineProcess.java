@@ -1,5 +1,6 @@
 package io.shareddb.engine;
 
+import io.shareddb.engine.snapshot.PhysicalReplica;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -10,6 +11,7 @@ public interface EngineProcess extends AutoCloseable {
     /**
      * Starts the engine and blocks until it responds. First initializes an empty data directory and terminates any
      * process that a previous operator left running. The engine truncates unacknowledged transactions as it starts.
+     * A {@link PhysicalReplica} keeps them instead, and runs no process while it is empty.
      *
      * @return true if the data directory was newly initialized
      */
@@ -29,6 +31,11 @@ public interface EngineProcess extends AutoCloseable {
      */
     default boolean isManaged() {
         return data().isPresent();
+    }
+
+    /** Returns the engine's data if the engine replicates changes of files, and empty if it replicates rows. */
+    default Optional<PhysicalReplica> physicalReplica() {
+        return Optional.empty();
     }
 
     /** Kills the process with {@code kill -9} and waits until it has exited. Idempotent. */

@@ -3,17 +3,30 @@ package io.shareddb.engine;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The version of an engine. All patch releases of one {@code major.minor} series use compatible data. */
+/**
+ * The version of an engine. The last number is the patch release, and the numbers before it are the series. All
+ * releases of one series use compatible data.
+ *
+ * @param minor {@link #NO_MINOR} for a version with two numbers, such as PostgreSQL's {@code 18.6}
+ */
 public record EngineVersion(int major, int minor, int patch) implements Comparable<EngineVersion> {
+    public static final int NO_MINOR = -1;
+
     private static final Pattern VERSION_PATTERN = Pattern.compile("(\\d+)\\.(\\d+)\\.(\\d+)");
+    private static final Pattern TWO_NUMBERS = Pattern.compile("(\\d+)\\.(\\d+)");
 
     /**
      * Parses the first {@code a.b.c} in {@code text}, for example in {@code mariadbd Ver 11.4.5-MariaDB for
-     * linux-systemd}.
+     * linux-systemd}. A version with two numbers must be the whole text.
      *
      * @throws EngineException if the text contains no version
      */
     public static EngineVersion parse(String text) {
+        Matcher twoNumbers = TWO_NUMBERS.matcher(text);
+        if (twoNumbers.matches()) {
+            return new EngineVersion(
+                    Integer.parseInt(twoNumbers.group(1)), NO_MINOR, Integer.parseInt(twoNumbers.group(2)));
+        }
         Matcher matcher = VERSION_PATTERN.matcher(text);
         if (!matcher.find()) {
             throw new EngineException(
@@ -23,6 +36,11 @@ public record EngineVersion(int major, int minor, int patch) implements Comparab
                 Integer.parseInt(matcher.group(1)),
                 Integer.parseInt(matcher.group(2)),
                 Integer.parseInt(matcher.group(3)));
+    }
+
+    /** Returns the series, for example {@code 11.4} or {@code 18}. */
+    public String series() {
+        return minor == NO_MINOR ? String.valueOf(major) : major + "." + minor;
     }
 
     /** Returns whether both versions belong to the same series and therefore use compatible data. */
@@ -44,6 +62,6 @@ public record EngineVersion(int major, int minor, int patch) implements Comparab
 
     @Override
     public String toString() {
-        return major + "." + minor + "." + patch;
+        return series() + "." + patch;
     }
 }

@@ -363,7 +363,7 @@ public final class SharedDbNode implements AutoCloseable {
                 return;
             }
             if (local.acceptedPlan().isEmpty()) {
-                engineFactory.checkNoExistingData();
+                engineFactory.checkExistingData();
             }
             if (local.isRejoining()) {
                 new RetiredLog(layout).moveAside(local.formerIdentity().orElseThrow());

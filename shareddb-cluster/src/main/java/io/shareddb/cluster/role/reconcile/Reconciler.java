@@ -86,14 +86,15 @@ public final class Reconciler {
             if (originatedSeq.isEmpty() && !alreadyVerified) {
                 String description =
                         "the engine's own last transaction, " + originated.text() + ", is not in the Raft log";
-                return reconcileExtraTransactions(description, continuesLastEpoch(state), settled, isLeader);
+                return reconcileExtraTransactions(description, state, settled, isLeader);
             }
         }
         PositionResolution resolution = archive.resolve(applied);
         long nextSeq = resolution.nextSeq();
-        if (resolution.diverged()) {
+        boolean imageIsNext = isImage(nextSeq);
+        if (resolution.diverged() && !imageIsNext) {
             String mismatch = "the engine's position, " + applied.text() + ", is not in the Raft log";
-            return reconcileExtraTransactions(mismatch, continuesLastEpoch(state), settled, isLeader);
+            return reconcileExtraTransactions(mismatch, state, settled, isLeader);
         }
         if (originatedSeq.isPresent() && (resolution.dropped() || originatedSeq.getAsLong() >= nextSeq)) {
             return new Reconciliation.Follow(archive.positionAt(originatedSeq.getAsLong()));
@@ -113,7 +114,20 @@ public final class Reconciler {
                 return new Reconciliation.Reseed("the engine is empty and lacks " + missing + " transactions");
             }
         }
+        if (imageIsNext) {
+            return new Reconciliation.InstallImage(nextSeq);
+        }
+        if (engine.physicalReplica().isPresent() && applied.text().isEmpty() && !isLeader) {
+            return new Reconciliation.Wait("waiting for the first leader to create the database");
+        }
         return new Reconciliation.Follow(applied);
+    }
+
+    private boolean isImage(long seq) {
+        return seq <= archive.committed().seq()
+                && engine.physicalReplica()
+                        .filter(replica -> replica.isImage(seq))
+                        .isPresent();
     }
 
     /**
@@ -135,16 +149,17 @@ public final class Reconciler {
     /**
      * Decides how to proceed with an engine that holds transactions missing from the history. These transactions can be
      * appended until a later epoch opens, because proxies report no rollback to their clients before then.
-     *
-     * @param continuesLastEpoch whether the transactions continue the last epoch, in which this node was the leader
      */
     private Reconciliation reconcileExtraTransactions(
-            String description, boolean continuesLastEpoch, boolean settled, boolean isLeader) {
+            String description, EngineState state, boolean settled, boolean isLeader) {
         if (!settled) {
             return new Reconciliation.Wait(description + " as far as this node knows");
         }
-        if (!continuesLastEpoch) {
-            return new Reconciliation.Reseed(description);
+        if (!continuesLastEpoch(state)) {
+            boolean canRewind = engine.physicalReplica()
+                    .filter(replica -> replica.canRewind(state.applied()))
+                    .isPresent();
+            return canRewind ? new Reconciliation.Rewind(description) : new Reconciliation.Reseed(description);
         }
         return isLeader
                 ? new Reconciliation.Ahead(description)

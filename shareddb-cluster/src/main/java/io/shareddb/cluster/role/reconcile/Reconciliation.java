@@ -27,6 +27,20 @@ public sealed interface Reconciliation {
     record Reseed(String reason) implements Reconciliation {}
 
     /**
+     * The engine holds changes that the history lacks, and can remove them with the help of the leader's engine.
+     *
+     * @param reason a human-readable explanation
+     */
+    record Rewind(String reason) implements Reconciliation {}
+
+    /**
+     * The engine's next transaction replaces all of its files.
+     *
+     * @param seq the sequence number of that transaction
+     */
+    record InstallImage(long seq) implements Reconciliation {}
+
+    /**
      * This node does not know enough of the history yet.
      *
      * @param reason a human-readable explanation

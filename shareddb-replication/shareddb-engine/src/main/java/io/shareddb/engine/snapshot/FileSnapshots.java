@@ -11,9 +11,9 @@ import java.util.function.Consumer;
  */
 public interface FileSnapshots {
     /**
-     * Returns a source of snapshots of this engine, which must be a follower. The engine stops applying transactions
-     * while its files are copied on the local disk, and resumes while the snapshot is sent. The reported position may
-     * be earlier than the snapshot's actual position.
+     * Returns a source of snapshots of this engine, which must be a follower unless it is a {@link PhysicalReplica}.
+     * The engine may stop applying transactions while its files are copied on the local disk. The reported position
+     * may be earlier than the snapshot's actual position.
      *
      * @see SnapshotFormat#FILES
      */

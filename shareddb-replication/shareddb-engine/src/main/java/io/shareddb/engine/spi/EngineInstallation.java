@@ -1,6 +1,8 @@
 package io.shareddb.engine.spi;
 
 import io.shareddb.engine.Credentials;
+import io.shareddb.engine.EngineContent;
+import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineProcess;
 import java.nio.file.Path;
@@ -37,4 +39,17 @@ public interface EngineInstallation {
 
     /** Creates a managed engine without starting it. */
     EngineProcess manage(EngineConfig config, Resources resources);
+
+    /**
+     * Examines the files that a new node finds in its engine's data directory, so that the cluster can adopt them.
+     * Changes nothing.
+     *
+     * @throws EngineException if the files cannot be adopted; the message says what to do
+     */
+    default EngineContent examine(Path data) {
+        throw new EngineException(data
+                + " holds an engine's files, but this node is not in a cluster yet. To adopt that"
+                + " database, start its engine yourself and set ENGINE_HOST and ENGINE_PORT."
+                + " Otherwise move the directory away");
+    }
 }

@@ -66,6 +66,7 @@ final class ArchiveLookup {
         LastMatch match = new LastMatch(sequencer.seq(), sequencer.lastGtid(), sequencer.position());
         scan(sequencer, commitPoint.seq(), (transaction, positionAfter) -> {
             if (!position.contains(transaction.gtid())) {
+                match.withinNext = position.isWithin(transaction.gtid());
                 return false;
             }
             match.seq = transaction.seq();
@@ -73,6 +74,9 @@ final class ArchiveLookup {
             match.position = positionAfter;
             return true;
         });
+        if (match.withinNext) {
+            return new PositionResolution(match.seq + 1, false, false);
+        }
         if (match.gtid == null) {
             EpochHeader header = sequencer.header();
             String base = commitPoint.seq() == 0 || header == null
@@ -94,6 +98,7 @@ final class ArchiveLookup {
 
     private static final class LastMatch {
         long seq;
+        boolean withinNext;
 
         @Nullable
         TransactionId gtid;

@@ -16,4 +16,14 @@ public interface EnginePosition {
 
     /** Returns the position after applying {@code gtid}, which must be the next transaction of the history. */
     EnginePosition plus(TransactionId gtid);
+
+    /**
+     * Returns whether an engine at this position has applied a part of {@code next}, and can continue from there. Only
+     * a family that replicates bytes has such positions.
+     *
+     * @param next the first transaction of the history that this position does not contain
+     */
+    default boolean isWithin(TransactionId next) {
+        return false;
+    }
 }

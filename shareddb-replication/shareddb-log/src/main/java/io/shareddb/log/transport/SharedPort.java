@@ -6,20 +6,20 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.util.NetUtil;
+import io.shareddb.log.tls.NodeTls;
 import io.shareddb.log.tls.PendingConnections;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.ScheduledFuture;
@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The first byte of a connection selects its destination. {@link #LOG_MARKER} cannot start a TLS record or an HTTP
  * request. A connection that starts with this marker moves to the log's event loop, so sharing the port adds no latency
- * to the log. All other connections are copied to the second server, after a header that names the peer. TLS is not
- * terminated here.
+ * to the log. An {@link EngineTunnel} has a marker of its own. All other connections are copied to the second server,
+ * after a header that names the peer, and that server terminates their TLS.
  *
  * @see <a href="https://www.haproxy.org/download/2.8/doc/proxy-protocol.txt">The PROXY protocol, version 1</a>
  */
@@ -52,6 +52,7 @@ public final class SharedPort implements AutoCloseable {
     private final PendingConnections pending;
     private final Channel server;
     private volatile @Nullable Consumer<Channel> logReceiver;
+    private volatile Consumer<Channel> tunnelReceiver = Channel::close;
 
     /**
      * Starts to listen. Connections for the log are closed until a {@link NettyLogTransport} has started on this port.
@@ -109,7 +110,12 @@ public final class SharedPort implements AutoCloseable {
         logReceiver = receiver;
     }
 
-    /** Exempts a connection of the log from the limit on pending connections. */
+    /** Lets authenticated nodes connect to the Unix domain socket {@code target} through an {@link EngineTunnel}. */
+    public void serveTunnels(NodeTls tls, Path target) {
+        tunnelReceiver = channel -> EngineTunnel.accept(channel, tls, target, () -> markAuthenticated(channel));
+    }
+
+    /** Exempts a connection from the limit on pending connections. */
     void markAuthenticated(Channel channel) {
         if (channel.remoteAddress() instanceof InetSocketAddress peer) {
             pending.remove(peer);
@@ -225,39 +231,11 @@ public final class SharedPort implements AutoCloseable {
             channel.pipeline().remove(this);
             if (firstByte == LOG_MARKER) {
                 moveToLog(channel);
+            } else if (firstByte == EngineTunnel.MARKER) {
+                tunnelReceiver.accept(channel);
             } else {
                 forwardToSecondServer(channel, firstByte);
             }
-        }
-
-        @Override
-        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            context.close();
-        }
-    }
-
-    /** Copies one direction of a connection, and reads only while the receiver keeps up. Event loop only. */
-    private static final class Pipe extends ChannelInboundHandlerAdapter {
-        private final Channel pairedChannel;
-
-        Pipe(Channel pairedChannel) {
-            this.pairedChannel = pairedChannel;
-        }
-
-        @Override
-        public void channelRead(ChannelHandlerContext context, Object bytes) {
-            pairedChannel.writeAndFlush(bytes);
-            context.channel().config().setAutoRead(pairedChannel.isWritable());
-        }
-
-        @Override
-        public void channelWritabilityChanged(ChannelHandlerContext context) {
-            pairedChannel.config().setAutoRead(context.channel().isWritable());
-        }
-
-        @Override
-        public void channelInactive(ChannelHandlerContext context) {
-            pairedChannel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
         }
 
         @Override

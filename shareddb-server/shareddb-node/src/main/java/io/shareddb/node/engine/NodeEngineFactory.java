@@ -4,6 +4,7 @@ import io.shareddb.cluster.member.LocalNode;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.engine.Credentials;
+import io.shareddb.engine.EngineContent;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineFamily;
 import io.shareddb.engine.EngineProbeResult;
@@ -70,9 +71,7 @@ public final class NodeEngineFactory {
         Optional<ExternalServer> external =
                 externalServer(new EngineOwner("", local.id().value()), ExistingData.REFUSE);
         return external.isEmpty()
-                ? EngineProbe.pollUntilSuccess(
-                        config.nodeName(),
-                        () -> EngineProbeResult.empty(installation().kind()))
+                ? EngineProbe.pollUntilSuccess(config.nodeName(), this::examineManaged)
                 : EngineProbe.pollContinuously(
                         config.nodeName(),
                         () -> rememberOwner(external.get().examine(), local),
@@ -99,15 +98,19 @@ public final class NodeEngineFactory {
                 : "";
     }
 
-    /** Refuses to start a new node over an existing engine data directory, because the node would replace that data. */
-    public void checkNoExistingData() {
-        Path data = layout.data();
-        if (config.engine().external().isEmpty() && Files.exists(data)) {
-            throw new EngineException(data
-                    + " holds an engine's files, but this node is not in a cluster yet. To adopt that"
-                    + " database, start its engine yourself and set ENGINE_HOST and ENGINE_PORT."
-                    + " Otherwise move the directory away");
+    /** Refuses to start a new node over engine files that it cannot adopt, because the node would replace them. */
+    public void checkExistingData() {
+        if (config.engine().external().isEmpty()) {
+            var unused = managedContent();
         }
+    }
+
+    private EngineProbeResult examineManaged() {
+        return new EngineProbeResult(installation().kind(), managedContent(), null);
+    }
+
+    private EngineContent managedContent() {
+        return Files.exists(layout.data()) ? installation().examine(layout.data()) : EngineContent.EMPTY;
     }
 
     /** Returns the policy for the engine's existing data, which was decided when the cluster formed. */

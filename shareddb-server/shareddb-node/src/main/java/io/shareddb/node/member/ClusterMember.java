@@ -197,6 +197,8 @@ public final class ClusterMember implements AutoCloseable {
         EngineReplication.Context context =
                 new EngineReplication.Context(config.nodeName(), id, config.engine(), log, archive, transport.loop());
         replication = engine.map(process -> opened.register("replication", provider.replicate(process, context)));
+        engine.flatMap(EngineProcess::physicalReplica)
+                .ifPresent(replica -> tls.ifPresent(nodeTls -> port.serveTunnels(nodeTls, replica.tunnelTarget())));
         capabilities().checksummer().ifPresent(checksummer -> checksummer.addDdlListener(pendingDdlChecks::add));
         poller = new PeerStatusPoller(id, directory, discovery, peers, System::nanoTime, idleDetector, this::onReport);
         membershipManager = new MembershipManager(

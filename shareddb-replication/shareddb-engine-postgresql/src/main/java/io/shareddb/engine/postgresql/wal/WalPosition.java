@@ -73,6 +73,11 @@ public record WalPosition(Timeline timeline, long lsn) implements EnginePosition
     }
 
     @Override
+    public boolean isWithin(TransactionId next) {
+        return timeline.equals(((WalPosition) next).timeline);
+    }
+
+    @Override
     public WalPosition plus(TransactionId id) {
         return (WalPosition) id;
     }
