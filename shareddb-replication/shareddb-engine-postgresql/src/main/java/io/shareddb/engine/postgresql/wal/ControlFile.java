@@ -1,0 +1,66 @@
+package io.shareddb.engine.postgresql.wal;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The fields of {@code global/pg_control} that the operator needs. The embedded engine has no {@code pg_controldata}.
+ * The offsets are the same in PostgreSQL 15 to 18 on 64-bit machines.
+ *
+ * @param systemId the identifier that {@code initdb} chose, unsigned
+ * @param checkpoint the start of the last checkpoint record
+ * @param minRecoveryPoint the end of the WAL that a standby needs to be consistent; zeros on a primary
+ * @param limits the settings of the last primary that a hot standby must at least match, by name
+ * @param hasDefaultWalSizes whether WAL pages have 8 KiB and segments 16 MiB
+ * @see <a href="https://www.postgresql.org/docs/current/app-pgcontroldata.html">pg_controldata</a>
+ */
+public record ControlFile(
+        long systemId,
+        Location checkpoint,
+        Location minRecoveryPoint,
+        Map<String, Integer> limits,
+        boolean hasDefaultWalSizes) {
+    private static final int FILE_BYTES = 8192;
+    private static final int CHECKPOINT_OFFSET = 32;
+    private static final int CHECKPOINT_TIMELINE_OFFSET = 48;
+    private static final int MIN_RECOVERY_OFFSET = 136;
+    private static final int MIN_RECOVERY_TIMELINE_OFFSET = 144;
+    private static final int LIMITS_OFFSET = 180;
+    private static final int WAL_PAGE_SIZE_OFFSET = 224;
+    private static final int WAL_SEGMENT_SIZE_OFFSET = 228;
+    private static final List<String> LIMITS = List.of(
+            "max_connections",
+            "max_worker_processes",
+            "max_wal_senders",
+            "max_prepared_transactions",
+            "max_locks_per_transaction");
+
+    /** A point in the WAL as PostgreSQL names it, without a timeline's tag. */
+    public record Location(int timeline, long lsn) {}
+
+    /** Reads the control file of a data directory whose server is stopped. */
+    public static ControlFile read(Path data) throws IOException {
+        Path file = data.resolve("global/pg_control");
+        if (Files.size(file) != FILE_BYTES) {
+            throw new IOException(file + " has " + Files.size(file) + " bytes (expected: " + FILE_BYTES + ")");
+        }
+        ByteBuffer in = ByteBuffer.wrap(Files.readAllBytes(file)).order(ByteOrder.nativeOrder());
+        Map<String, Integer> limits = new HashMap<>();
+        for (int i = 0; i < LIMITS.size(); i++) {
+            limits.put(LIMITS.get(i), in.getInt(LIMITS_OFFSET + i * Integer.BYTES));
+        }
+        return new ControlFile(
+                in.getLong(0),
+                new Location(in.getInt(CHECKPOINT_TIMELINE_OFFSET), in.getLong(CHECKPOINT_OFFSET)),
+                new Location(in.getInt(MIN_RECOVERY_TIMELINE_OFFSET), in.getLong(MIN_RECOVERY_OFFSET)),
+                Map.copyOf(limits),
+                in.getInt(WAL_PAGE_SIZE_OFFSET) == WalParser.PAGE_BYTES
+                        && in.getInt(WAL_SEGMENT_SIZE_OFFSET) == WalParser.SEGMENT_BYTES);
+    }
+}
