@@ -1,0 +1,204 @@
+package io.shareddb.engine.postgresql.process;
+
+import io.shareddb.engine.Credentials;
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.managed.EngineLog;
+import io.shareddb.engine.postgresql.server.PostgresServer;
+import io.shareddb.engine.postgresql.server.Sql;
+import io.shareddb.engine.postgresql.wal.ControlFile;
+import io.shareddb.log.io.DurableFiles;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.postgresql.PGConnection;
+
+/**
+ * Turns a new or an adopted data directory into one that the operator can manage. Each step can be repeated after a
+ * crash. Methods block.
+ *
+ * @param settings the settings of the temporary server, which has no TCP port
+ * @param account the clients' account
+ */
+public record DataSetup(ServerHome home, ServerSettings settings, Credentials account) {
+    private static final String MARKER_FILE = "shareddb.managed";
+    private static final Duration STOP_TIMEOUT = Duration.ofMinutes(5);
+
+    /**
+     * These functions end a commit's wait for the quorum. The new privileges are recorded as the initial ones, so that
+     * {@code pg_dump} does not carry them into other databases.
+     */
+    private static final String REVOKE_SIGNALS = """
+            REVOKE EXECUTE ON FUNCTION pg_cancel_backend, pg_terminate_backend FROM PUBLIC;
+            INSERT INTO pg_init_privs SELECT oid, tableoid, 0, 'i', proacl FROM pg_proc p
+            WHERE oid IN ('pg_cancel_backend'::regproc, 'pg_terminate_backend'::regproc)
+              AND NOT EXISTS (SELECT FROM pg_init_privs WHERE objoid = p.oid AND classoid = p.tableoid)""";
+
+    /** Returns whether a data directory has been set up. */
+    public static boolean isDone(Path data) {
+        return Files.exists(data.resolve(MARKER_FILE));
+    }
+
+    /** Throws {@link EngineException} unless {@code data} belongs to the major version of {@code programs}. */
+    public static void checkVersion(Path data, Programs programs) throws IOException {
+        String major = Files.readString(data.resolve("PG_VERSION"), StandardCharsets.ISO_8859_1)
+                .strip();
+        if (!major.matches("[\\d.]+")) {
+            throw new IOException(data.resolve("PG_VERSION") + " is damaged");
+        }
+        if (!major.equals(programs.version().series())) {
+            throw new EngineException(data + " belongs to PostgreSQL " + major + ", but the engine is "
+                    + programs.kind().describe() + ". Set ENGINE_BINARY to the program postgres of version " + major);
+        }
+    }
+
+    /** Throws {@link EngineException} unless a cluster can start with {@code data}. Changes nothing. */
+    public static void checkAdoptable(Path data, Programs programs) throws IOException {
+        require(
+                Files.exists(data.resolve("PG_VERSION")),
+                data,
+                "it is not a data directory of PostgreSQL. Move it away");
+        checkVersion(data, programs);
+        require(
+                !Files.exists(data.resolve("postmaster.pid")),
+                data,
+                "its server may be running. Stop the server, or delete postmaster.pid if it has crashed");
+        require(
+                ControlFile.read(data).hasDefaultWalSizes(),
+                data,
+                "its WAL segments do not have 16 MB. Run pg_resetwal --wal-segsize=16 after a clean shutdown");
+        boolean recovers =
+                Files.exists(data.resolve("standby.signal")) || Files.exists(data.resolve("recovery.signal"));
+        require(isDone(data) || !recovers, data, "it belongs to a standby. Promote that server first");
+        try (Stream<Path> tablespaces = Files.list(data.resolve("pg_tblspc"))) {
+            require(tablespaces.findAny().isEmpty(), data, "it has tablespaces. Move their objects and drop them");
+        }
+    }
+
+    private static void require(boolean condition, Path data, String problem) {
+        if (!condition) {
+            throw new EngineException("cannot adopt " + data + ": " + problem);
+        }
+    }
+
+    /** Creates a database cluster in the empty directory {@code data}, without syncing it. */
+    public void create(Path data) throws IOException {
+        Programs.claim(data);
+        home.programs()
+                .run(
+                        "initdb",
+                        List.of(
+                                "--pgdata=" + data,
+                                "--username=" + PostgresServer.OPERATOR_ROLE,
+                                "--auth=reject",
+                                "--encoding=UTF8",
+                                "--locale=C.UTF-8",
+                                "--data-checksums",
+                                "--no-sync"),
+                        "");
+        configure(data, settings.with("fsync", "off"));
+    }
+
+    /** Adds the operator's roles and database to an existing data directory. */
+    public void adopt(Path data) throws IOException {
+        Programs.claim(data);
+        Path altered = data.resolve("postgresql.auto.conf");
+        if (Files.exists(altered)) {
+            DurableFiles.move(altered, data.resolve("postgresql.auto.conf.adopted"));
+        }
+        // Single-user mode needs no account, so the names of the existing superusers do not matter.
+        List<String> arguments = new ArrayList<>(List.of("--single"));
+        arguments.addAll(Postmaster.arguments(home, data, settings));
+        arguments.add("template1");
+        home.programs()
+                .run(
+                        "postgres",
+                        arguments,
+                        "CREATE ROLE " + PostgresServer.OPERATOR_ROLE + " SUPERUSER REPLICATION LOGIN\n");
+        configure(data, settings);
+    }
+
+    private void configure(Path data, ServerSettings serverSettings) throws IOException {
+        Postmaster server = new Postmaster(home, data, serverSettings);
+        try {
+            server.await(server::isReady);
+            try (Connection connection = server.connect("template1")) {
+                // A slot of a former standby would retain the WAL forever.
+                Sql.execute(connection, "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots");
+                revokeSignals(server, connection);
+                createAccount(connection);
+                createInternalObjects(connection);
+            }
+            if (!server.stop(STOP_TIMEOUT)) {
+                throw new IOException("the engine did not shut down cleanly; " + EngineLog.tail(home.log()));
+            }
+        } catch (SQLException e) {
+            throw new IOException(e.getMessage(), e);
+        } finally {
+            server.kill();
+        }
+        DurableFiles.write(
+                data.resolve(MARKER_FILE), "Shared DB manages this directory. Do not start a server on it.\n");
+    }
+
+    private static void revokeSignals(Postmaster server, Connection connection) throws SQLException {
+        Sql.execute(connection, "ALTER DATABASE template0 ALLOW_CONNECTIONS true");
+        for (String database :
+                Sql.column(connection, "SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2")) {
+            try (Connection other = server.connect(database)) {
+                Sql.execute(other, REVOKE_SIGNALS);
+            }
+        }
+        Sql.execute(connection, "ALTER DATABASE template0 ALLOW_CONNECTIONS false");
+    }
+
+    /** Creates the clients' account. An existing account keeps its privileges, and its password if that uses SCRAM. */
+    private void createAccount(Connection connection) throws SQLException {
+        String user = Sql.quote(account.user());
+        createRole(
+                connection, account.user(), "CREATEDB CREATEROLE IN ROLE pg_monitor, pg_signal_backend, pg_checkpoint");
+        if (Sql.column(
+                        connection,
+                        "SELECT 1 FROM pg_authid WHERE rolname = ? AND rolpassword LIKE 'SCRAM-%'",
+                        account.user())
+                .isEmpty()) {
+            connection
+                    .unwrap(PGConnection.class)
+                    .alterUserPassword(account.user(), account.password().toCharArray(), "scram-sha-256");
+        }
+        if (ownerOf(connection, "postgres").contains(PostgresServer.OPERATOR_ROLE)) {
+            Sql.execute(connection, "ALTER DATABASE postgres OWNER TO " + user);
+        }
+        createRole(connection, PostgresServer.CLUSTER_ROLE, "IN ROLE " + user);
+        Sql.execute(connection, "ALTER ROLE " + PostgresServer.CLUSTER_ROLE + " SET role = " + user);
+    }
+
+    private static void createInternalObjects(Connection connection) throws SQLException {
+        String database = PostgresServer.METADATA_DATABASE;
+        createRole(connection, PostgresServer.METADATA_ROLE, "");
+        if (!ownerOf(connection, database).contains(PostgresServer.METADATA_ROLE)) {
+            Sql.execute(
+                    connection,
+                    "CREATE DATABASE " + database + " OWNER " + PostgresServer.METADATA_ROLE
+                            + " TEMPLATE template0 ENCODING 'UTF8' LOCALE_PROVIDER libc LOCALE 'C' STRATEGY file_copy");
+        }
+        Sql.execute(connection, "REVOKE ALL ON DATABASE " + database + " FROM PUBLIC");
+    }
+
+    private static void createRole(Connection connection, String name, String options) throws SQLException {
+        if (Sql.column(connection, "SELECT 1 FROM pg_roles WHERE rolname = ?", name)
+                .isEmpty()) {
+            Sql.execute(connection, "CREATE ROLE " + Sql.quote(name) + " LOGIN " + options);
+        }
+    }
+
+    private static List<String> ownerOf(Connection connection, String database) throws SQLException {
+        return Sql.column(connection, "SELECT pg_get_userbyid(datdba) FROM pg_database WHERE datname = ?", database);
+    }
+}

@@ -1,0 +1,186 @@
+package io.shareddb.engine.postgresql.process;
+
+import io.shareddb.engine.BrokenEngineException;
+import io.shareddb.engine.managed.EngineLog;
+import io.shareddb.engine.managed.OrphanedProcesses;
+import io.shareddb.engine.postgresql.server.UnixSocketFactory;
+import io.shareddb.engine.postgresql.wal.ControlFile;
+import io.shareddb.log.io.FailureText;
+import java.io.File;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A running server: the postmaster and its child processes. Thread-safe. Methods that wait may not run on an event loop. */
+public final class Postmaster {
+    private static final Logger log = LoggerFactory.getLogger(Postmaster.class);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
+    private static final Duration CLEANUP_TIMEOUT = Duration.ofMillis(300);
+    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(20);
+    private static final int STATUS_LINE = 7;
+
+    private final ServerHome home;
+    private final Path data;
+    private final Path socket;
+    private final Process process;
+
+    /** A state of the server that a caller waits for. */
+    @FunctionalInterface
+    public interface Condition {
+        boolean holds() throws IOException;
+    }
+
+    /** Starts a server without waiting for it. No process may be using {@code data}. */
+    public Postmaster(ServerHome home, Path data, ServerSettings settings) throws IOException {
+        this.home = home;
+        this.data = data;
+        this.socket = home.socket(settings.port());
+        Programs.claim(data);
+        // The process IDs in stale lock files may belong to other programs by now.
+        Files.deleteIfExists(data.resolve("postmaster.pid"));
+        Files.deleteIfExists(Path.of(socket + ".lock"));
+        EngineLog.rotate(home.log());
+        this.process = home.programs()
+                .command("postgres", arguments(home, data, settings))
+                .redirectInput(new File("/dev/null"))
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(home.log().toFile()))
+                .start();
+    }
+
+    static List<String> arguments(ServerHome home, Path data, ServerSettings settings) throws IOException {
+        List<String> arguments = new ArrayList<>(List.of("-D", data.toString()));
+        arguments.addAll(settings.atLeast(ControlFile.read(data).limits())
+                .with("data_directory", data.toString())
+                .with("hba_file", home.accessRules().toString())
+                .with("unix_socket_directories", home.sockets().toString())
+                .arguments());
+        return arguments;
+    }
+
+    /** Kills the processes that a killed operator or a killed postmaster has left on {@code data}. */
+    public static void killOrphans(Path data) throws InterruptedException {
+        // The children go first. When they notice the loss of the postmaster, they expose their waiting commits.
+        Predicate<Path> isPostmaster = OrphanedProcesses.hasArgument("--data_directory=" + data);
+        Predicate<Path> isChild = process -> worksIn(process, data) && !isPostmaster.test(process);
+        OrphanedProcesses.kill(data, isChild);
+        OrphanedProcesses.kill(data, isPostmaster.or(isChild));
+    }
+
+    private static boolean worksIn(Path process, Path data) {
+        try {
+            return Files.readString(process.resolve("comm")).equals("postgres\n")
+                    && Files.isSameFile(process.resolve("cwd"), data);
+        } catch (IOException e) {
+            return false; // The process has exited, or belongs to another user.
+        }
+    }
+
+    public long pid() {
+        return process.pid();
+    }
+
+    public boolean isAlive() {
+        return process.isAlive();
+    }
+
+    /** Returns a stage that completes with the exit code. */
+    public CompletionStage<Integer> whenExited() {
+        return process.onExit().thenApply(Process::exitValue);
+    }
+
+    public Path socket() {
+        return socket;
+    }
+
+    /** Opens a connection of the operator's superuser, which the caller closes. */
+    public Connection connect(String database) throws SQLException {
+        return UnixSocketFactory.operatorDataSource(socket, database).getConnection();
+    }
+
+    /** Returns whether the server accepts connections, according to {@code postmaster.pid}. */
+    public boolean isReady() {
+        try {
+            List<String> lines = Files.readAllLines(data.resolve("postmaster.pid"), StandardCharsets.ISO_8859_1);
+            return lines.size() > STATUS_LINE && lines.get(STATUS_LINE).startsWith("ready");
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /**
+     * Waits for as long as the server runs. There is no timeout, because the duration of a recovery has no bound.
+     *
+     * @throws BrokenEngineException if the server exits first
+     */
+    public void await(Condition condition) throws IOException {
+        while (!condition.holds()) {
+            if (awaitExit(POLL_INTERVAL)) {
+                throw new BrokenEngineException(
+                        "the engine exited with " + process.exitValue() + "; " + EngineLog.tail(home.log()));
+            }
+            if (Thread.currentThread().isInterrupted()) {
+                throw new InterruptedIOException("interrupted while waiting for the engine");
+            }
+        }
+    }
+
+    /** Asks a standby to become a primary. Unlike {@code pg_promote}, this works before it accepts connections. */
+    public void requestPromotion() throws IOException {
+        home.programs().run("pg_ctl", List.of("promote", "--no-wait", "--pgdata=" + data), "");
+    }
+
+    /** Performs a fast shutdown, and kills the server if it exceeds {@code grace}. Returns whether it was clean. */
+    public boolean stop(Duration grace) {
+        try {
+            if (isAlive()) {
+                home.programs().run("pg_ctl", List.of("kill", "INT", String.valueOf(pid())), "");
+            }
+            if (awaitExit(grace)) {
+                return process.exitValue() == 0;
+            }
+            log.warn("the engine did not stop in time; killing it: pid={} graceMillis={}", pid(), grace.toMillis());
+        } catch (IOException e) {
+            log.warn("cannot ask the engine to stop; killing it: {}", FailureText.of(e));
+        }
+        kill();
+        return false;
+    }
+
+    /**
+     * Kills the server and waits for its end. The children are killed first, so that none exposes a waiting commit. The
+     * postmaster then releases its shared memory and exits by itself.
+     */
+    public void kill() {
+        if (!isAlive()) {
+            return;
+        }
+        process.descendants().forEach(ProcessHandle::destroyForcibly);
+        if (!awaitExit(CLEANUP_TIMEOUT)) {
+            process.descendants().forEach(ProcessHandle::destroyForcibly);
+            process.destroyForcibly();
+            awaitExit(KILL_TIMEOUT);
+        }
+    }
+
+    private boolean awaitExit(Duration timeout) {
+        try {
+            return process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return !isAlive();
+        }
+    }
+}

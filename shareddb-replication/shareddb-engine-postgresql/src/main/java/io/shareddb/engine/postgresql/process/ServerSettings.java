@@ -1,0 +1,119 @@
+package io.shareddb.engine.postgresql.process;
+
+import io.shareddb.engine.EngineVersion;
+import io.shareddb.engine.managed.ServerOption;
+import io.shareddb.engine.spi.EngineConfig;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
+
+/**
+ * The settings of a server. They go on the command line, which overrides {@code ALTER SYSTEM}. The server ignores the
+ * configuration files in its data directory, because those files are copied between nodes. Immutable.
+ *
+ * @param values the settings by name
+ */
+public record ServerSettings(Map<String, String> values) {
+    /** The settings on which the operator's access, replication or durability depends. */
+    private static final Pattern RESERVED = Pattern.compile(
+            "port|listen-addresses|unix-socket-.*|data-directory|(config|hba|ident|external-pid)-file|ssl.*|shared-buffers"
+                    + "|fsync|full-page-writes|synchronous-.*|wal-level|wal-log-hints|wal-(sender|receiver|retrieve)-.*|primary-.*"
+                    + "|hot-standby.*|recovery-(?!prefetch|init).*|restore-command|archive-.*|restart-after-crash|max-wal-senders"
+                    + "|max-replication-slots|max-slot-wal-keep-size|superuser-reserved-connections|password-encryption");
+
+    private static final Map<String, String> DEFAULTS = Map.ofEntries(
+            Map.entry("max_connections", "300"),
+            Map.entry("superuser_reserved_connections", "12"),
+            Map.entry("max_prepared_transactions", "100"),
+            Map.entry("timezone", "UTC"),
+            Map.entry("log_timezone", "UTC"),
+            Map.entry("default_text_search_config", "pg_catalog.english"),
+            Map.entry("log_checkpoints", "off"),
+            Map.entry("log_min_messages", "log"), // Clients get their errors, which would let the log grow quickly.
+            Map.entry("log_min_error_statement", "panic"), // A statement may contain a password.
+            Map.entry("max_standby_streaming_delay", "2s"), // One long read must not delay all other readers.
+            Map.entry("max_standby_archive_delay", "2s"),
+            Map.entry("wal_keep_size", "64MB"),
+            Map.entry("wal_level", "replica"),
+            Map.entry("max_wal_senders", "10"),
+            Map.entry("wal_log_hints", "on"), // A rewind needs this if the data has no checksums.
+            Map.entry("fsync", "on"),
+            Map.entry("full_page_writes", "on"),
+            Map.entry("synchronous_commit", "on"),
+            Map.entry("wal_sender_timeout", "0"),
+            Map.entry("restart_after_crash", "off"), // A restart as a primary would expose unacknowledged commits.
+            Map.entry("listen_addresses", ""),
+            Map.entry("port", "5432"),
+            Map.entry("config_file", "/dev/null"),
+            Map.entry("ident_file", "/dev/null"));
+
+    public ServerSettings {
+        values = Map.copyOf(values);
+    }
+
+    /**
+     * Splits {@code ENGINE_OPTIONS} into options of the form {@code --name=value}.
+     *
+     * @throws IllegalArgumentException for a malformed or reserved option; the message says what was expected
+     */
+    public static List<String> parseOptions(String text) {
+        List<ServerOption> options = ServerOption.parse(text, RESERVED.asMatchPredicate());
+        if (options.stream().anyMatch(option -> option.value().isEmpty())) {
+            throw new IllegalArgumentException("a value for each option, as in --work_mem=16MB");
+        }
+        return options.stream().map(ServerOption::argument).toList();
+    }
+
+    /** Returns the configured settings for a server without a TCP port. */
+    public static ServerSettings of(EngineConfig config, EngineVersion version) {
+        Map<String, String> values = new HashMap<>(DEFAULTS);
+        values.put("shared_buffers", config.memoryMegabytes() + "MB");
+        if (version.major() >= 16) { // The clients' account can then make its new roles the owners of objects.
+            values.put("createrole_self_grant", "set,inherit");
+        }
+        for (String option : config.options()) {
+            int equals = option.indexOf('=');
+            values.put(
+                    option.substring(2, equals).toLowerCase(Locale.ROOT).replace('-', '_'),
+                    option.substring(equals + 1));
+        }
+        return new ServerSettings(values);
+    }
+
+    public ServerSettings with(String name, String value) {
+        Map<String, String> changed = new HashMap<>(values);
+        changed.put(name, value);
+        return new ServerSettings(changed);
+    }
+
+    /** Returns a copy that listens on 127.0.0.1. */
+    public ServerSettings withPort(int port) {
+        return with("listen_addresses", "127.0.0.1").with("port", String.valueOf(port));
+    }
+
+    /** Raises each limit to that of the last primary, because a hot standby does not start with a lower one. */
+    ServerSettings atLeast(Map<String, Integer> limits) {
+        Map<String, String> raised = new HashMap<>(values);
+        limits.forEach((name, limit) -> {
+            String own = values.getOrDefault(name, "0");
+            if (own.matches("\\d{1,9}") && Integer.parseInt(own) < limit) {
+                raised.put(name, limit.toString());
+            }
+        });
+        return new ServerSettings(raised);
+    }
+
+    public int port() {
+        return Integer.parseInt(Objects.requireNonNull(values.get("port")));
+    }
+
+    List<String> arguments() {
+        return values.entrySet().stream()
+                .map(value -> "--" + value.getKey() + "=" + value.getValue())
+                .sorted()
+                .toList();
+    }
+}
