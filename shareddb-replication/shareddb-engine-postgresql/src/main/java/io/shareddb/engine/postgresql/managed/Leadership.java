@@ -1,0 +1,119 @@
+package io.shareddb.engine.postgresql.managed;
+
+import io.shareddb.engine.DivergedException;
+import io.shareddb.engine.postgresql.process.DataSetup;
+import io.shareddb.engine.postgresql.replication.WalCapture;
+import io.shareddb.engine.postgresql.wal.TimelineHistory;
+import io.shareddb.engine.postgresql.wal.WalDirectory;
+import io.shareddb.engine.postgresql.wal.WalPosition;
+import io.shareddb.engine.role.CaptureSession;
+import io.shareddb.engine.spi.EngineReplication;
+import io.shareddb.log.archive.OpenEpochRequest;
+import io.shareddb.log.io.DaemonThreads;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * One term in which a node's engine is the primary. Thread-safe.
+ *
+ * <p>The epoch opens before the promotion. The node that opened the last epoch may append its engine's extra WAL later,
+ * so a series of failed promotions always leaves one engine that can lead.
+ */
+final class Leadership implements CaptureSession {
+    private final long epoch;
+    private final PostgresEngine engine;
+    private final DataSetup setup;
+    private final EngineReplication.Context context;
+    private final CommittedWal committed;
+    private final WalCapture capture;
+    private final WalDirectory wal;
+    private final Object dataLock;
+
+    /**
+     * Creates a session without starting it.
+     *
+     * @param dataLock held while the first database is created, so that the next start waits for an abandoned attempt
+     */
+    Leadership(
+            long epoch,
+            PostgresEngine engine,
+            DataSetup setup,
+            EngineReplication.Context context,
+            WalCapture capture,
+            Object dataLock) {
+        this.epoch = epoch;
+        this.engine = engine;
+        this.setup = setup;
+        this.context = context;
+        this.committed = new CommittedWal(context.archive());
+        this.capture = capture;
+        this.wal = new WalDirectory(setup.home().data());
+        this.dataLock = dataLock;
+    }
+
+    /** Returns a stage that completes when the engine is a primary and a quorum has all of its earlier WAL. */
+    @Override
+    public CompletionStage<Void> openEpoch() {
+        CompletableFuture<Void> opened = new CompletableFuture<>();
+        DaemonThreads.start(context.nodeName() + "-promotion", () -> {
+            try {
+                lead();
+                opened.complete(null);
+            } catch (IOException | RuntimeException e) {
+                capture.fail(e);
+                opened.completeExceptionally(e);
+            }
+        });
+        return opened;
+    }
+
+    private void lead() throws IOException {
+        WalPosition own = engine.replayed();
+        // An adopted database starts the history at its own position.
+        WalPosition base = context.archive().committed().epoch() == 0 ? own : committed.end();
+        if (!own.contains(base) || !wal.history(own.timeline().number()).passesThrough(base)) {
+            throw new DivergedException("the engine is at " + own + ", which does not continue " + base);
+        }
+        capture.open(new OpenEpochRequest(
+                epoch,
+                System.currentTimeMillis(),
+                PostgresFamily.NAME,
+                context.localId(),
+                engine.info().version(),
+                base,
+                ByteBuffer.allocate(0)));
+        WalPosition start = base.isEmpty() ? createDatabase() : base;
+        TimelineHistory promoted = engine.promote();
+        List<TimelineHistory> timelines = new ArrayList<>();
+        for (int number = promoted.positionAt(start.lsn() + 1).timeline().number();
+                number <= promoted.timeline().number();
+                number++) {
+            timelines.add(wal.history(number));
+        }
+        capture.stream(engine.running().postmaster().socket(), timelines, start.lsn());
+        capture.await(() -> committed.end().timeline().equals(promoted.timeline()));
+    }
+
+    /** Creates the cluster's database. The files go through the log, so they survive the loss of this node. */
+    private WalPosition createDatabase() throws IOException {
+        synchronized (dataLock) {
+            capture.requireOpen();
+            Staging staging = new Staging(setup.home());
+            setup.create(staging.clear());
+            WalPosition position = new WalDirectory(staging.path()).findEnd();
+            capture.appendImage(staging.path(), position, fragment -> {});
+            staging.install();
+            engine.launch(position);
+            return position;
+        }
+    }
+
+    @Override
+    public void close() {
+        capture.close();
+    }
+}

@@ -1,0 +1,303 @@
+package io.shareddb.engine.postgresql.managed;
+
+import io.shareddb.engine.BrokenEngineException;
+import io.shareddb.engine.CommitTimings;
+import io.shareddb.engine.Credentials;
+import io.shareddb.engine.DataDirectory;
+import io.shareddb.engine.Engine;
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.EngineFamily;
+import io.shareddb.engine.EngineProcess;
+import io.shareddb.engine.RelayAddress;
+import io.shareddb.engine.managed.EngineFiles;
+import io.shareddb.engine.managed.EngineResources;
+import io.shareddb.engine.managed.LastGoodOptions;
+import io.shareddb.engine.postgresql.process.DataSetup;
+import io.shareddb.engine.postgresql.process.Postmaster;
+import io.shareddb.engine.postgresql.process.Programs;
+import io.shareddb.engine.postgresql.process.ServerHome;
+import io.shareddb.engine.postgresql.process.ServerSettings;
+import io.shareddb.engine.postgresql.replication.BaseBackup;
+import io.shareddb.engine.postgresql.replication.WalCapture;
+import io.shareddb.engine.postgresql.server.PostgresServer;
+import io.shareddb.engine.postgresql.wal.WalDirectory;
+import io.shareddb.engine.postgresql.wal.WalPosition;
+import io.shareddb.engine.role.CaptureSession;
+import io.shareddb.engine.role.CaptureSessionFactory;
+import io.shareddb.engine.role.StageTimings;
+import io.shareddb.engine.snapshot.FileSnapshots;
+import io.shareddb.engine.snapshot.PhysicalReplica;
+import io.shareddb.engine.spi.EngineConfig;
+import io.shareddb.engine.spi.EngineInstallation;
+import io.shareddb.engine.spi.EngineReplication;
+import io.shareddb.log.io.FailureText;
+import io.shareddb.log.io.FileIdentity;
+import io.shareddb.log.io.Folders;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a node's PostgreSQL server as a child process. All of its files are in the node's directory:
+ *
+ * <pre>
+ * data/           the data directory; absent until the node has the cluster's database
+ * incoming/       the next data directory, while it is being copied, extracted or rewound
+ * run/            the Unix domain sockets; in the temporary directory if this path is unsuitable
+ * engine.log      the server's log; engine.log.1 is the previous one
+ * engine.pid      the ID of the postmaster, for administrators
+ * engine.options  the options of the last successful start
+ * </pre>
+ *
+ * <p>Thread-safe. {@link #kill} does not wait for a start, so it can abort one that hangs.
+ */
+public final class ManagedPostgres implements EngineProcess, DataDirectory, PostgresServer {
+    private final ServerHome home;
+    private final ServerSettings settings;
+    private final DataSetup setup;
+    private final Path socket;
+    private final LastGoodOptions lastGoodOptions;
+    private final StageTimings timings = new StageTimings();
+    private final Object dataLock = new Object(); // Excludes a start, a wipe and the creation of the first database.
+
+    private volatile EngineReplication.@Nullable Context context;
+    private volatile Optional<PhysicalReplica> files = Optional.empty();
+    private volatile @Nullable PostgresEngine engine;
+    private volatile @Nullable WalCapture capture;
+    private volatile FileIdentity dataIdentity;
+
+    /** Creates an engine, which can start after {@link #attach}. */
+    public ManagedPostgres(Programs programs, EngineConfig config, EngineInstallation.Resources resources) {
+        this.home = new ServerHome(programs, resources.directory());
+        ServerSettings configured = ServerSettings.of(config, programs.version());
+        this.settings = configured.withPort(resources.port());
+        this.setup = new DataSetup(home, configured, resources.account());
+        this.socket = home.socket(resources.port());
+        this.lastGoodOptions = new LastGoodOptions(home.directory(), config.memoryMegabytes(), config.options());
+        this.dataIdentity = newDataIdentity();
+    }
+
+    /** Connects this engine to the node's log. Call this method once. */
+    public void attach(EngineReplication.Context replicationContext) {
+        context = replicationContext;
+        files = Optional.of(
+                new ReplicaFiles(home, socket, new CommittedWal(replicationContext.archive()), this::current));
+    }
+
+    @Override
+    public boolean start() throws InterruptedException {
+        synchronized (dataLock) {
+            kill();
+            Staging staging = new Staging(home);
+            Postmaster.killOrphans(home.data());
+            Postmaster.killOrphans(staging.path());
+            dataIdentity = newDataIdentity();
+            PostgresEngine started = new PostgresEngine(home, settings, Objects.requireNonNull(context));
+            engine = started;
+            try {
+                Folders.delete(staging.path());
+                home.createSockets();
+                boolean empty = !Files.exists(home.data());
+                if (!empty) {
+                    started.launch(examineData());
+                }
+                return empty;
+            } catch (BrokenEngineException e) {
+                throw lastGoodOptions.explain(e);
+            } catch (IOException e) {
+                throw new EngineException("cannot start on " + home.data() + ": " + FailureText.of(e), e);
+            }
+        }
+    }
+
+    private WalPosition examineData() {
+        try {
+            DataSetup.checkVersion(home.data(), home.programs());
+            if (!DataSetup.isDone(home.data())) {
+                setup.adopt(home.data());
+            }
+            return new WalDirectory(home.data()).findEnd();
+        } catch (IOException | IllegalArgumentException e) {
+            throw new BrokenEngineException("cannot use " + home.data() + ": " + FailureText.of(e), e);
+        }
+    }
+
+    private FileIdentity newDataIdentity() {
+        return new FileIdentity(home.data().resolve("PG_VERSION"));
+    }
+
+    private PostgresEngine current() {
+        return Optional.ofNullable(engine).orElseThrow(() -> new EngineException("the engine was not started"));
+    }
+
+    private Optional<RunningServer> server() {
+        return Optional.ofNullable(engine).flatMap(PostgresEngine::server);
+    }
+
+    /** Prepares the promotion for {@code epoch}, as {@link CaptureSessionFactory#connect} describes. */
+    public CaptureSession lead(long epoch, Consumer<Throwable> onFailure) {
+        PostgresEngine leading = current();
+        EngineReplication.Context attached = Objects.requireNonNull(context);
+        WalCapture started = new WalCapture(attached, timings);
+        capture = started;
+        started.whenEnded().whenComplete((result, failure) -> {
+            if (failure != null && !leading.hasHandedOver()) {
+                onFailure.accept(Objects.requireNonNullElse(failure.getCause(), failure));
+            }
+        });
+        return new Leadership(epoch, leading, setup, attached, started, dataLock);
+    }
+
+    /** Returns the capture of the latest leadership, which may have ended. */
+    public Optional<WalCapture> capture() {
+        return Optional.ofNullable(capture);
+    }
+
+    public CommitTimings timings() {
+        return timings;
+    }
+
+    public ServerHome home() {
+        return home;
+    }
+
+    /** Returns the relay's address as libpq writes it. The directory's permissions replace a password. */
+    public RelayAddress relayAddress() {
+        return new RelayAddress(home.sockets().toString(), RunningServer.RELAY_PORT, new Credentials("relay", ""));
+    }
+
+    /** Writes a base backup that contains only committed changes, and returns its position. Blocks. */
+    public WalPosition writeBackup(OutputStream out, BaseBackup.Progress progress) throws IOException {
+        PostgresEngine source = current();
+        try (BaseBackup backup = BaseBackup.start(socket, home.data(), progress)) {
+            return backup.writeArchive(out, source::requireCommitted);
+        }
+    }
+
+    @Override
+    public Path socket() {
+        return socket;
+    }
+
+    @Override
+    public Connection operatorConnection() throws SQLException {
+        return server().orElseThrow(() -> new SQLException("the engine is not running", "57P03"))
+                .connection();
+    }
+
+    @Override
+    public boolean hasReplayed(WalPosition position) {
+        return server().filter(running -> running.relay().progress().hasReplayed(position))
+                .isPresent();
+    }
+
+    @Override
+    public CompletionStage<Void> whenReplayed(WalPosition position) {
+        return server().map(running -> running.relay().progress().whenReplayed(position))
+                .orElseGet(() -> CompletableFuture.failedFuture(new EngineException("the engine is not running")));
+    }
+
+    @Override
+    public CompletionStage<Boolean> confirmCommits() {
+        return Optional.ofNullable(engine)
+                .map(PostgresEngine::whenCommitsConfirmed)
+                .orElseGet(() -> CompletableFuture.completedFuture(false));
+    }
+
+    @Override
+    public Optional<DataDirectory> data() {
+        return Optional.of(this);
+    }
+
+    @Override
+    public Optional<PhysicalReplica> physicalReplica() {
+        return files;
+    }
+
+    @Override
+    public Optional<FileSnapshots> fileSnapshots() {
+        return files.map(FileSnapshots.class::cast);
+    }
+
+    @Override
+    public void wipe() {
+        synchronized (dataLock) {
+            EngineFiles.run("cannot delete " + home.data(), () -> Folders.deleteAtomically(home.data()));
+        }
+    }
+
+    /** Does nothing, because the server syncs its WAL in every role. */
+    @Override
+    public void sync() {}
+
+    @Override
+    public void killIfDataIsLost() {
+        server().map(RunningServer::postmaster)
+                .filter(postmaster -> postmaster.isAlive() && dataIdentity.isLost())
+                .ifPresent(Postmaster::kill);
+    }
+
+    @Override
+    public boolean hasDiskSpace() {
+        return EngineResources.hasDiskSpace(home.directory());
+    }
+
+    @Override
+    public void kill() {
+        Optional.ofNullable(engine).ifPresent(PostgresEngine::kill);
+    }
+
+    @Override
+    public void stop(Duration grace) {
+        Optional.ofNullable(engine).ifPresent(running -> running.stop(grace));
+        kill();
+    }
+
+    @Override
+    public CompletionStage<Integer> whenExited() {
+        return current().whenExited();
+    }
+
+    @Override
+    public boolean isAlive() {
+        return pid() != 0;
+    }
+
+    @Override
+    public long pid() {
+        return Optional.ofNullable(engine).map(PostgresEngine::pid).orElse(0L);
+    }
+
+    @Override
+    public Engine administer() {
+        return current();
+    }
+
+    @Override
+    public EngineFamily family() {
+        return PostgresFamily.INSTANCE;
+    }
+
+    /** Kills the engine if it is still running. Call {@link #stop} first for a graceful shutdown. */
+    @Override
+    public void close() {
+        kill();
+        synchronized (dataLock) {
+            kill(); // A start may have been waiting for the lock.
+            EngineFiles.run("cannot clean up " + home.directory(), () -> {
+                Files.deleteIfExists(home.directory().resolve("engine.pid"));
+                home.deleteSockets();
+            });
+        }
+    }
+}

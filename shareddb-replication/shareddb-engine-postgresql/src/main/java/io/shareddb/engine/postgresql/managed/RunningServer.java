@@ -1,0 +1,129 @@
+package io.shareddb.engine.postgresql.managed;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.shareddb.engine.BrokenEngineException;
+import io.shareddb.engine.Engine;
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.postgresql.process.Postmaster;
+import io.shareddb.engine.postgresql.process.ServerHome;
+import io.shareddb.engine.postgresql.process.ServerSettings;
+import io.shareddb.engine.postgresql.replication.WalCapture;
+import io.shareddb.engine.postgresql.replication.WalRelay;
+import io.shareddb.engine.postgresql.server.PostgresServer;
+import io.shareddb.engine.postgresql.server.Sql;
+import io.shareddb.engine.postgresql.server.UnixSocketFactory;
+import io.shareddb.engine.postgresql.wal.WalPosition;
+import io.shareddb.engine.spi.EngineReplication;
+import io.shareddb.log.io.DaemonThreads;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import org.postgresql.ds.PGSimpleDataSource;
+
+/**
+ * One run of a node's server, with its relay and its connection pool. The server always starts as a standby, so it
+ * writes nothing before a promotion. Thread-safe.
+ */
+final class RunningServer {
+    /** Names the relay's socket. No engine has this port. */
+    static final int RELAY_PORT = 1;
+
+    private static final int POOL_SIZE = 6;
+    private static final Duration READY_TIMEOUT = Duration.ofSeconds(3);
+
+    private final WalRelay relay;
+    private final Postmaster postmaster;
+    private final HikariDataSource pool = new HikariDataSource();
+
+    /** An action on a pooled connection. */
+    @FunctionalInterface
+    interface SqlCall<T> {
+        T run(Connection connection) throws SQLException;
+    }
+
+    /** Starts a server whose WAL ends at {@code position}, without waiting for it. */
+    RunningServer(ServerHome home, ServerSettings settings, EngineReplication.Context context, WalPosition position)
+            throws IOException {
+        Files.write(home.data().resolve("standby.signal"), new byte[0]);
+        relay = new WalRelay(
+                context.nodeName(),
+                home.socket(RELAY_PORT),
+                context.archive(),
+                home.data(),
+                home.programs().version(),
+                position);
+        try {
+            postmaster = new Postmaster(
+                    home,
+                    home.data(),
+                    settings.with("synchronous_standby_names", WalCapture.NAME)
+                            .with("primary_conninfo", "host=" + home.sockets() + " port=" + RELAY_PORT + " user=relay")
+                            .with("hot_standby", "on")
+                            .with("wal_receiver_timeout", "0")
+                            .with("wal_retrieve_retry_interval", "100ms"));
+        } catch (IOException e) {
+            relay.close();
+            throw e;
+        }
+        PGSimpleDataSource source =
+                UnixSocketFactory.operatorDataSource(postmaster.socket(), PostgresServer.METADATA_DATABASE);
+        source.setSocketTimeout((int) Engine.READ_TIMEOUT.toSeconds());
+        pool.setDataSource(source);
+        pool.setPoolName(context.nodeName() + "-engine");
+        pool.setMinimumIdle(0);
+        pool.setMaximumPoolSize(POOL_SIZE);
+        pool.setInitializationFailTimeout(-1);
+        pool.setConnectionTimeout(Engine.LEADER_READ_TIMEOUT.toMillis());
+        postmaster.whenExited().thenRun(() -> {
+            relay.close();
+            DaemonThreads.start(pool.getPoolName(), pool::close); // Closing may take seconds.
+        });
+    }
+
+    /**
+     * Waits until the server has replayed its own WAL, and checks that it agrees with the operator about the position.
+     * A standby may refuse connections until it gets more WAL, if a transaction with many subtransactions was open.
+     */
+    void awaitRecovery() throws IOException {
+        postmaster.await(relay::wasContacted);
+        long deadlineNanos = System.nanoTime() + READY_TIMEOUT.toNanos();
+        postmaster.await(() -> postmaster.isReady() || System.nanoTime() - deadlineNanos > 0);
+        if (postmaster.isReady()) {
+            String replayed = value("SELECT pg_last_wal_replay_lsn()::text");
+            if (WalPosition.parseLsn(replayed) != relay.progress().position().lsn()) {
+                throw new BrokenEngineException("the engine recovered to " + replayed
+                        + " (expected: the end of its WAL, " + relay.progress().position() + ")");
+            }
+        }
+    }
+
+    WalRelay relay() {
+        return relay;
+    }
+
+    Postmaster postmaster() {
+        return postmaster;
+    }
+
+    Connection connection() throws SQLException {
+        if (!postmaster.isAlive()) {
+            throw new SQLException("the engine is not running", "57P03");
+        }
+        return pool.getConnection();
+    }
+
+    /** Runs {@code call}, and reports a failure as an {@link EngineException}. */
+    <T> T call(SqlCall<T> call) {
+        try (Connection connection = connection()) {
+            return call.run(connection);
+        } catch (SQLException e) {
+            throw new EngineException("a statement of the operator failed: " + e.getMessage(), e);
+        }
+    }
+
+    String value(String query) {
+        return call(connection -> Sql.value(connection, query));
+    }
+}

@@ -1,0 +1,28 @@
+package io.shareddb.engine.postgresql.managed;
+
+import io.shareddb.engine.postgresql.process.ServerHome;
+import io.shareddb.log.io.Folders;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+
+/** The directory in which the next data directory is built. Incomplete files therefore never start. Methods block. */
+record Staging(ServerHome home) {
+    Path path() {
+        return home.directory().resolve("incoming");
+    }
+
+    /** Returns the directory after emptying it. */
+    Path clear() throws IOException {
+        Folders.delete(path());
+        return Files.createDirectory(
+                path(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    }
+
+    /** Syncs the files, and replaces the data directory with them. The engine must be stopped. */
+    void install() throws IOException {
+        Folders.forceRecursively(path());
+        Folders.replace(home.data(), path());
+    }
+}

@@ -1,0 +1,314 @@
+package io.shareddb.engine.postgresql.replication;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.EventLoop;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.postgresql.wal.DataImage;
+import io.shareddb.engine.postgresql.wal.PieceAssembler;
+import io.shareddb.engine.postgresql.wal.TimelineHistory;
+import io.shareddb.engine.postgresql.wal.WalPosition;
+import io.shareddb.engine.postgresql.wire.BackendMessages;
+import io.shareddb.engine.postgresql.wire.ErrorResponse;
+import io.shareddb.engine.postgresql.wire.Fields;
+import io.shareddb.engine.postgresql.wire.FrontendMessages;
+import io.shareddb.engine.postgresql.wire.Message;
+import io.shareddb.engine.role.StageTimings;
+import io.shareddb.engine.spi.EngineReplication;
+import io.shareddb.log.archive.EpochWriter;
+import io.shareddb.log.archive.OpenEpochRequest;
+import io.shareddb.log.io.FailureText;
+import io.shareddb.log.transport.DomainSockets;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Path;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Appends the WAL of the leader's engine to the Raft log, as the engine's only synchronous standby. It acknowledges a
+ * piece after the log has committed it, so a commit stays invisible until a quorum has it. Thread-safe. The stream runs
+ * on the log's event loop.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel, which ends the capture.
+public final class WalCapture implements AutoCloseable {
+    /** The name of the standby and of its slot, which retains the WAL that the log lacks. */
+    public static final String NAME = "shareddb";
+
+    /** Records without a commit wait this long for one, so that they rarely cost a log entry of their own. */
+    private static final int FLUSH_DELAY_MILLIS = 20;
+
+    private final EventLoop loop;
+    private final StageTimings timings;
+    private final EpochWriter<Ticket> writer;
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final Semaphore changes = new Semaphore(0); // Wakes the one thread that may be waiting.
+    private volatile @Nullable Receiver receiver; // Written only on the event loop.
+
+    private record Ticket(long endLsn, long receivedNanos) {}
+
+    public WalCapture(EngineReplication.Context context, StageTimings timings) {
+        this.loop = context.logLoop().next();
+        this.timings = timings;
+        this.writer = new EpochWriter<>(context.log(), context.archive(), new CommitListener());
+    }
+
+    /** Returns a stage that completes when this capture is closed, and fails if the capture ends for another reason. */
+    public CompletionStage<Void> whenEnded() {
+        return ended.minimalCompletionStage();
+    }
+
+    /** Opens the epoch. Blocks until a quorum has the entry. */
+    public void open(OpenEpochRequest request) throws IOException {
+        CompletableFuture<?> opened = writer.open(request).toCompletableFuture();
+        opened.whenComplete((position, failure) -> wakeWaiter());
+        await(() -> opened.isDone() && !opened.isCompletedExceptionally());
+    }
+
+    /**
+     * Starts to capture the WAL after {@code startLsn}, without waiting.
+     *
+     * @param timelines the timelines that have WAL after {@code startLsn}, oldest first
+     */
+    public void stream(Path socket, List<TimelineHistory> timelines, long startLsn) {
+        loop.execute(() -> {
+            if (ended.isDone()) {
+                return;
+            }
+            receiver = new Receiver(socket, timelines.iterator(), startLsn);
+        });
+    }
+
+    /** Stops the stream permanently, so that none of the engine's commits is acknowledged after this call. Blocks. */
+    public void stopStream() {
+        loop.submit(this::disconnect).awaitUninterruptibly();
+    }
+
+    /**
+     * Appends a data directory that replaces the engine's, and blocks until a quorum has it. No stream may be running.
+     *
+     * @param progress called for each fragment; an exception aborts the image, which then never commits
+     */
+    public void appendImage(Path data, WalPosition end, DataImage.Sink progress) throws IOException {
+        DataImage.write(data, end, fragment -> {
+            progress.accept(fragment);
+            await(writer::isWritable);
+            writer.add(fragment, fragment.last() ? new Ticket(end.lsn(), System.nanoTime()) : null);
+        });
+        writer.flush();
+        await(writer::isIdle);
+    }
+
+    /** Blocks until {@code condition} holds, which is checked after each commit. Fails if the capture has ended. */
+    public void await(BooleanSupplier condition) throws IOException {
+        try {
+            while (!ended.isDone() && !condition.getAsBoolean()) {
+                changes.acquire();
+            }
+            if (ended.isDone()) {
+                ended.get();
+                throw new IOException("this node is no longer the leader");
+            }
+        } catch (ExecutionException e) {
+            throw new IOException(FailureText.of(e.getCause()), e.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while waiting for the Raft log");
+        }
+    }
+
+    /** Fails if the capture has ended. */
+    public void requireOpen() throws IOException {
+        await(() -> true);
+    }
+
+    private void wakeWaiter() {
+        if (changes.availablePermits() == 0) {
+            changes.release();
+        }
+    }
+
+    /** Ends the capture with a failure, unless it has ended already. */
+    public void fail(Throwable cause) {
+        ended.completeExceptionally(cause);
+        close();
+    }
+
+    @Override
+    public void close() {
+        ended.complete(null);
+        writer.close();
+        wakeWaiter();
+        if (!loop.isShuttingDown()) {
+            loop.execute(this::disconnect);
+        }
+    }
+
+    private void disconnect() {
+        Receiver former = receiver;
+        receiver = null;
+        if (former != null) {
+            former.channel.close();
+        }
+    }
+
+    private final class CommitListener implements EpochWriter.Listener<Ticket> {
+        @Override
+        public void onCommitted(List<Ticket> tickets, long appendedNanos) {
+            long committedNanos = System.nanoTime();
+            withReceiver(current ->
+                    current.acknowledge(tickets.get(tickets.size() - 1).endLsn()));
+            timings.recordAcknowledgement(System.nanoTime() - committedNanos);
+            for (Ticket ticket : tickets) {
+                timings.recordCommit(ticket.receivedNanos(), ticket.receivedNanos(), appendedNanos, committedNanos);
+            }
+            wakeWaiter();
+        }
+
+        @Override
+        public void onWritable() {
+            withReceiver(current -> current.channel.config().setAutoRead(true));
+            wakeWaiter();
+        }
+
+        @Override
+        public void onEnded(Throwable cause) {
+            fail(cause);
+        }
+
+        private void withReceiver(Consumer<Receiver> action) {
+            Receiver current = receiver;
+            if (current != null) {
+                if (loop.inEventLoop()) {
+                    action.accept(current);
+                } else {
+                    loop.execute(() -> action.accept(current));
+                }
+            }
+        }
+    }
+
+    /** The replication connection. It streams one timeline after the other. Event loop only. */
+    private final class Receiver extends ByteToMessageDecoder {
+        private final Iterator<TimelineHistory> timelines;
+        private final Channel channel;
+        private long timelineStartLsn;
+        private @Nullable PieceAssembler assembler; // Null between two timelines.
+        private boolean flushScheduled;
+
+        Receiver(Path socket, Iterator<TimelineHistory> timelines, long startLsn) {
+            this.timelines = timelines;
+            this.timelineStartLsn = startLsn;
+            this.channel = DomainSockets.connect(loop, socket, this)
+                    .addListener(connected -> {
+                        if (!connected.isSuccess()) {
+                            fail(connected.cause());
+                        }
+                    })
+                    .channel();
+        }
+
+        @Override
+        public void channelActive(ChannelHandlerContext context) {
+            context.writeAndFlush(StreamMessages.startup(context.alloc().buffer(), NAME));
+        }
+
+        @Override
+        protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+            Message message = Message.poll(in, StreamMessages.MAX_BODY_BYTES);
+            if (message == null || !isCurrent()) {
+                return;
+            }
+            switch (message.type()) {
+                case BackendMessages.READY_FOR_QUERY -> startTimeline(timelines.next());
+                case BackendMessages.COPY_DATA -> receive(message.body());
+                case BackendMessages.COPY_DONE -> endTimeline();
+                case BackendMessages.ERROR_RESPONSE ->
+                    fail(new EngineException("the engine reported " + ErrorResponse.read(message.body())));
+                default -> {}
+            }
+        }
+
+        private void startTimeline(TimelineHistory history) {
+            assembler = new PieceAssembler(history, timelineStartLsn, (fragment, endLsn) -> {
+                if (!writer.add(fragment, fragment.last() ? new Ticket(endLsn, System.nanoTime()) : null)) {
+                    channel.config().setAutoRead(writer.isWritable());
+                }
+            });
+            channel.writeAndFlush(FrontendMessages.query(
+                    channel.alloc().buffer(),
+                    "START_REPLICATION SLOT " + NAME + " PHYSICAL " + WalPosition.formatLsn(timelineStartLsn)
+                            + " TIMELINE " + history.timeline().number()));
+        }
+
+        private void receive(ByteBuf body) {
+            if (Fields.int8(body) == StreamMessages.WAL_DATA) {
+                long lsn = Fields.int64(body);
+                Objects.requireNonNull(assembler)
+                        .add(lsn, body.skipBytes(2 * Long.BYTES).nioBuffer());
+            }
+        }
+
+        private void endTimeline() {
+            PieceAssembler finished = Objects.requireNonNull(assembler);
+            assembler = null;
+            finished.flush();
+            timelineStartLsn = finished.emittedLsn();
+            channel.writeAndFlush(StreamMessages.copyDone(channel.alloc().buffer()));
+        }
+
+        /** Does not call the decoder's version, which would read on while the log's queue is full. */
+        @Override
+        public void channelReadComplete(ChannelHandlerContext context) {
+            discardSomeReadBytes();
+            writer.flush();
+            if (assembler != null && assembler.hasWholeRecords() && !flushScheduled) {
+                flushScheduled = true;
+                loop.schedule(this::flushRecords, FLUSH_DELAY_MILLIS, TimeUnit.MILLISECONDS);
+            }
+        }
+
+        private void flushRecords() {
+            flushScheduled = false;
+            if (assembler != null && isCurrent()) {
+                assembler.flush();
+                writer.flush();
+            }
+        }
+
+        void acknowledge(long lsn) {
+            if (assembler != null) {
+                channel.writeAndFlush(
+                        StreamMessages.standbyStatus(channel.alloc().buffer(), lsn));
+            }
+        }
+
+        private boolean isCurrent() {
+            return equals(receiver);
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext context) throws Exception {
+            super.channelInactive(context);
+            exceptionCaught(context, new EngineException("the engine closed the replication connection"));
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            if (isCurrent()) {
+                fail(cause);
+            }
+        }
+    }
+}

@@ -1,0 +1,157 @@
+package io.shareddb.engine.postgresql.replication;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.shareddb.engine.postgresql.wal.TimelineHistory;
+import io.shareddb.engine.postgresql.wal.WalParser;
+import io.shareddb.engine.postgresql.wal.WalPiece;
+import io.shareddb.engine.postgresql.wal.WalPosition;
+import io.shareddb.log.archive.TransactionCursor;
+import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.io.FailureText;
+import io.shareddb.log.io.Pacer;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Sends one timeline from the Raft log to a WAL receiver, until the timeline or the connection ends. Its thread must
+ * not be interrupted, because it reads the log's files.
+ */
+final class WalSender implements Runnable {
+    private static final int BUFFER_BYTES = 128 << 10;
+    private static final int BURST_BATCHES = 4;
+    private static final Duration STATUS_INTERVAL = Duration.ofMillis(100);
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(2);
+
+    private final Standby standby;
+    private final MessageSocket socket;
+    private final TimelineHistory history;
+    private final Consumer<String> onFailure;
+    private final Pacer pacer = new Pacer(BURST_BATCHES, System.nanoTime());
+    private final ByteBuffer unsent = ByteBuffer.allocate(BUFFER_BYTES);
+    private long nextLsn;
+
+    /** Creates a sender that starts at {@code startLsn}, which is always the start of a segment. */
+    WalSender(
+            Standby standby, MessageSocket socket, TimelineHistory history, long startLsn, Consumer<String> onFailure) {
+        this.standby = standby;
+        this.socket = socket;
+        this.history = history;
+        this.nextLsn = startLsn;
+        this.onFailure = onFailure;
+    }
+
+    @Override
+    public void run() {
+        try {
+            stream();
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            if (socket.isOpen()) {
+                onFailure.accept(FailureText.of(e));
+            }
+        }
+    }
+
+    private void stream() throws IOException, InterruptedException {
+        WalPosition held = standby.progress().position();
+        if (nextLsn < held.lsn()) { // The log may no longer reach back to the start of the segment.
+            nextLsn = WalParser.segmentStart(held.lsn());
+            standby.wal().copySegmentPrefix(held, this::write);
+        }
+        try (TransactionCursor cursor =
+                standby.archive().read(standby.archive().resolve(held).nextSeq())) {
+            while (true) {
+                Optional<WalPiece> piece = WalPiece.open(next(cursor));
+                if (piece.isPresent() && piece.get().end().timeline().equals(history.timeline())) {
+                    piece.get().copyTo(nextLsn, this::write);
+                    continue;
+                }
+                awaitReplay();
+                endTimeline(piece.orElseThrow(() -> new IOException("a restore has replaced the database")));
+                return;
+            }
+        }
+    }
+
+    private void endTimeline(WalPiece first) throws IOException {
+        WalPosition end = history.positionAt(nextLsn);
+        standby.wal()
+                .store(first.history()
+                        .filter(next -> next.fork().equals(end))
+                        .orElseThrow(() ->
+                                new IOException("timeline " + first.end().timeline() + " does not continue " + end)));
+        send(StreamMessages::copyDone);
+    }
+
+    /** Waits for a transaction. Under load, the engine receives one batch per interval, so that it syncs less often. */
+    private TransactionRecord next(TransactionCursor cursor) throws IOException, InterruptedException {
+        TransactionRecord next = cursor.next(Duration.ZERO);
+        if (next != null) {
+            return next;
+        }
+        flush();
+        // The interval is shorter than the leader's, so a batch that the leader has delayed is not delayed again.
+        Duration interval = Duration.ofNanos(standby.archive().batchInterval().toNanos() * 4 / 5);
+        standby.archive().awaitBatch(Duration.ofNanos(pacer.delayNanos(interval, System.nanoTime())));
+        while ((next = cursor.next(isReplaying() ? STATUS_INTERVAL : IDLE_TIMEOUT)) == null) {
+            requestStatus();
+        }
+        pacer.record(interval, System.nanoTime());
+        return next;
+    }
+
+    private void awaitReplay() throws IOException, InterruptedException {
+        flush();
+        while (!standby.progress().await(history.positionAt(nextLsn), STATUS_INTERVAL)) {
+            requestStatus();
+        }
+    }
+
+    /** Polls a busy engine, which reports by itself only when it receives WAL or runs out of it. */
+    private void requestStatus() throws IOException {
+        if (!socket.isOpen()) {
+            throw new EOFException("the WAL receiver has disconnected");
+        }
+        if (isReplaying()) {
+            send(out -> StreamMessages.statusRequest(out, nextLsn));
+        }
+    }
+
+    private boolean isReplaying() {
+        return standby.progress().position().lsn() < nextLsn;
+    }
+
+    private void write(long lsn, byte[] bytes, int length) throws IOException {
+        if (lsn != nextLsn) {
+            throw new IOException("the Raft log continues at " + WalPosition.formatLsn(lsn) + " (expected: "
+                    + WalPosition.formatLsn(nextLsn) + ")");
+        }
+        if (length > unsent.remaining()) {
+            flush();
+        }
+        unsent.put(bytes, 0, length);
+        nextLsn += length;
+    }
+
+    private void flush() throws IOException {
+        int length = unsent.position();
+        if (length > 0) {
+            send(out ->
+                    StreamMessages.walData(out, nextLsn - length, Unpooled.wrappedBuffer(unsent.array(), 0, length)));
+            unsent.clear();
+        }
+    }
+
+    private void send(Consumer<ByteBuf> writer) throws IOException {
+        try {
+            socket.send(writer);
+        } catch (IOException e) { // The engine reconnects, so this is not a failure of the relay.
+            socket.close();
+            throw e;
+        }
+    }
+}
