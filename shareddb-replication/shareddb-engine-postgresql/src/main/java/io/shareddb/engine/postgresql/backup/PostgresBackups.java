@@ -1,0 +1,42 @@
+package io.shareddb.engine.postgresql.backup;
+
+import io.shareddb.engine.EngineKind;
+import io.shareddb.engine.EngineProcess;
+import io.shareddb.engine.backup.BackupEngine;
+import io.shareddb.engine.backup.TaskContext;
+import io.shareddb.engine.postgresql.managed.ManagedPostgres;
+import io.shareddb.engine.postgresql.process.Programs;
+import io.shareddb.engine.postgresql.process.ServerSettings;
+import io.shareddb.engine.postgresql.wal.WalPosition;
+import io.shareddb.engine.spi.EngineConfig;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.DoubleConsumer;
+import java.util.function.Supplier;
+
+/**
+ * Writes base backups as tar archives, which a plain PostgreSQL can also start from. Thread-safe.
+ *
+ * @param engine supplies the node's engine, and throws an exception if a backup must not use it now
+ */
+public record PostgresBackups(EngineConfig config, Programs programs, Supplier<EngineProcess> engine)
+        implements BackupEngine {
+    @Override
+    public String fileSuffix() {
+        return ".tar";
+    }
+
+    @Override
+    public Dump dump(Destination destination, TaskContext taskContext, DoubleConsumer progress) throws IOException {
+        WalPosition position = ((ManagedPostgres) engine.get()).writeBackup(destination.begin(), percent -> {
+            progress.accept(percent);
+            taskContext.report("Copying the data files");
+        });
+        return new Dump(position, List.of());
+    }
+
+    @Override
+    public ScratchProgram scratchProgram(EngineKind kind) {
+        return parent -> new ScratchServer(programs, ServerSettings.of(config, programs.version()), parent);
+    }
+}
