@@ -1,5 +1,7 @@
 package io.shareddb.proxy.core;
 
+import io.shareddb.engine.role.RoleView;
+
 /** Decides whether a command runs on this node's engine, runs on the leader, or waits. Stateless. */
 public final class Router {
     /** The role of this node. */
@@ -9,7 +11,14 @@ public final class Router {
         SWITCHING,
         FOLLOWER,
         /** The node is not the leader, and its engine serves no reads. */
-        UNREADABLE
+        UNREADABLE;
+
+        public static Role of(RoleView view) {
+            if (view.writable()) {
+                return view.switching() ? SWITCHING : LEADER;
+            }
+            return view.readable() ? FOLLOWER : UNREADABLE;
+        }
     }
 
     /** The engines that can execute a command. */

@@ -24,18 +24,11 @@ final class BackendSelector implements Router.RoutingContext {
      */
     @Nullable
     ConnectionRole select(RoleView view, Execution execution) {
-        return switch (Router.route(role(view), requirementOf(execution), this)) {
+        return switch (Router.route(Router.Role.of(view), requirementOf(execution), this)) {
             case LOCAL -> ConnectionRole.READER;
             case LEADER -> ConnectionRole.WRITER;
             case WAIT -> null;
         };
-    }
-
-    private static Router.Role role(RoleView view) {
-        if (view.writable()) {
-            return view.switching() ? Router.Role.SWITCHING : Router.Role.LEADER;
-        }
-        return view.readable() ? Router.Role.FOLLOWER : Router.Role.UNREADABLE;
     }
 
     private static Router.EngineRequirement requirementOf(Execution execution) {

@@ -1,0 +1,84 @@
+package io.shareddb.engine.postgresql.catalog;
+
+import io.shareddb.engine.postgresql.server.PostgresServer;
+import io.shareddb.engine.postgresql.server.UnixSocketFactory;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.function.Consumer;
+import org.postgresql.ds.PGSimpleDataSource;
+
+/**
+ * Code that a statement runs by naming a routine or a relation. Views, triggers, policies and defaults are reduced to a
+ * {@code SELECT} of the function or the relation that they refer to. Reading the code takes no lock on any user object.
+ *
+ * @param name the object's name as an SQL identifier, without its schema
+ * @param code text in SQL or PL/pgSQL; dynamic SQL stands for a body that is very long or in another language
+ */
+public record StoredCode(String name, Use use, String code) {
+    private static final int FETCH_ROWS = 50;
+    private static final int TIMEOUT_SECONDS = 5;
+
+    // Objects with an OID below 16384 are built in. pg_depend omits references to them, so the parse trees are searched.
+    private static final String QUERY = """
+            WITH tree(name, use, nodes) AS (
+                SELECT relname, CASE ev_type WHEN '1' THEN 'READ' ELSE 'WRITE' END, ev_action::text
+                    FROM pg_rewrite r JOIN pg_class c ON c.oid = ev_class WHERE r.oid >= 16384 AND relkind <> 'm'
+                UNION ALL SELECT relname, 'READ', concat(polqual, polwithcheck)
+                    FROM pg_policy JOIN pg_class c ON c.oid = polrelid
+                UNION ALL SELECT relname, 'WRITE', adbin::text FROM pg_attrdef JOIN pg_class c ON c.oid = adrelid
+                UNION ALL SELECT relname, 'WRITE', ':funcid ' || tgfoid
+                    FROM pg_trigger JOIN pg_class c ON c.oid = tgrelid WHERE NOT tgisinternal
+                UNION ALL SELECT relname, 'WRITE', ':relid ' || inhrelid
+                    FROM pg_inherits JOIN pg_class c ON c.oid = inhparent WHERE relkind IN ('r', 'p')
+                UNION ALL SELECT relname, 'WRITE', ':relid ' || conrelid
+                    FROM pg_constraint JOIN pg_class c ON c.oid = confrelid
+                    WHERE confdeltype NOT IN ('a', 'r') OR confupdtype NOT IN ('a', 'r')
+                UNION ALL SELECT proname, 'CALL', prosqlbody::text
+                    FROM pg_proc WHERE oid >= 16384 AND prosqlbody IS NOT NULL
+            ), reference AS (
+                SELECT DISTINCT name, use, found[1] AS kind, found[2]::oid AS target
+                FROM tree, regexp_matches(nodes, '(funcid|:relid) ([0-9]+)', 'g') AS found
+            )
+            SELECT quote_ident(name), use, format('SELECT %I()', proname)
+                FROM reference JOIN pg_proc ON oid = target WHERE kind = 'funcid' AND (oid >= 16384 OR provolatile = 'v'
+                    OR proparallel <> 's')
+            UNION ALL SELECT quote_ident(name), use, format('SELECT FROM %I', relname)
+                FROM reference JOIN pg_class ON oid = target WHERE kind = ':relid'
+            UNION ALL SELECT quote_ident(relname), 'READ', 'SELECT nextval()'
+                FROM pg_class WHERE relkind = 'S' AND right(relname, 4) <> '_seq'
+            UNION ALL SELECT quote_ident(proname), 'CALL',
+                    CASE WHEN lanname IN ('sql', 'plpgsql') AND octet_length(prosrc) < 100000
+                        AND concat(proconfig) NOT LIKE '%synchronous_commit%' THEN prosrc ELSE 'EXECUTE body' END
+                FROM pg_proc p JOIN pg_language l ON l.oid = prolang
+                WHERE p.oid >= 16384 AND lanname NOT IN ('c', 'internal')
+            """;
+
+    /** The occasion on which the code runs. */
+    public enum Use {
+        /** A statement calls the routine. */
+        CALL,
+        /** A statement uses the relation in any way. */
+        READ,
+        /** A statement changes the relation. */
+        WRITE
+    }
+
+    /** Passes all stored code of {@code database} to {@code consumer}, using a new connection. Blocks. */
+    public static void read(PostgresServer server, String database, Consumer<StoredCode> consumer) throws SQLException {
+        PGSimpleDataSource source = UnixSocketFactory.operatorDataSource(server.socket(), database);
+        source.setSocketTimeout(TIMEOUT_SECONDS);
+        source.setOptions(source.getOptions() + " -c jit=off -c lock_timeout=1s");
+        try (Connection connection = source.getConnection();
+                Statement statement = connection.createStatement()) {
+            connection.setAutoCommit(false); // The driver streams rows only in a transaction.
+            statement.setFetchSize(FETCH_ROWS);
+            try (ResultSet rows = statement.executeQuery(QUERY)) {
+                while (rows.next()) {
+                    consumer.accept(new StoredCode(rows.getString(1), Use.valueOf(rows.getString(2)), rows.getString(3)));
+                }
+            }
+        }
+    }
+}

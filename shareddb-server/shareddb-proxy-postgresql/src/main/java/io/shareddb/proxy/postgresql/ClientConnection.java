@@ -1,0 +1,272 @@
+package io.shareddb.proxy.postgresql;
+
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
+import io.netty.channel.epoll.EpollChannelOption;
+import io.netty.util.concurrent.Future;
+import io.shareddb.engine.postgresql.wire.BackendMessages;
+import io.shareddb.engine.postgresql.wire.ErrorResponse;
+import io.shareddb.engine.postgresql.wire.MalformedMessageException;
+import io.shareddb.engine.postgresql.wire.StartupPacket;
+import io.shareddb.engine.postgresql.wire.TransactionStatus;
+import io.shareddb.proxy.config.ProxyConfig;
+import io.shareddb.proxy.endpoint.ManagedSession;
+import io.shareddb.proxy.endpoint.SessionTable;
+import io.shareddb.proxy.postgresql.link.FatalException;
+import io.shareddb.proxy.postgresql.link.LeaderReport;
+import io.shareddb.proxy.postgresql.link.Link;
+import io.shareddb.proxy.postgresql.link.ProxyErrors;
+import io.shareddb.proxy.postgresql.link.Pump;
+import io.shareddb.proxy.postgresql.node.ProxyNode;
+import io.shareddb.proxy.postgresql.session.Principal;
+import io.shareddb.proxy.postgresql.session.ProxySession;
+import io.shareddb.proxy.postgresql.sql.Effects;
+import io.shareddb.proxy.stats.Observation;
+import io.shareddb.proxy.stats.ProxyCounter;
+import io.shareddb.proxy.stats.SessionActivity;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One connection to the client port. After its {@link Handshake}, it carries a session, a cancel request or a peer's
+ * requests for the read index. Event loop only, except as noted in {@link ManagedSession}.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // A failure to close the channel is harmless.
+final class ClientConnection implements ManagedSession, Handshake.Listener {
+    private static final Logger log = LoggerFactory.getLogger(ClientConnection.class);
+
+    /** Marks the process ID in a cancel request that another node has passed on. Session IDs are positive. */
+    private static final int RELAYED = Integer.MIN_VALUE;
+
+    private static final int PEER_KEEPALIVE_SECONDS = 3;
+
+    private final ProxyNode node;
+    private final SessionTable<ClientConnection> connections;
+    private final StartupPacket.CancelRequest key;
+    private final Link link;
+    private final Pump pump;
+    private final Future<?> loginTimer;
+    private Runnable work;
+    private volatile @Nullable ProxySession session;
+
+    private ClientConnection(ProxyNode node, SessionTable<ClientConnection> connections, Channel channel) {
+        this.node = node;
+        this.connections = connections;
+        this.key = new StartupPacket.CancelRequest((int) connections.nextId(node.host().nodeNumber()), node.random().nextInt());
+        this.link = new Link(channel);
+        this.pump = new Pump(channel.eventLoop(), this::advance);
+        this.loginTimer = channel.eventLoop().schedule(link::close, node.config().timeouts().handshake().toNanos(), TimeUnit.NANOSECONDS);
+        this.work = new Handshake(node, link, pump, this)::advance;
+        link.onEvent(pump::run);
+    }
+
+    /** Starts the handshake on {@code channel}, or refuses it if a connection limit is reached. */
+    static void accept(ProxyNode node, SessionTable<ClientConnection> connections, Channel channel) {
+        node.metrics().increment(ProxyCounter.CONNECTIONS);
+        Optional<InetAddress> unknownAddress = unknownAddress(node, channel);
+        ClientConnection connection = new ClientConnection(node, connections, channel);
+        if (connections.hasRoom(node.config().limits(), unknownAddress)) {
+            connections.add(connection, unknownAddress);
+        } else {
+            connection.guarded(() -> connection.refuse(ProxyErrors.TOO_MANY_CLIENTS));
+        }
+    }
+
+    private static Optional<InetAddress> unknownAddress(ProxyNode node, Channel channel) {
+        InetAddress address = ((InetSocketAddress) channel.remoteAddress()).getAddress();
+        return SessionTable.unknownAddress(address, node.config(), node.host());
+    }
+
+    private void advance() {
+        guarded(work);
+    }
+
+    /** Runs {@code action} on an open connection, and ends the connection if the action fails. */
+    private void guarded(Runnable action) {
+        try {
+            if (link.isOpen()) {
+                action.run();
+                link.flush();
+            }
+        } catch (FatalException e) {
+            end(e.error());
+        } catch (MalformedMessageException e) {
+            end(ProxyErrors.protocolViolation(String.valueOf(e.getMessage())));
+        } catch (RuntimeException | OutOfMemoryError e) {
+            log.error("session {} failed", id(), e);
+            link.close();
+        }
+        if (!link.isOpen()) {
+            release();
+        }
+    }
+
+    private void end(ErrorResponse error) {
+        log.debug("session {} ends: {}", id(), error);
+        ProxySession current = session;
+        Optional<ErrorResponse> farewell = current == null ? Optional.of(error) : current.farewell(error);
+        farewell.ifPresent(message -> message.write(link.output()));
+        if (isPeer() && farewell.isPresent()) {
+            link.closeAfterPeer();
+        } else {
+            link.close();
+        }
+    }
+
+    private void release() {
+        link.close();
+        loginTimer.cancel(false);
+        pump.abandonWait();
+        session().ifPresent(ProxySession::close);
+        session = null;
+        work = () -> {};
+        connections.remove(this);
+    }
+
+    private void refuse(ErrorResponse error) {
+        node.metrics().increment(ProxyCounter.REFUSED_CONNECTIONS);
+        throw new FatalException(error);
+    }
+
+    @Override
+    public void onLogin(Principal principal) {
+        ProxyConfig.Limits limits = node.config().limits();
+        InetAddress address = principal.address().getAddress();
+        if (principal.origin() == Principal.Origin.PEER) {
+            admitPeer();
+        } else if (connections.clientCount() >= limits.maxConnections()) {
+            refuse(ProxyErrors.TOO_MANY_CLIENTS);
+        } else if (limits.maxPerAddress() > 0 && connections.clientCount(address) >= limits.maxPerAddress()) {
+            refuse(ProxyErrors.TOO_MANY_FROM_ADDRESS);
+        } else {
+            connections.clientAdmitted(id(), address);
+        }
+        ProxySession started = new ProxySession(node, principal, key, link, pump);
+        session = started;
+        start(started::advance);
+    }
+
+    @Override
+    public void onControlConnection() {
+        admitPeer();
+        start(this::serveReadIndex);
+        TransactionStatus.IDLE.write(link.output());
+    }
+
+    private void admitPeer() {
+        connections.peerAdmitted(id());
+        // The locks of a session must not outlive a node that has lost its power.
+        link.channel().config().setOption(EpollChannelOption.TCP_KEEPIDLE, PEER_KEEPALIVE_SECONDS);
+        link.channel().config().setOption(EpollChannelOption.TCP_KEEPINTVL, 1);
+    }
+
+    private void start(Runnable next) {
+        loginTimer.cancel(false);
+        BackendMessages.authenticationOk(link.output());
+        work = next;
+        pump.run();
+    }
+
+    private void serveReadIndex() {
+        if (!pump.isWaiting() && link.hasRoom() && link.poll() != null) {
+            pump.await(node.host().history().readIndex(), node.config().timeouts().handshake(), result -> result.ifPresentOrElse(
+                    seq -> new LeaderReport(seq, node.progress().catalogSeq(), Effects.NONE).write(link.output()), link::close));
+        }
+    }
+
+    /** Passes the request to its session, which may be on another node. The client waits for the connection to close. */
+    @Override
+    public void onCancelRequest(StartupPacket.CancelRequest request) {
+        int id = request.processId() & ~RELAYED;
+        Optional<ClientConnection> target = connections.find(id);
+        List<CompletableFuture<?>> deliveries = new ArrayList<>();
+        if (target.isPresent() && target.get().key.secret() == request.secret()) {
+            deliveries.add(target.get().kill(true).toCompletableFuture());
+        } else if (target.isEmpty() && SessionTable.isSessionId(request.processId()) && unknownAddress(node, link.channel()).isEmpty()) {
+            var relayed = new StartupPacket.CancelRequest(id | RELAYED, request.secret());
+            node.host().otherEndpoints().forEach(other -> deliveries.add(node.connector().cancel(eventLoop(), other, relayed)));
+        }
+        pump.await(CompletableFuture.allOf(deliveries.toArray(CompletableFuture[]::new)), node.config().timeouts().handshake(), done -> link.close());
+    }
+
+    /** Cancels the running statement, and ends the session unless {@code queryOnly}. May be called from any thread. */
+    CompletionStage<Void> kill(boolean queryOnly) {
+        return onLoop(() -> {
+            ProxySession current = session;
+            CompletionStage<?> canceled = current == null ? CompletableFuture.completedFuture(null) : current.cancel();
+            if (queryOnly) {
+                return canceled.thenRun(() -> {});
+            }
+            // The backends stay open until the request has reached them, but the client is sent nothing more.
+            work = () -> {};
+            return canceled.handle((signaled, failure) -> true).thenRunAsync(() -> guarded(() -> end(new FatalException(ProxyErrors.KILLED).error())), eventLoop());
+        });
+    }
+
+    /** Returns the session once the client has logged in. May be called from any thread. */
+    Optional<ProxySession> session() {
+        return Optional.ofNullable(session);
+    }
+
+    @Override
+    public long id() {
+        return key.processId();
+    }
+
+    @Override
+    public EventLoop eventLoop() {
+        return link.channel().eventLoop();
+    }
+
+    @Override
+    public boolean isPeer() {
+        return session().filter(current -> current.principal().origin() == Principal.Origin.PEER).isPresent();
+    }
+
+    @Override
+    public boolean isExecutingLongerThan(long nanos) {
+        return session().filter(current -> current.isExecutingLongerThan(nanos)).isPresent();
+    }
+
+    @Override
+    public Optional<SessionActivity> activity() {
+        return session().map(ProxySession::activity);
+    }
+
+    @Override
+    public WorkState workState() {
+        return session().map(ProxySession::workState).orElse(WorkState.NONE);
+    }
+
+    @Override
+    public void observe(LongFunction<@Nullable Observation> engine) {
+        session().ifPresent(current -> current.observe(engine));
+    }
+
+    @Override
+    public void checkIdle(long nowNanos, boolean underPressure) {
+        session().ifPresent(current -> guarded(() -> current.checkIdle(nowNanos)));
+    }
+
+    @Override
+    public void roleChanged() {
+        session().ifPresent(ProxySession::roleChanged);
+        pump.run();
+    }
+
+    @Override
+    public void shutDown() {
+        session().ifPresentOrElse(ProxySession::shutDown, link::close);
+        pump.run();
+    }
+}

@@ -1,0 +1,274 @@
+package io.shareddb.proxy.postgresql;
+
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
+import io.shareddb.engine.postgresql.server.PostgresServer;
+import io.shareddb.engine.postgresql.wire.BackendMessages;
+import io.shareddb.engine.postgresql.wire.ErrorResponse;
+import io.shareddb.engine.postgresql.wire.FrontendMessages;
+import io.shareddb.engine.postgresql.wire.MalformedMessageException;
+import io.shareddb.engine.postgresql.wire.Message;
+import io.shareddb.engine.postgresql.wire.MessageWriter;
+import io.shareddb.engine.postgresql.wire.StartupPacket;
+import io.shareddb.engine.role.RoleView;
+import io.shareddb.engine.spi.EngineAccount;
+import io.shareddb.log.tls.RefusalLog;
+import io.shareddb.proxy.WireProtocol;
+import io.shareddb.proxy.postgresql.auth.Challenge;
+import io.shareddb.proxy.postgresql.auth.Login;
+import io.shareddb.proxy.postgresql.auth.Md5Challenge;
+import io.shareddb.proxy.postgresql.auth.PeerChallenge;
+import io.shareddb.proxy.postgresql.auth.ScramChallenge;
+import io.shareddb.proxy.postgresql.link.FatalException;
+import io.shareddb.proxy.postgresql.link.Link;
+import io.shareddb.proxy.postgresql.link.ProxyErrors;
+import io.shareddb.proxy.postgresql.link.Pump;
+import io.shareddb.proxy.postgresql.node.ProxyNode;
+import io.shareddb.proxy.postgresql.node.ReadProgress;
+import io.shareddb.proxy.postgresql.node.Roles;
+import io.shareddb.proxy.postgresql.session.Principal;
+import io.shareddb.proxy.postgresql.sql.Refusals;
+import io.shareddb.proxy.stats.ProxyCounter;
+import java.net.InetSocketAddress;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/** Takes a new connection through TLS, the admission rules and authentication. Event loop only. */
+final class Handshake {
+    private static final RefusalLog REFUSALS = new RefusalLog(LoggerFactory.getLogger(Handshake.class), System::nanoTime);
+    private static final int MAX_ANSWER_BYTES = 2_000;
+
+    private final ProxyNode node;
+    private final Link client;
+    private final Pump pump;
+    private final Listener listener;
+    private final Set<StartupPacket.EncryptionRequest> requested = EnumSet.noneOf(StartupPacket.EncryptionRequest.class);
+    private InetSocketAddress address;
+    private long minSeq;
+    private @Nullable BooleanSupplier step = this::readStartup; // Returns false if it needs more input.
+
+    /** Receives the result of a handshake, at most once. */
+    interface Listener {
+        void onCancelRequest(StartupPacket.CancelRequest key);
+
+        void onControlConnection();
+
+        void onLogin(Principal principal);
+    }
+
+    Handshake(ProxyNode node, Link client, Pump pump, Listener listener) {
+        this.node = node;
+        this.client = client;
+        this.pump = pump;
+        this.listener = listener;
+        this.address = (InetSocketAddress) client.channel().remoteAddress();
+    }
+
+    /**
+     * Does all work that is possible without waiting.
+     *
+     * @throws FatalException if the login is refused
+     */
+    void advance() {
+        boolean progress = true;
+        while (progress && step != null && !pump.isWaiting()) {
+            progress = step.getAsBoolean();
+        }
+    }
+
+    private void then(Runnable action) {
+        step = () -> {
+            step = null;
+            action.run();
+            return true;
+        };
+    }
+
+    private <T> void await(CompletionStage<T> stage, Duration timeout, Consumer<Optional<T>> action) {
+        pump.await(stage, timeout, result -> then(() -> action.accept(result)));
+    }
+
+    private void after(Duration delay, Runnable action) {
+        if (!delay.isZero()) {
+            pump.pause(delay);
+        }
+        then(action);
+    }
+
+    private boolean readStartup() {
+        StartupPacket packet = StartupPacket.poll(client.input());
+        if (packet instanceof StartupPacket.EncryptionRequest request) {
+            negotiate(request);
+        } else if (packet instanceof StartupPacket.CancelRequest key) {
+            then(() -> listener.onCancelRequest(key));
+        } else if (packet instanceof StartupPacket.StartupMessage startup) {
+            then(() -> onStartup(startup));
+        }
+        return packet != null;
+    }
+
+    private void negotiate(StartupPacket.EncryptionRequest request) {
+        if (!requested.add(request)) {
+            throw new MalformedMessageException("repeated request for encryption");
+        }
+        SslContext tls = node.config().tls().context();
+        if (request == StartupPacket.EncryptionRequest.TLS && tls != null) {
+            client.output().writeByte(StartupPacket.EncryptionRequest.ACCEPTED);
+            client.startTls(tls);
+        } else {
+            client.output().writeByte(StartupPacket.EncryptionRequest.DECLINED);
+        }
+    }
+
+    private void onStartup(StartupPacket.StartupMessage startup) {
+        negotiateVersion(startup);
+        Login login = Login.of(startup.parameters());
+        if (login.user().equals(WireProtocol.PEER_USER)) {
+            verify(login, new PeerChallenge(node.logins().peerKeys(), startup, node.random()),
+                    () -> login.forwarded().ifPresentOrElse(forwarded -> accept(forwarded, Principal.Origin.PEER), listener::onControlConnection));
+        } else if (node.api().isApiLogin(login.attributes())) {
+            onApiLogin(login);
+        } else {
+            checkClient();
+            authenticate(login, Principal.Origin.CLIENT);
+        }
+    }
+
+    private void negotiateVersion(StartupPacket.StartupMessage startup) {
+        List<String> extensions = startup.parameters().keySet().stream().filter(name -> name.startsWith(Login.EXTENSION_PREFIX)).toList();
+        if (startup.minorVersion() > 0 || !extensions.isEmpty()) {
+            MessageWriter offer = MessageWriter.begin(client.output(), BackendMessages.NEGOTIATE_PROTOCOL_VERSION);
+            offer.int16(3).int16(0).int32(extensions.size());
+            extensions.forEach(offer::string);
+            offer.end();
+        }
+    }
+
+    /** Handles a login of the management API, which has already admitted its caller. */
+    private void onApiLogin(Login login) {
+        address = new InetSocketAddress(node.api().clientAddress(login.attributes(), address.getAddress()), address.getPort());
+        Principal.Origin origin = node.api().isReadOnly(login.attributes()) ? Principal.Origin.READ_ONLY_API : Principal.Origin.API;
+        if (login.user().equals(PostgresServer.CLUSTER_ROLE) || login.user().equals(PostgresServer.METADATA_ROLE)) {
+            minSeq = node.host().history().committedSeq();
+            accept(login, origin);
+        } else {
+            authenticate(login, origin);
+        }
+    }
+
+    private void checkClient() {
+        String host = address.getAddress().getHostAddress();
+        ErrorResponse refusal = null;
+        if (!node.config().clients().allows(address.getAddress())) {
+            REFUSALS.warn("this node", host, "the client at " + host, "its address is not in ALLOWED_CLIENTS");
+            refusal = ProxyErrors.loginRefused("the address " + host + " is not in ALLOWED_CLIENTS");
+        } else if (node.config().tls().required() && tlsSession().isEmpty()) {
+            refusal = ProxyErrors.TLS_REQUIRED;
+        } else if (node.logins().leaderOnly() && !node.host().role().writable()) {
+            refusal = ProxyErrors.leaderOnly(node.host().leaderEndpoint());
+        }
+        if (refusal != null) {
+            node.metrics().increment(ProxyCounter.REFUSED_CONNECTIONS);
+            throw new FatalException(refusal);
+        }
+    }
+
+    private void authenticate(Login login, Principal.Origin origin) {
+        after(node.failedLogins().remainingDelay(address.getAddress(), login.user()), () -> catchUp(upToDate -> findRole(login, origin, upToDate)));
+    }
+
+    /** Lets a follower's engine reach the leader, so that a role or password from any node is in effect. */
+    private void catchUp(Consumer<Boolean> action) {
+        RoleView role = node.host().role();
+        minSeq = node.host().history().committedSeq();
+        if (role.writable() || !role.readable()) {
+            action.accept(role.writable());
+            return;
+        }
+        Duration timeout = node.config().timeouts().ownWriteWait();
+        ReadProgress progress = node.progress();
+        await(node.readIndex().fetch(), timeout, readIndex -> {
+            minSeq = Math.max(minSeq, readIndex.orElse(progress.seenSeq()));
+            if (progress.isApplied(minSeq) || progress.isFarBehind(minSeq)) {
+                action.accept(progress.isApplied(minSeq));
+            } else {
+                await(progress.whenApplied(minSeq, timeout, client.channel().eventLoop()), timeout, applied -> action.accept(applied.orElse(false)));
+            }
+        });
+    }
+
+    private void findRole(Login login, Principal.Origin origin, boolean upToDate) {
+        await(node.roles().find(login.user(), upToDate), node.config().timeouts().handshake(), found -> {
+            Optional<EngineAccount> role = found.orElseThrow(() -> new FatalException(ProxyErrors.ROLES_UNAVAILABLE)).stream()
+                    .filter(account -> node.roles().admits(account.user()))
+                    .findFirst();
+            verify(login, passwordChallenge(login.user(), role.map(Roles::storedPassword).orElse("")), () -> {
+                if (role.orElseThrow().locked()) {
+                    throw new FatalException(ProxyErrors.loginRefused("the role \"" + login.user() + "\" may not log in (NOLOGIN)"));
+                }
+                accept(login, origin);
+            });
+        });
+    }
+
+    private Challenge passwordChallenge(String user, String stored) {
+        if (stored.startsWith(Md5Challenge.PREFIX)) {
+            return new Md5Challenge(stored, node.random());
+        }
+        return new ScramChallenge(
+                ScramChallenge.isVerifier(stored) ? stored : ScramChallenge.decoy(user, node.logins().peerKeys().get(0)),
+                tlsSession().map(SSLSession::getLocalCertificates).map(chain -> (X509Certificate) chain[0]),
+                node.random());
+    }
+
+    private Optional<SSLSession> tlsSession() {
+        return Optional.ofNullable(client.channel().pipeline().get(SslHandler.class)).map(handler -> handler.engine().getSession());
+    }
+
+    private void verify(Login login, Challenge challenge, Runnable onAccepted) {
+        challenge.start(client.output());
+        step = () -> {
+            Message answer = Message.poll(client.input(), MAX_ANSWER_BYTES);
+            if (answer == null) {
+                return false;
+            }
+            if (answer.type() != FrontendMessages.PASSWORD) {
+                throw new MalformedMessageException("message type: " + answer.type() + " (expected: a password)");
+            }
+            switch (challenge.onAnswer(answer.body(), client.output())) {
+                case ACCEPTED -> {
+                    node.failedLogins().recordSuccess(address.getAddress(), login.user());
+                    then(onAccepted);
+                }
+                case DENIED -> deny(login.user());
+                case CONTINUE -> {}
+            }
+            return true;
+        };
+    }
+
+    private void deny(String user) {
+        node.metrics().increment(ProxyCounter.DENIED_LOGINS);
+        after(node.failedLogins().recordFailure(address.getAddress(), user), () -> {
+            throw new FatalException(ProxyErrors.wrongPassword(user));
+        });
+    }
+
+    private void accept(Login login, Principal.Origin origin) {
+        if (login.user().equals(PostgresServer.OPERATOR_ROLE)
+                || (login.database().equals(PostgresServer.METADATA_DATABASE) && !login.user().equals(PostgresServer.METADATA_ROLE))) {
+            throw new FatalException(Refusals.refuse("the login " + login, "it is reserved for the cluster"));
+        }
+        listener.onLogin(new Principal(login, origin, address, minSeq));
+    }
+}

@@ -1,0 +1,76 @@
+package io.shareddb.proxy.postgresql;
+
+import io.shareddb.engine.EngineProcess;
+import io.shareddb.engine.postgresql.server.PostgresServer;
+import io.shareddb.engine.spi.EngineAccount;
+import io.shareddb.log.archive.LogArchive;
+import io.shareddb.proxy.AdminClient;
+import io.shareddb.proxy.ClientEndpoint;
+import io.shareddb.proxy.InitialLoader;
+import io.shareddb.proxy.NodeProxy;
+import io.shareddb.proxy.ProxyHost;
+import io.shareddb.proxy.WireProtocol;
+import io.shareddb.proxy.config.ProxyConfig;
+import io.shareddb.proxy.postgresql.admin.PostgresAdminClient;
+import io.shareddb.proxy.postgresql.admin.PostgresInitialLoader;
+import io.shareddb.proxy.postgresql.admin.RolePasswords;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+
+/** Adds the engine's roles and the management API's client to a {@link PostgresProxy}. Thread-safe. */
+final class PostgresNodeProxy implements NodeProxy {
+    private final String bindAddress;
+    private final ProxyHost node;
+    private final PostgresProxy proxy;
+
+    PostgresNodeProxy(ProxyConfig config, WireProtocol.LoginPolicy logins, ProxyHost node) {
+        this.bindAddress = config.host();
+        this.node = node;
+        this.proxy = new PostgresProxy(config, logins, node);
+    }
+
+    @Override
+    public ClientEndpoint endpoint() {
+        return proxy;
+    }
+
+    @Override
+    public void observe(LogArchive archive) {
+        // The WAL has no statements from which the proxy could learn.
+    }
+
+    @Override
+    public Optional<LoginProblem> loginProblem() {
+        return proxy.roles().isLockedOut() ? Optional.of(LoginProblem.NO_USABLE_ACCOUNT) : Optional.empty();
+    }
+
+    @Override
+    public List<EngineAccount> findAccounts(String user) {
+        return proxy.roles().findLocal(user);
+    }
+
+    @Override
+    public boolean resetPassword(EngineProcess engine, String user, String host, String password) {
+        return RolePasswords.reset(PostgresServer.of(engine), user, password);
+    }
+
+    @Override
+    public InitialLoader initialLoader() {
+        return new PostgresInitialLoader(address(), proxy.apiLogin());
+    }
+
+    @Override
+    public AdminClient newAdminClient(AdminClient.NodeNames names) {
+        return new PostgresAdminClient(address(), proxy.apiLogin(), names, node);
+    }
+
+    private InetSocketAddress address() {
+        return new InetSocketAddress(bindAddress, proxy.port());
+    }
+
+    @Override
+    public void close() {
+        proxy.close();
+    }
+}

@@ -1,0 +1,106 @@
+package io.shareddb.proxy.postgresql;
+
+import io.shareddb.engine.role.Clients;
+import io.shareddb.proxy.ClientEndpoint;
+import io.shareddb.proxy.ProxyHost;
+import io.shareddb.proxy.SessionMonitor;
+import io.shareddb.proxy.Topology;
+import io.shareddb.proxy.WireProtocol;
+import io.shareddb.proxy.config.ProxyConfig;
+import io.shareddb.proxy.core.ApiLogin;
+import io.shareddb.proxy.endpoint.ClientListener;
+import io.shareddb.proxy.endpoint.SessionClients;
+import io.shareddb.proxy.endpoint.SessionTable;
+import io.shareddb.proxy.postgresql.node.ProxyNode;
+import io.shareddb.proxy.postgresql.node.Roles;
+import io.shareddb.proxy.postgresql.session.Pin;
+import io.shareddb.proxy.stats.ProxyMetrics;
+import io.shareddb.proxy.stats.StatementStatistics;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** The PostgreSQL endpoint of a node. Thread-safe. */
+final class PostgresProxy implements ClientEndpoint {
+    private static final int IDLE_CHECK_SECONDS = 2;
+
+    private final AtomicReference<ProxyConfig> config;
+    private final SessionTable<ClientConnection> connections = new SessionTable<>(new SecureRandom());
+    private final ClientListener listener;
+    private final ProxyNode node;
+    private final Topology.Registration registration;
+
+    PostgresProxy(ProxyConfig initial, WireProtocol.LoginPolicy logins, ProxyHost host) {
+        ProxyMetrics metrics = new ProxyMetrics(Arrays.stream(Pin.values()).map(Pin::label).toList());
+        this.config = new AtomicReference<>(initial);
+        this.listener = new ClientListener(initial, connections);
+        this.node = ProxyNode.create(config::get, logins, host, metrics, listener.loops().next());
+        this.registration = host.onChange(role -> {
+            node.roleChanged();
+            connections.forEach(ClientConnection::roleChanged);
+        });
+        var unused = listener.loops().scheduleAtFixedRate(
+                () -> connections.forEach(connection -> connection.checkIdle(System.nanoTime(), false)),
+                IDLE_CHECK_SECONDS,
+                IDLE_CHECK_SECONDS,
+                TimeUnit.SECONDS);
+    }
+
+    /** Returns the credentials with which this node's management API logs in to this proxy. */
+    ApiLogin apiLogin() {
+        return node.api();
+    }
+
+    Roles roles() {
+        return node.roles();
+    }
+
+    @Override
+    public void listen() throws IOException {
+        listener.listen(channel -> ClientConnection.accept(node, connections, channel));
+    }
+
+    @Override
+    public int port() {
+        return listener.port();
+    }
+
+    @Override
+    public void reconfigure(ProxyConfig other) {
+        config.updateAndGet(previous -> previous.with(other.limits()).with(other.timeouts()).with(other.consistency()));
+    }
+
+    @Override
+    public Clients clients() {
+        return new SessionClients(connections, node.metrics());
+    }
+
+    @Override
+    public int clientCount() {
+        return connections.clientCount();
+    }
+
+    @Override
+    public SessionMonitor monitor() {
+        return new PostgresSessionMonitor(connections, node.roles());
+    }
+
+    @Override
+    public StatementStatistics statistics() {
+        return node.statistics();
+    }
+
+    @Override
+    public ProxyMetrics metrics() {
+        return node.metrics();
+    }
+
+    @Override
+    public void close() {
+        registration.close();
+        listener.close();
+        node.close();
+    }
+}

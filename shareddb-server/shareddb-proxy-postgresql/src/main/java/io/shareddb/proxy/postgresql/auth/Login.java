@@ -1,0 +1,140 @@
+package io.shareddb.proxy.postgresql.auth;
+
+import io.shareddb.engine.postgresql.wire.ErrorResponse;
+import io.shareddb.proxy.WireProtocol;
+import io.shareddb.proxy.postgresql.link.FatalException;
+import io.shareddb.proxy.postgresql.link.ProxyErrors;
+import io.shareddb.proxy.postgresql.sql.Refusals;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The parameters of a startup message, with the content of {@code options} resolved.
+ *
+ * @param settings the settings for the engine
+ * @param attributes the parameters named {@code shareddb_*}, which are meant for the proxy; never logged
+ */
+public record Login(String user, String database, Map<String, String> settings, Map<String, String> attributes) {
+    /** The prefix of the names of protocol extensions. The proxy supports none. */
+    public static final String EXTENSION_PREFIX = "_pq_.";
+
+    private static final String ATTRIBUTE_PREFIX = "shareddb_";
+    private static final String PEER_ROLE = ATTRIBUTE_PREFIX + "role";
+    private static final int MAX_NAME_LENGTH = 63;
+    private static final int MAX_PARAMETERS = 100;
+    private static final Set<String> NOT_SETTINGS = Set.of("", "user", "database", "options", "replication");
+    private static final Set<String> FALSE = Set.of("false", "off", "no", "0");
+
+    /**
+     * Checks and resolves the parameters of a startup message.
+     *
+     * @throws FatalException if a parameter is invalid or refused
+     */
+    public static Login of(Map<String, String> parameters) {
+        String user = truncate(parameters.getOrDefault("user", ""));
+        String database = truncate(parameters.getOrDefault("database", ""));
+        if (user.isEmpty()) {
+            throw new FatalException(ProxyErrors.loginRefused("the startup message names no user"));
+        }
+        if (!FALSE.contains(parameters.getOrDefault("replication", "false"))) {
+            throw new FatalException(Refusals.refuse("replication connections", "they could receive or acknowledge WAL that no quorum has"));
+        }
+        Login login = new Login(user, database.isEmpty() ? user : database, new LinkedHashMap<>(), new HashMap<>());
+        login.addOptions(parameters.getOrDefault("options", ""));
+        parameters.forEach((name, value) -> {
+            if (!NOT_SETTINGS.contains(name) && !name.startsWith(EXTENSION_PREFIX)) {
+                login.add(name, value);
+            }
+        });
+        return login;
+    }
+
+    private static String truncate(String name) {
+        return name.substring(0, Math.min(name.length(), MAX_NAME_LENGTH));
+    }
+
+    private void addOptions(String options) {
+        for (Iterator<String> words = split(options).iterator(); words.hasNext(); ) {
+            String word = words.next();
+            String option = word.equals("-c") && words.hasNext() ? word + words.next() : word;
+            int equals = option.indexOf('=');
+            if (equals < 0 || !(option.startsWith("-c") || option.startsWith("--"))) {
+                throw invalid("options: " + option + " (expected: -c name=value)");
+            }
+            add(option.substring(2, equals).replace('-', '_'), option.substring(equals + 1));
+        }
+    }
+
+    private static List<String> split(String options) {
+        List<String> words = new ArrayList<>();
+        StringBuilder word = new StringBuilder();
+        boolean escaped = false;
+        for (int i = 0; i < options.length(); i++) {
+            char c = options.charAt(i);
+            if (!escaped && c <= ' ') {
+                words.add(word.toString());
+                word.setLength(0);
+            } else if (escaped || c != '\\') {
+                word.append(c);
+            }
+            escaped = !escaped && c == '\\';
+        }
+        words.add(word.toString());
+        words.removeIf(String::isEmpty);
+        return words;
+    }
+
+    private void add(String givenName, String value) {
+        String name = givenName.toLowerCase(Locale.ROOT);
+        // The engine trusts the proxy, so a setting must never turn into another parameter of its startup message.
+        if (NOT_SETTINGS.contains(name) || name.startsWith(EXTENSION_PREFIX)) {
+            throw invalid("\"" + givenName + "\" is not a setting");
+        }
+        if (settings.size() + attributes.size() >= MAX_PARAMETERS) {
+            throw invalid("the startup message has more than " + MAX_PARAMETERS + " settings");
+        }
+        ErrorResponse refusal = Refusals.ofSetting(name, value);
+        if (refusal != null) {
+            throw new FatalException(refusal);
+        }
+        (name.startsWith(ATTRIBUTE_PREFIX) ? attributes : settings).put(name, value);
+    }
+
+    private static FatalException invalid(String message) {
+        return new FatalException(ErrorResponse.fatal("42601", message));
+    }
+
+    /** Returns the parameters with which the proxy logs in to its engine. */
+    public Map<String, String> forEngine() {
+        Map<String, String> parameters = new LinkedHashMap<>(settings);
+        parameters.putIfAbsent(Refusals.SYNCHRONOUS_COMMIT, "on"); // Overrides the defaults of roles and databases.
+        parameters.put("user", user);
+        parameters.put("database", database);
+        return parameters;
+    }
+
+    /** Returns the parameters with which the proxy logs in to the leader's proxy on behalf of this login. */
+    public Map<String, String> forPeer() {
+        Map<String, String> parameters = forEngine();
+        parameters.put("user", WireProtocol.PEER_USER);
+        parameters.put(PEER_ROLE, user);
+        return parameters;
+    }
+
+    /** Returns the login on whose behalf a peer connects; empty for a control connection. */
+    public Optional<Login> forwarded() {
+        return Optional.ofNullable(attributes.get(PEER_ROLE)).map(role -> new Login(role, database, settings, Map.of()));
+    }
+
+    @Override
+    public String toString() {
+        return user + "@" + database;
+    }
+}

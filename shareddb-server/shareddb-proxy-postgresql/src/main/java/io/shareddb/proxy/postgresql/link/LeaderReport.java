@@ -1,0 +1,28 @@
+package io.shareddb.proxy.postgresql.link;
+
+import io.netty.buffer.ByteBuf;
+import io.shareddb.engine.postgresql.wire.Fields;
+import io.shareddb.engine.postgresql.wire.MessageWriter;
+import io.shareddb.proxy.postgresql.sql.Effects;
+
+/**
+ * The message that the leader's proxy sends to a peer before each {@code ReadyForQuery}, commit and notification. On a
+ * control connection, it answers an empty message of the same type.
+ *
+ * <pre>Byte1 'y' | Int32 length | Int64 seq | Int64 catalogSeq | Int32 effects</pre>
+ *
+ * @param seq a sequence number that covers everything that the session has written or read
+ * @param catalogSeq a sequence number that covers the last change of a routine, view, trigger or policy
+ * @param effects the effects of the current statements, according to the leader's catalog
+ */
+public record LeaderReport(long seq, long catalogSeq, Effects effects) {
+    public static final byte TYPE = 'y';
+
+    public static LeaderReport read(ByteBuf body) {
+        return new LeaderReport(Fields.int64(body), Fields.int64(body), new Effects(Fields.int32(body)));
+    }
+
+    public void write(ByteBuf out) {
+        MessageWriter.begin(out, TYPE).int64(seq).int64(catalogSeq).int32(effects.bits()).end();
+    }
+}

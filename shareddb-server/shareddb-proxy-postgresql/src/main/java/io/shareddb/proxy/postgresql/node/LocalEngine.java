@@ -1,0 +1,114 @@
+package io.shareddb.proxy.postgresql.node;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.postgresql.server.PostgresServer;
+import io.shareddb.proxy.ProxyHost;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the operator's queries on this node's engine, away from the event loops. Thread-safe. */
+public final class LocalEngine implements AutoCloseable {
+    private static final int THREADS = 4;
+    private static final int MAX_QUEUED = 2_000;
+
+    // Canceling a commit's wait would make the commit visible before a quorum has it.
+    private static final String CANCEL =
+            "SELECT pg_cancel_backend(pid) FROM pg_stat_get_activity(?) WHERE wait_event IS DISTINCT FROM 'SyncRep'";
+
+    private final ProxyHost host;
+    private final ThreadPoolExecutor workers = newWorkers(THREADS, "proxy-engine");
+    private volatile @Nullable PostgresServer cached; // The host's check of the process is too slow for each read.
+
+    /** Converts the current row of a result. */
+    interface RowMapper<T> {
+        T map(ResultSet row) throws SQLException;
+    }
+
+    LocalEngine(ProxyHost host) {
+        this.host = host;
+    }
+
+    static ThreadPoolExecutor newWorkers(int threads, String name) {
+        ThreadPoolExecutor executor = new ThreadPoolExecutor(
+                threads, threads, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(MAX_QUEUED), new DefaultThreadFactory(name, true));
+        executor.allowCoreThreadTimeOut(true);
+        return executor;
+    }
+
+    /** Runs a blocking task on {@code executor}. The result fails if the queue is full. */
+    static <T> CompletableFuture<T> submit(Executor executor, Supplier<T> task) {
+        try {
+            return CompletableFuture.supplyAsync(task, executor);
+        } catch (RejectedExecutionException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    <T> CompletableFuture<T> submit(Supplier<T> task) {
+        return submit(workers, task);
+    }
+
+    /** Returns the engine if it has been running since the last change of the node's role. */
+    public Optional<PostgresServer> server() {
+        PostgresServer server = cached;
+        return Optional.ofNullable(server == null ? refresh() : server);
+    }
+
+    synchronized @Nullable PostgresServer refresh() {
+        cached = host.runningEngine().map(PostgresServer::of).orElse(null);
+        return cached;
+    }
+
+    /** Cancels the statement of an engine process, unless its commit is waiting for the quorum. */
+    public CompletableFuture<Boolean> cancel(int processId) {
+        return submit(() -> test(CANCEL, processId));
+    }
+
+    /** Returns whether a query has a row with the value true. Blocks. */
+    boolean test(String sql, Object... parameters) {
+        return query(sql, row -> row.getBoolean(1), parameters).contains(true);
+    }
+
+    /**
+     * Returns the rows of a query. Blocks.
+     *
+     * @throws EngineException if the engine is not running or the query fails
+     */
+    <T> List<T> query(String sql, RowMapper<T> mapper, Object... parameters) {
+        PostgresServer server = server().orElseThrow(() -> new EngineException("this node's engine is not running"));
+        try (Connection connection = server.operatorConnection();
+                PreparedStatement statement = connection.prepareStatement(sql)) {
+            for (int i = 0; i < parameters.length; i++) {
+                statement.setObject(i + 1, parameters[i]);
+            }
+            List<T> values = new ArrayList<>();
+            try (ResultSet rows = statement.executeQuery()) {
+                while (rows.next()) {
+                    values.add(mapper.map(rows));
+                }
+            }
+            return values;
+        } catch (SQLException e) {
+            throw new EngineException("cannot query the engine: " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public void close() {
+        workers.shutdownNow();
+    }
+}

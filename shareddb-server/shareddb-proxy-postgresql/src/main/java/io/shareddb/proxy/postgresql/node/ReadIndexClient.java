@@ -1,0 +1,123 @@
+package io.shareddb.proxy.postgresql.node;
+
+import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.Future;
+import io.shareddb.engine.postgresql.wire.MessageWriter;
+import io.shareddb.proxy.Topology;
+import io.shareddb.proxy.WireProtocol;
+import io.shareddb.proxy.postgresql.link.Frame;
+import io.shareddb.proxy.postgresql.link.LeaderReport;
+import io.shareddb.proxy.postgresql.link.Link;
+import java.net.InetSocketAddress;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks the leader for a sequence number that covers all completed commits. A follower uses one control connection, and
+ * callers that arrive during a request share the next one. Thread-safe; the state is confined to one event loop.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // Failures reach the callers through their results.
+public final class ReadIndexClient {
+    private static final int TIMEOUT_SECONDS = 2;
+
+    private final Topology cluster;
+    private final Connector connector;
+    private final ReadProgress progress;
+    private final EventLoop loop;
+    private @Nullable Link link;
+    private @Nullable CompletableFuture<Long> current;
+    private @Nullable CompletableFuture<Long> next;
+
+    ReadIndexClient(Topology cluster, Connector connector, ReadProgress progress, EventLoop loop) {
+        this.cluster = cluster;
+        this.connector = connector;
+        this.progress = progress;
+        this.loop = loop;
+    }
+
+    /** Returns the read index. The stage fails if no leader confirms its quorum. */
+    public CompletionStage<Long> fetch() {
+        return cluster.role().writable()
+                ? cluster.history().readIndex()
+                : CompletableFuture.supplyAsync(this::join, loop).thenCompose(result -> result);
+    }
+
+    /** Drops the connection, because the leader may have changed. */
+    void reset() {
+        loop.execute(this::disconnect);
+    }
+
+    private CompletableFuture<Long> join() {
+        CompletableFuture<Long> result = next == null ? new CompletableFuture<>() : next;
+        next = result;
+        startNext();
+        return result;
+    }
+
+    private void startNext() {
+        CompletableFuture<Long> request = next;
+        if (request == null || (current != null && !current.isDone())) {
+            return;
+        }
+        current = request;
+        next = null;
+        Future<?> timer = loop.schedule(this::disconnect, TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        request.whenComplete((seq, failure) -> {
+            timer.cancel(false);
+            loop.execute(this::startNext);
+        });
+        if (link != null) {
+            send(link);
+        } else {
+            cluster.leaderEndpoint().ifPresentOrElse(leader -> connect(leader, request), this::disconnect);
+        }
+    }
+
+    private void connect(InetSocketAddress leader, CompletableFuture<Long> request) {
+        var attempt = connector.connect(loop, leader, Map.of("user", WireProtocol.PEER_USER));
+        request.whenComplete((seq, failure) -> attempt.cancel(false));
+        attempt.whenComplete((connected, failure) -> {
+            if (failure != null) {
+                request.completeExceptionally(failure);
+            } else {
+                link = connected.link();
+                link.onEvent(this::receive);
+                send(link);
+            }
+        });
+    }
+
+    private static void send(Link leader) {
+        MessageWriter.begin(leader.output(), LeaderReport.TYPE).end();
+        leader.flush();
+    }
+
+    private void receive() {
+        Link leader = link;
+        if (leader == null) {
+            return;
+        }
+        Frame frame = leader.poll();
+        if (frame != null && frame.type() == LeaderReport.TYPE && current != null) {
+            LeaderReport report = LeaderReport.read(frame.body());
+            leader.flush();
+            progress.recordCatalogChange(report.catalogSeq());
+            current.complete(report.seq());
+        } else if (frame != null || !leader.isOpen()) {
+            disconnect();
+        }
+    }
+
+    private void disconnect() {
+        if (link != null) {
+            link.close();
+            link = null;
+        }
+        if (current != null) {
+            current.cancel(false);
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** The proxy of the PostgreSQL family. Start at {@link io.shareddb.proxy.postgresql.PostgresWireProtocol}. */
+@NullMarked
+package io.shareddb.proxy.postgresql;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,284 @@
+package io.shareddb.proxy.postgresql.session;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.Objects.requireNonNull;
+
+import io.netty.buffer.ByteBuf;
+import io.shareddb.engine.postgresql.wire.BackendMessages;
+import io.shareddb.engine.postgresql.wire.ErrorResponse;
+import io.shareddb.engine.postgresql.wire.Fields;
+import io.shareddb.engine.postgresql.wire.FrontendMessages;
+import io.shareddb.engine.postgresql.wire.TransactionStatus;
+import io.shareddb.proxy.postgresql.link.Frame;
+import io.shareddb.proxy.postgresql.link.LeaderReport;
+import io.shareddb.proxy.postgresql.link.Link;
+import io.shareddb.proxy.postgresql.link.ProxyErrors;
+import io.shareddb.proxy.postgresql.sql.CatalogEffects;
+import io.shareddb.proxy.postgresql.sql.Effects;
+import io.shareddb.proxy.postgresql.sql.SqlStatement;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** One execution of a batch on one backend. Relays the responses, except for {@code ReadyForQuery}. Event loop only. */
+final class Attempt {
+    /** The errors with which a standby refuses a statement, or ends it because of a conflict with recovery. */
+    private static final Set<String> STANDBY_ERRORS = Set.of("25006", "0A000", "55000", "40001", "40P01", "XX000");
+
+    private final Session session;
+    private final Backend backend;
+    private final Link client;
+    private final Link server;
+    private final StatementRecorder recorder;
+    private final PreparedChanges changes;
+    private final CommitGuard guard;
+    private final RequestSender sender;
+    private final boolean startedFree;
+    private Visibility visibility = Visibility.NOTHING;
+    private boolean refused;
+    private @Nullable ErrorResponse farewell;
+
+    enum Outcome {
+        RUNNING,
+        /** The backend has sent {@code ReadyForQuery}. */
+        ANSWERED,
+        /** The standby could not execute the batch, and the client has been sent nothing. */
+        REFUSED,
+        LOST
+    }
+
+    /** The part of the response that has been passed to the client's link. */
+    private enum Visibility {
+        NOTHING,
+        WHOLE_MESSAGES,
+        PARTIAL_MESSAGE
+    }
+
+    Attempt(Session session, Batch batch, Backend backend, @Nullable CatalogEffects catalog, StatementRecorder recorder) {
+        this.session = session;
+        this.backend = backend;
+        this.client = session.client();
+        this.server = backend.link();
+        this.recorder = recorder;
+        this.changes = new PreparedChanges(session, backend);
+        this.guard = new CommitGuard(session, backend);
+        this.sender = new RequestSender(session, batch, backend, catalog, changes, guard);
+        this.startedFree = !session.state().inTransaction() && !session.state().isPinned();
+        if (backend.kind() == Backend.Kind.STANDBY && startedFree && batch.isComplete() && batch.isRepeatable()) {
+            client.hold();
+        }
+    }
+
+    Backend backend() {
+        return backend;
+    }
+
+    CommitGuard guard() {
+        return guard;
+    }
+
+    Effects effects() {
+        return sender.effects();
+    }
+
+    /** Returns the statement that the backend is probably executing, or null. */
+    @Nullable SqlStatement running() {
+        return sender.oldestStatement();
+    }
+
+    /** Returns the error or warning with which the backend announced its end, or null. */
+    @Nullable ErrorResponse farewell() {
+        return farewell;
+    }
+
+    /** Returns whether the client's output ends within a message, so that no error can follow. */
+    boolean isWithinMessage() {
+        return visibility == Visibility.PARTIAL_MESSAGE;
+    }
+
+    /** Returns whether the batch needed no state of this backend, and the client has been sent no response. */
+    boolean isUndoable() {
+        return startedFree && (visibility == Visibility.NOTHING || client.isHolding());
+    }
+
+    /** Ends an attempt that {@link #isUndoable}, as if it had not happened. */
+    void undo() {
+        client.discardHeld();
+        visibility = Visibility.NOTHING;
+        changes.finish(false);
+        session.state().onAttemptUndone();
+    }
+
+    /** Ends an attempt whose responses the client is sent. */
+    void keep() {
+        client.endHold();
+        changes.finish(true);
+    }
+
+    /** Relays in both directions until one of them has to wait. */
+    Outcome advance() {
+        Outcome outcome = receive();
+        if (outcome == Outcome.RUNNING) {
+            sender.send();
+        }
+        return outcome;
+    }
+
+    private Outcome receive() {
+        while (refused || client.hasRoom()) {
+            if (isWithinMessage() && server.input().isReadable()) {
+                client.output().writeBytes(server.readTail());
+                onForwarded();
+                continue;
+            }
+            Frame frame = server.peek();
+            if (frame == null) {
+                return server.isOpen() ? Outcome.RUNNING : Outcome.LOST;
+            }
+            if (frame.type() == BackendMessages.ERROR_RESPONSE && frame.error().isFatal()) {
+                farewell = frame.error();
+                return Outcome.LOST;
+            }
+            if (!guard.admits(frame.type())) {
+                return Outcome.RUNNING;
+            }
+            server.consume(frame);
+            if (frame.type() == BackendMessages.READY_FOR_QUERY) {
+                return onReady(TransactionStatus.read(frame.body()));
+            }
+            if (inspect(frame) && !refused) {
+                frame.write(client.output());
+                onForwarded();
+            }
+        }
+        return Outcome.RUNNING;
+    }
+
+    private void onForwarded() {
+        visibility = server.hasTail() ? Visibility.PARTIAL_MESSAGE : Visibility.WHOLE_MESSAGES;
+    }
+
+    private Outcome onReady(TransactionStatus status) {
+        backend.status(status);
+        if (sender.onAnswered().type() == FrontendMessages.QUERY) {
+            changes.onClosed("");
+        }
+        return refused ? Outcome.REFUSED : Outcome.ANSWERED;
+    }
+
+    /** Updates the session from one message, and returns whether the client is sent that message. */
+    private boolean inspect(Frame frame) {
+        return switch (frame.type()) {
+            case BackendMessages.DATA_ROW -> {
+                recorder.onRow();
+                yield true;
+            }
+            case BackendMessages.PARSE_COMPLETE, BackendMessages.BIND_COMPLETE, BackendMessages.CLOSE_COMPLETE -> onAcknowledged(sender.onAnswered());
+            case BackendMessages.PARAMETER_DESCRIPTION -> !oldest().hidden();
+            case BackendMessages.ROW_DESCRIPTION, BackendMessages.NO_DATA -> oldest().endsBatch() || onDescribed(frame);
+            case BackendMessages.COMMAND_COMPLETE -> onExecuted(Fields.string(frame.body(), ISO_8859_1));
+            case BackendMessages.EMPTY_QUERY_RESPONSE, BackendMessages.PORTAL_SUSPENDED -> onExecuted("");
+            case BackendMessages.ERROR_RESPONSE -> onError(frame.error());
+            case BackendMessages.NOTICE_RESPONSE -> onNotice(frame.error());
+            case BackendMessages.PARAMETER_STATUS -> !frame.isWhole() || onParameter(frame.body());
+            case BackendMessages.COPY_IN_RESPONSE -> {
+                sender.onCopyStarted();
+                yield true;
+            }
+            case BackendMessages.NOTIFICATION_RESPONSE -> {
+                session.forwardNotification(backend, frame);
+                yield false;
+            }
+            case LeaderReport.TYPE -> {
+                LeaderReport report = LeaderReport.read(frame.body());
+                session.onReport(report);
+                session.state().onEffects(report.effects());
+                yield false;
+            }
+            default -> true;
+        };
+    }
+
+    private Expected oldest() {
+        return requireNonNull(sender.oldest(), "the server has sent a response without a request");
+    }
+
+    private boolean onAcknowledged(Expected request) {
+        String name = request.name();
+        if (name != null && request.type() == FrontendMessages.PARSE) {
+            if (request.hidden()) {
+                backend.onParsed(name, null); // A placeholder, at least until its result type has been checked.
+            } else {
+                changes.onParsed(name, requireNonNull(request.prepared()));
+            }
+        } else if (name != null && request.type() == FrontendMessages.CLOSE) {
+            if (request.hidden()) {
+                backend.onClosed(name);
+            } else {
+                changes.onClosed(name);
+            }
+        }
+        return !request.hidden();
+    }
+
+    private boolean onDescribed(Frame description) {
+        Expected request = sender.onAnswered();
+        Prepared statement = request.prepared();
+        if (statement != null && statement.checkResultType(description)) {
+            backend.onParsed(requireNonNull(request.name()), statement);
+        } else if (statement != null) {
+            sender.onResultTypeChanged();
+        }
+        return !request.hidden();
+    }
+
+    private boolean onExecuted(String tag) {
+        Expected request = oldest().endsBatch() ? oldest() : sender.onAnswered();
+        SqlStatement statement = requireNonNull(request.sql());
+        recorder.onCompleted(statement, tag, request.endsBatch());
+        switch (tag) {
+            case "COMMIT", "COMMIT PREPARED" -> session.reportProgress(backend, Effects.NONE);
+            case "DEALLOCATE" -> statement.preparedNames().forEach(changes::onClosed);
+            case "DEALLOCATE ALL" -> changes.onAllDeallocated();
+            case "DISCARD ALL" -> {
+                changes.onAllDeallocated();
+                session.state().onDiscardAll();
+            }
+            default -> {}
+        }
+        return true;
+    }
+
+    private boolean onError(ErrorResponse error) {
+        Expected request = oldest();
+        ErrorResponse refusal = request.refusal();
+        refused = client.isHolding() && STANDBY_ERRORS.contains(error.sqlState());
+        recorder.onFailed(request.prepared() == null ? running() : request.prepared().sql());
+        if (request.type() == FrontendMessages.PARSE && "".equals(request.name())) {
+            changes.onClosed("");
+        }
+        sender.onError();
+        if (refusal != null) {
+            refusal.write(client.output());
+            visibility = Visibility.WHOLE_MESSAGES;
+        }
+        return refusal == null;
+    }
+
+    private boolean onNotice(ErrorResponse notice) {
+        if (notice.routine().equals(CommitGuard.WAIT_ROUTINE)) {
+            guard.onInterrupt();
+            return false;
+        }
+        if (ProxyErrors.isUnavailable(notice)) {
+            farewell = notice;
+            return false;
+        }
+        return true;
+    }
+
+    private boolean onParameter(ByteBuf body) {
+        String name = Fields.string(body, ISO_8859_1);
+        session.sendParameter(name, Fields.string(body, ISO_8859_1));
+        return false;
+    }
+}

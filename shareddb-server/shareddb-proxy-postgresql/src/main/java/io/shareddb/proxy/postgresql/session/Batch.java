@@ -1,0 +1,201 @@
+package io.shareddb.proxy.postgresql.session;
+
+import io.shareddb.engine.postgresql.wire.FrontendMessages;
+import io.shareddb.proxy.core.SessionMemory;
+import io.shareddb.proxy.postgresql.link.Link;
+import io.shareddb.proxy.postgresql.sql.Effect;
+import io.shareddb.proxy.postgresql.sql.Effects;
+import io.shareddb.proxy.postgresql.sql.SqlStatement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client's requests up to the next {@code ReadyForQuery}. They all run on one backend. A small batch is gathered
+ * before it is routed, and is kept so that it can run again elsewhere. Event loop only.
+ */
+final class Batch {
+    private static final int MAX_KEPT_BYTES = 1 << 20;
+
+    private final Session session;
+    private final RequestReader reader;
+    private final List<Request> gathered = new ArrayList<>();
+    private final List<SqlStatement> statements = new ArrayList<>();
+    private Effects effects = Effects.NONE;
+    private int position;
+    private int keptBytes;
+    private boolean repeatable = true;
+    private boolean complete;
+    private boolean ended;
+    private boolean extended;
+
+    Batch(Session session, RequestReader reader) {
+        this.session = session;
+        this.reader = reader;
+    }
+
+    boolean isEmpty() {
+        return gathered.isEmpty();
+    }
+
+    /** Reads the requests that have arrived, and returns whether the batch must be routed now. */
+    boolean gather() {
+        boolean flushed = false;
+        for (Request request = poll(); request != null; request = poll()) {
+            // The rest of a failed COPY may arrive after its error.
+            if (request.belongsToCopy() || (request.type() == FrontendMessages.FLUSH && isEmpty())) {
+                continue;
+            }
+            addStatementOf(request);
+            gathered.add(request);
+            extended |= !request.endsBatch();
+            flushed |= request.type() == FrontendMessages.FLUSH;
+            complete = request.endsBatch();
+            repeatable = keep(request);
+            if (complete || !repeatable) {
+                return true;
+            }
+        }
+        return flushed;
+    }
+
+    private @Nullable Request poll() {
+        Request request = reader.poll();
+        if (request != null && request.type() == FrontendMessages.TERMINATE) {
+            session.client().close();
+            return null;
+        }
+        return request;
+    }
+
+    private boolean keep(Request request) {
+        int bytes = request.heapBytes();
+        boolean small = keptBytes + bytes <= SessionMemory.UNRESERVED_BYTES;
+        if (request.isStreamed() || keptBytes + bytes > MAX_KEPT_BYTES || !(small || session.memory().canRetain(bytes))) {
+            return false;
+        }
+        session.memory().retain(bytes);
+        keptBytes += bytes;
+        return true;
+    }
+
+    private void addStatementOf(Request request) {
+        SqlStatement statement = request.sql();
+        String name = request.preparedName();
+        String portal = request.portal();
+        boolean uses = request.type() != FrontendMessages.CLOSE && statement == null;
+        if (uses && name != null && !isDefined(FrontendMessages.PARSE, Request::preparedName, name)) {
+            Prepared prepared = session.state().prepared(name);
+            statement = prepared == null ? SqlStatement.UNKNOWN : prepared.sql();
+            if (prepared != null && prepared.parseBody() == null) {
+                requireLeader();
+            }
+        } else if (uses && name == null && portal != null && !isDefined(FrontendMessages.BIND, Request::portal, portal)) {
+            statement = session.state().portal(portal);
+        } else if (request.type() == FrontendMessages.PARSE && request.bodyBytes() > Link.HEAD_BYTES) {
+            requireLeader();
+        }
+        if (statement != null) {
+            statements.add(statement);
+            effects = effects.with(statement.effects());
+        }
+    }
+
+    private boolean isDefined(byte type, Function<Request, @Nullable String> nameOf, String name) {
+        for (Request earlier : gathered) {
+            if (earlier.type() == type && name.equals(nameOf.apply(earlier))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the statements of the gathered requests. */
+    List<SqlStatement> statements() {
+        return statements;
+    }
+
+    /** Returns whether the text of a gathered statement has the effect. */
+    boolean has(Effect effect) {
+        return effects.has(effect);
+    }
+
+    void requireLeader() {
+        effects = effects.with(Effects.of(Effect.NEEDS_LEADER));
+    }
+
+    /** Returns whether all requests were gathered. */
+    boolean isComplete() {
+        return complete;
+    }
+
+    /** Returns whether the batch has messages of the extended protocol, so that only {@code Sync} ends an error. */
+    boolean isExtended() {
+        return extended;
+    }
+
+    /** Returns whether {@link #next} has returned the request that ends the batch. */
+    boolean hasEnded() {
+        return ended;
+    }
+
+    /** Continues the batch, because the server ignores the request that seemed to end it. */
+    void reopen() {
+        ended = false;
+    }
+
+    /** Returns the next request, or null if it has not arrived. Only {@code COPY} reads on after the end. */
+    @Nullable Request next() {
+        Request request;
+        if (position < gathered.size()) {
+            request = gathered.get(position++);
+        } else {
+            if (!repeatable) {
+                dropGathered();
+            }
+            request = poll();
+            if (request != null && repeatable) {
+                gathered.add(request);
+                position++;
+                repeatable = !request.belongsToCopy() && keep(request);
+            }
+        }
+        ended |= request != null && request.endsBatch();
+        return request;
+    }
+
+    /** Drops requests as a server does after an error, and returns whether the batch has ended. */
+    boolean skipRest() {
+        while (!ended) {
+            Request request = next();
+            if (request == null) {
+                return false;
+            }
+            ended &= !extended || request.type() == FrontendMessages.SYNC;
+        }
+        return true;
+    }
+
+    boolean isRepeatable() {
+        return repeatable;
+    }
+
+    /** Starts a repeatable batch again. */
+    void rewind() {
+        position = 0;
+        ended = false;
+    }
+
+    private void dropGathered() {
+        gathered.clear();
+        position = 0;
+    }
+
+    /** Returns the batch's memory to the node. */
+    void release() {
+        session.memory().retain(-keptBytes);
+        keptBytes = 0;
+        reader.release();
+    }
+}

@@ -1,0 +1,104 @@
+package io.shareddb.proxy.postgresql.session;
+
+import io.shareddb.engine.postgresql.server.PostgresServer;
+import io.shareddb.engine.postgresql.wire.BackendMessages;
+import io.shareddb.proxy.postgresql.sql.Effect;
+import io.shareddb.proxy.postgresql.sql.Effects;
+import io.shareddb.proxy.postgresql.sql.Refusals;
+import io.shareddb.proxy.stats.ProxyCounter;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Decides whether the responses of one attempt may reveal a commit. The leader's engine normally answers only after the
+ * quorum has the commit. Where it may not have waited, the guard holds the response until the log has confirmed all
+ * commits. Event loop only.
+ */
+final class CommitGuard {
+    /** The function in the engine that warns of an abandoned wait for the quorum. */
+    static final String WAIT_ROUTINE = "SyncRepWaitForLSN";
+
+    private static final Duration CONFIRM_TIMEOUT = Duration.ofMinutes(1);
+
+    private final Session session;
+    private final Backend backend;
+    private boolean inBlock;
+    private boolean mayCommit;
+    private boolean interrupted;
+    private long confirmedBytes;
+    private long waitNanos;
+
+    CommitGuard(Session session, Backend backend) {
+        this.session = session;
+        this.backend = backend;
+        this.inBlock = session.state().inTransaction();
+    }
+
+    /** Asks an idle primary whether its session waits for the quorum, and would warn of an abandoned wait. */
+    static void checkSettings(Backend primary) {
+        primary.query("SHOW synchronous_commit; SHOW client_min_messages", result -> {
+            boolean reliable = result.filter(rows -> !Refusals.isAsynchronous(rows.get(0).get(0)) && !rows.get(1).get(0).equals("error")).isPresent();
+            primary.commits(reliable ? Backend.Commits.RELIABLE : Backend.Commits.UNRELIABLE);
+        });
+    }
+
+    /** Records a statement that is sent for execution. */
+    void onExecute(Effects effects) {
+        inBlock = (inBlock || effects.has(Effect.BEGINS)) && !effects.has(Effect.ENDS);
+        boolean commits = effects.has(Effect.COMMITS) || (!inBlock && (effects.has(Effect.WRITES) || effects.has(Effect.CALLS)));
+        mayCommit |= commits && backend.kind() != Backend.Kind.STANDBY;
+        if (effects.has(Effect.EVADES_QUORUM)) {
+            backend.commits(Backend.Commits.UNCHECKED);
+        }
+    }
+
+    /** Records that a signal may have ended a commit's wait. */
+    void onInterrupt() {
+        interrupted = true;
+    }
+
+    boolean mayCommit() {
+        return mayCommit;
+    }
+
+    /** Returns whether the statements so far leave a transaction block open. */
+    boolean inBlock() {
+        return inBlock;
+    }
+
+    long waitNanos() {
+        return waitNanos;
+    }
+
+    /**
+     * Returns whether the next message may go to the client. Otherwise the session's pump waits for a confirmation,
+     * which covers all input so far. If that fails, the guard closes the backend, so the outcome is unknown.
+     */
+    boolean admits(byte type) {
+        boolean suspect = interrupted || (mayCommit && backend.commits() != Backend.Commits.RELIABLE);
+        if (!suspect || backend.kind() != Backend.Kind.PRIMARY || !revealsOutcome(type) || backend.link().consumedBytes() < confirmedBytes) {
+            return true;
+        }
+        long receivedBytes = backend.link().receivedBytes();
+        long startNanos = System.nanoTime();
+        CompletionStage<Boolean> confirmation = session.node().engine().server()
+                .filter(server -> !backend.isStale(session.node().host().role()))
+                .map(PostgresServer::confirmCommits)
+                .orElseGet(() -> CompletableFuture.completedFuture(false));
+        session.count(ProxyCounter.HELD_COMMITS);
+        session.pump().await(confirmation, CONFIRM_TIMEOUT, confirmed -> {
+            waitNanos += System.nanoTime() - startNanos;
+            if (confirmed.orElse(false)) {
+                confirmedBytes = receivedBytes;
+            } else {
+                backend.link().close();
+            }
+        });
+        return false;
+    }
+
+    private static boolean revealsOutcome(byte type) {
+        return type == BackendMessages.COMMAND_COMPLETE || type == BackendMessages.ERROR_RESPONSE || type == BackendMessages.READY_FOR_QUERY;
+    }
+}

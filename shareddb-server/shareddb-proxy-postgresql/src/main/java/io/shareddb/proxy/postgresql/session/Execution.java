@@ -1,0 +1,297 @@
+package io.shareddb.proxy.postgresql.session;
+
+import static java.util.Objects.requireNonNull;
+
+import io.shareddb.engine.postgresql.wire.ErrorResponse;
+import io.shareddb.engine.postgresql.wire.TransactionStatus;
+import io.shareddb.proxy.postgresql.link.FatalException;
+import io.shareddb.proxy.postgresql.link.ProxyErrors;
+import io.shareddb.proxy.postgresql.node.ProxyNode;
+import io.shareddb.proxy.postgresql.sql.Effect;
+import io.shareddb.proxy.postgresql.sql.Effects;
+import io.shareddb.proxy.postgresql.sql.SqlStatement;
+import io.shareddb.proxy.stats.ProxyCounter;
+import io.shareddb.proxy.stats.SessionActivity;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Takes one batch from its routing to its {@code ReadyForQuery}, through as many attempts as needed. Event loop only. */
+final class Execution {
+    private static final String REPORT_ORIGIN = "shareddb.report_origin";
+
+    private final Session session;
+    private final SessionState state;
+    private final Batch batch;
+    private final Dispatch dispatch;
+    private final StatementRecorder recorder;
+    private final boolean wasPinned;
+    private Phase phase = Phase.ROUTING;
+    private @Nullable Attempt attempt;
+    private TransactionStatus statusAfterFailure = TransactionStatus.IDLE;
+    private boolean canceled;
+
+    enum Phase {
+        ROUTING,
+        RELAYING,
+        /** The backend has answered. The proxy takes a snapshot of the session, or applies flow control. */
+        FINISHING,
+        /** The proxy has reported an error of its own, and drops the remaining requests. */
+        SKIPPING,
+        DONE
+    }
+
+    Execution(Session session, Batch batch) {
+        this.session = session;
+        this.state = session.state();
+        this.batch = batch;
+        this.dispatch = new Dispatch(session, batch);
+        this.recorder = new StatementRecorder(session);
+        this.wasPinned = state.isPinned() && !state.inTransaction();
+    }
+
+    Phase phase() {
+        return phase;
+    }
+
+    Dispatch dispatch() {
+        return dispatch;
+    }
+
+    StatementRecorder recorder() {
+        return recorder;
+    }
+
+    /** Returns the attempt whose backend is executing the batch, or null. */
+    @Nullable Attempt running() {
+        return phase == Phase.RELAYING ? attempt : null;
+    }
+
+    /** Returns the statement that is running, or else the last one that was gathered. */
+    @Nullable SqlStatement statement() {
+        SqlStatement running = attempt == null || phase != Phase.RELAYING ? null : attempt.running();
+        List<SqlStatement> all = batch.statements();
+        return running != null || all.isEmpty() ? running : all.get(all.size() - 1);
+    }
+
+    /** Returns whether the client awaits the outcome of a possible commit. */
+    boolean mayHaveCommitted() {
+        return (phase == Phase.RELAYING || phase == Phase.FINISHING) && requireNonNull(attempt).guard().mayCommit();
+    }
+
+    SessionActivity.Phase activity() {
+        return switch (phase) {
+            case ROUTING -> SessionActivity.Phase.WAITING_FOR_NODE;
+            case RELAYING, FINISHING -> session.pump().isWaiting() ? SessionActivity.Phase.WAITING_FOR_LOG : SessionActivity.Phase.EXECUTING;
+            case SKIPPING, DONE -> SessionActivity.Phase.IDLE;
+        };
+    }
+
+    /** Prevents further attempts. The caller cancels the one that is running. */
+    void cancel() {
+        canceled = true;
+        if (phase == Phase.ROUTING) {
+            dispatch.stop();
+        }
+    }
+
+    /** Takes one step, and returns whether another one is possible without a new event. */
+    boolean advance() {
+        switch (phase) {
+            case ROUTING -> route();
+            case RELAYING -> {
+                return relay(requireNonNull(attempt));
+            }
+            case FINISHING -> finish(requireNonNull(attempt));
+            case SKIPPING -> {
+                if (!batch.skipRest()) {
+                    return false;
+                }
+                sendReady(statusAfterFailure, 0);
+            }
+            case DONE -> {}
+        }
+        return true;
+    }
+
+    private void route() {
+        ErrorResponse failure = dispatch.failure();
+        if (state.isRollbackUnreported() && !startsWithRollback()) {
+            session.count(ProxyCounter.ROLLBACKS);
+            failure = ProxyErrors.ROLLED_BACK;
+        } else if (canceled && !state.inTransaction()) {
+            failure = ProxyErrors.CANCELED;
+        }
+        if (failure != null) {
+            failUnsent(failure);
+            return;
+        }
+        Backend backend = dispatch.advance();
+        if (backend != null) {
+            dispatch.stop();
+            recorder.onAttempt(backend);
+            attempt = new Attempt(session, batch, backend, dispatch.catalog(), recorder);
+            phase = Phase.RELAYING;
+        }
+    }
+
+    private boolean startsWithRollback() {
+        List<SqlStatement> all = batch.statements();
+        return !all.isEmpty() && all.get(0).has(Effect.ENDS) && !all.get(0).has(Effect.COMMITS);
+    }
+
+    private void failUnsent(ErrorResponse error) {
+        dispatch.stop();
+        Backend leader = session.leader();
+        if (error.isFatal()) {
+            throw new FatalException(error);
+        }
+        if (leader != null && state.inTransaction()) {
+            session.detach(leader); // An error aborts the transaction.
+        }
+        boolean endsBlock = !batch.statements().isEmpty() && batch.statements().get(0).has(Effect.ENDS);
+        fail(error, state.inTransaction() && !endsBlock);
+    }
+
+    private void fail(ErrorResponse error, boolean inBlock) {
+        recorder.onFailed(statement());
+        error.write(session.client().output());
+        statusAfterFailure = inBlock ? TransactionStatus.FAILED : TransactionStatus.IDLE;
+        phase = Phase.SKIPPING;
+    }
+
+    private boolean relay(Attempt current) {
+        switch (current.advance()) {
+            case RUNNING -> {
+                return false;
+            }
+            case ANSWERED -> onAnswered(current);
+            case REFUSED -> retry(current, ProxyCounter.REROUTED_STATEMENTS);
+            case LOST -> onLost(current);
+        }
+        return true;
+    }
+
+    private void onAnswered(Attempt current) {
+        phase = Phase.FINISHING;
+        Backend backend = current.backend();
+        if (backend.kind() == Backend.Kind.PRIMARY && current.guard().mayCommit()) {
+            onCommit(current.guard());
+        }
+        if (backend.status() == TransactionStatus.IDLE && !session.isPeer() && state.needsSnapshot()) {
+            backend.query(state.snapshotQuery(), rows -> {
+                rows.map(StateSnapshot::of).ifPresent(state::onSnapshot);
+                backend.snapshot(state.snapshot());
+            });
+        }
+    }
+
+    private void onCommit(CommitGuard guard) {
+        ProxyNode node = session.node();
+        if (state.transactionEffects().has(Effect.CHANGES_CATALOG)) {
+            node.catalogs().invalidate();
+            node.progress().recordCatalogChange(node.host().history().committedSeq());
+        }
+        if (state.transactionEffects().has(Effect.WRITES) || state.transactionEffects().has(Effect.CALLS)) {
+            session.countWriter();
+            node.metrics().recordGateWait(guard.waitNanos());
+            long delayNanos = node.host().reserveDelayNanos();
+            if (delayNanos > 0) {
+                session.count(ProxyCounter.THROTTLED_COMMITS);
+                session.pump().pause(Duration.ofNanos(delayNanos));
+            }
+        }
+    }
+
+    private void finish(Attempt current) {
+        Backend backend = current.backend();
+        boolean onStandby = backend.kind() == Backend.Kind.STANDBY;
+        boolean pinned = state.isPinned() && backend.status() == TransactionStatus.IDLE && !session.isPeer();
+        if (pinned && onStandby && current.isUndoable() && batch.isRepeatable()) {
+            retry(current, ProxyCounter.REROUTED_STATEMENTS); // The new state cannot be copied to the leader.
+            return;
+        }
+        if (pinned && !wasPinned) {
+            session.node().metrics().recordPin(state.pins().iterator().next().label());
+        }
+        current.keep();
+        session.reportProgress(backend, current.effects().within(Effects.INHERITED));
+        if (reportsOrigin()) {
+            long seq = onStandby ? Math.max(session.node().progress().appliedSeq(), session.node().host().history().appliedSeq()) : session.seenSeq();
+            session.sendParameter("shareddb.served_by", onStandby ? "follower" : "leader");
+            session.sendParameter("shareddb.seq", Long.toString(seq));
+        }
+        sendReady(backend.status(), current.guard().waitNanos());
+        if (!backend.link().isOpen() && state.inTransaction()) {
+            state.onTransactionLost();
+        }
+    }
+
+    private boolean reportsOrigin() {
+        return switch (session.principal().origin()) {
+            case API, READ_ONLY_API -> true;
+            case CLIENT -> session.setting(REPORT_ORIGIN).equals("on");
+            case PEER -> false;
+        };
+    }
+
+    private void sendReady(TransactionStatus status, long commitWaitNanos) {
+        status.write(session.client().output());
+        state.onReady(status);
+        recorder.onBatchEnded(commitWaitNanos);
+        batch.release();
+        phase = Phase.DONE;
+    }
+
+    private void retry(Attempt failed, ProxyCounter counter) {
+        Backend backend = failed.backend();
+        if (state.isPinned() || backend.status() != TransactionStatus.IDLE) {
+            session.detach(backend);
+        }
+        failed.undo();
+        batch.rewind();
+        session.count(counter);
+        dispatch.retryAfter(backend);
+        phase = Phase.ROUTING;
+    }
+
+    private void onLost(Attempt lost) {
+        ErrorResponse farewell = lost.farewell();
+        boolean executed = !ProxyErrors.NOT_LEADER.equals(farewell);
+        // A backend that ends without a word may have crashed because of this batch.
+        boolean suspect = farewell == null && lost.effects().has(Effect.READS);
+        if (suspect) {
+            recordCrash(lost);
+        }
+        session.detach(lost.backend());
+        if (executed && lost.guard().mayCommit() && !ProxyErrors.precedesExecution(farewell)) {
+            session.count(ProxyCounter.UNKNOWN_OUTCOMES);
+            throw new FatalException(ProxyErrors.OUTCOME_UNKNOWN);
+        }
+        if (farewell != null && !ProxyErrors.isUnavailable(farewell) && lost.backend().kind() != Backend.Kind.STANDBY) {
+            throw new FatalException(farewell);
+        }
+        if (!suspect && lost.isUndoable() && batch.isRepeatable() && !session.isPeer()) {
+            retry(lost, ProxyCounter.RETRIED_STATEMENTS);
+            return;
+        }
+        if (session.isPeer() && !suspect) {
+            throw new FatalException(ProxyErrors.SHUTDOWN);
+        }
+        if (lost.isWithinMessage() || session.isPeer()) {
+            session.client().close();
+        }
+        lost.keep();
+        session.count(ProxyCounter.ROLLBACKS);
+        fail(ProxyErrors.ROLLED_BACK, lost.guard().inBlock());
+    }
+
+    private void recordCrash(Attempt lost) {
+        SqlStatement running = lost.running();
+        ProxyNode node = session.node();
+        if (running != null && lost.backend().kind() != Backend.Kind.PEER && !lost.backend().link().isClosed()) {
+            node.metrics().engineConnectionLosses.increment();
+            node.poisonQueries().recordCrash(running.text().hashCode());
+        }
+    }
+}

@@ -1,0 +1,365 @@
+package io.shareddb.proxy.postgresql.session;
+
+import io.netty.util.NetUtil;
+import io.shareddb.engine.postgresql.wire.BackendMessages;
+import io.shareddb.engine.postgresql.wire.ErrorResponse;
+import io.shareddb.engine.postgresql.wire.MalformedMessageException;
+import io.shareddb.engine.postgresql.wire.StartupPacket;
+import io.shareddb.engine.postgresql.wire.TransactionStatus;
+import io.shareddb.engine.role.RoleView;
+import io.shareddb.proxy.config.ProxyConfig;
+import io.shareddb.proxy.endpoint.ManagedSession;
+import io.shareddb.proxy.endpoint.OutputProgress;
+import io.shareddb.proxy.postgresql.link.FatalException;
+import io.shareddb.proxy.postgresql.link.Frame;
+import io.shareddb.proxy.postgresql.link.LeaderReport;
+import io.shareddb.proxy.postgresql.link.Link;
+import io.shareddb.proxy.postgresql.link.ProxyErrors;
+import io.shareddb.proxy.postgresql.link.Pump;
+import io.shareddb.proxy.postgresql.node.ProxyNode;
+import io.shareddb.proxy.postgresql.sql.Digest;
+import io.shareddb.proxy.postgresql.sql.SqlStatement;
+import io.shareddb.proxy.stats.Observation;
+import io.shareddb.proxy.stats.ProxyCounter;
+import io.shareddb.proxy.stats.SessionActivity;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The session of a logged-in client or peer. It runs one {@link Batch} at a time, and watches its backends in between.
+ * Event loop only, unless noted otherwise.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // Timers and cancel requests need no result.
+public final class ProxySession {
+    /** The time in which a former leader may still answer. */
+    private static final Duration STALE_GRACE = Duration.ofMillis(500);
+
+    private static final Duration RECONNECT_DELAY = Duration.ofSeconds(1);
+
+    private final Session session;
+    private final SessionState state;
+    private final RequestReader reader;
+    private final OutputProgress output = new OutputProgress();
+    private Batch nextBatch;
+    private @Nullable Dispatch opening; // Opens a backend without a request: for the login, or for LISTEN.
+    private volatile @Nullable Execution execution;
+    private volatile long phaseStartNanos = System.nanoTime();
+    private @Nullable SqlStatement lastStatement;
+    private CompletableFuture<?> cancellation = CompletableFuture.completedFuture(null);
+    private boolean greeted;
+    private boolean shuttingDown;
+
+    /** Creates a session for a client that has been sent {@code AuthenticationOk}. {@code pump} calls {@link #advance}. */
+    public ProxySession(ProxyNode node, Principal principal, StartupPacket.CancelRequest key, Link client, Pump pump) {
+        this.session = new Session(node, principal, key, client, pump);
+        this.state = session.state();
+        this.reader = new RequestReader(session);
+        this.nextBatch = new Batch(session, reader);
+    }
+
+    /** Returns the identity of the client. May be called from any thread. */
+    public Principal principal() {
+        return session.principal();
+    }
+
+    /**
+     * Does all work that is possible without waiting.
+     *
+     * @throws FatalException if the session must end
+     * @throws MalformedMessageException if the client has violated the protocol
+     */
+    public void advance() {
+        Link client = session.client();
+        do {
+            session.forEachBackend(this::watch);
+        } while (client.isOpen() && !isWaiting() && step());
+        session.forEachBackend(backend -> backend.link().flush());
+        client.flush();
+        if (client.channel().isWritable()) {
+            session.memory().responseDrained();
+        } else if (client.isOpen() && !session.memory().responseStalled()) {
+            cutSlowReader();
+        }
+    }
+
+    private boolean isWaiting() {
+        Backend standby = session.standby();
+        Backend leader = session.leader();
+        return session.pump().isWaiting() || (standby != null && standby.isQuerying()) || (leader != null && leader.isQuerying());
+    }
+
+    private boolean step() {
+        Execution current = execution;
+        if (current == null || current.phase() == Execution.Phase.ROUTING) {
+            checkStateExists();
+        }
+        if (current == null) {
+            return greeted ? stepIdle() : open();
+        }
+        if (current.phase() != Execution.Phase.DONE) {
+            return current.advance();
+        }
+        lastStatement = current.statement();
+        execution = null;
+        phaseStartNanos = System.nanoTime();
+        return true;
+    }
+
+    /** Ends a session whose state was lost with the leader. A peer has the state of its session itself. */
+    private void checkStateExists() {
+        Backend standby = session.standby();
+        if (session.leader() != null || (standby != null && standby.status() != TransactionStatus.IDLE)) {
+            return;
+        }
+        if (session.isPeer() ? greeted : state.isPinned()) {
+            throw new FatalException(session.isPeer() ? ProxyErrors.NOT_LEADER : ProxyErrors.STATE_LOST);
+        }
+    }
+
+    private boolean stepIdle() {
+        if (shuttingDown) {
+            throw new FatalException(session.isPeer() ? ProxyErrors.NOT_LEADER : ProxyErrors.SHUTDOWN);
+        }
+        // A late cancel request must not hit the next batch.
+        if (!cancellation.isDone() || !session.client().hasRoom()) {
+            return false;
+        }
+        if (!nextBatch.gather()) {
+            return (opening != null || (state.isListening() && session.leader() == null)) && open();
+        }
+        stopOpening();
+        phaseStartNanos = System.nanoTime();
+        execution = new Execution(session, nextBatch);
+        nextBatch = new Batch(session, reader);
+        return true;
+    }
+
+    private boolean open() {
+        if (opening == null) {
+            opening = new Dispatch(session, new Batch(session, reader));
+        }
+        ErrorResponse failure = opening.failure();
+        if (failure != null && (failure.isFatal() || !greeted)) {
+            throw new FatalException(failure);
+        }
+        Backend backend = failure == null ? opening.advance() : null;
+        if (failure != null) {
+            stopOpening();
+            session.pump().pause(RECONNECT_DELAY);
+        } else if (backend != null) {
+            stopOpening();
+            greet(backend);
+        }
+        return true;
+    }
+
+    private void stopOpening() {
+        if (opening != null) {
+            opening.stop();
+            opening = null;
+        }
+    }
+
+    private void greet(Backend backend) {
+        if (!greeted) {
+            greeted = true;
+            backend.initialParameters().forEach(session::sendParameter);
+            TransactionStatus.IDLE.write(session.key().writeKey(session.client().output()));
+        }
+    }
+
+    /** Handles the input and the loss of a backend that is not executing a batch. */
+    private void watch(Backend backend) {
+        Attempt running = running();
+        if (running != null && (running.backend().equals(backend) || running.isWithinMessage())) {
+            return;
+        }
+        Link link = backend.link();
+        for (Frame frame = link.peek(); frame != null; frame = link.peek()) {
+            if (frame.type() == BackendMessages.NOTIFICATION_RESPONSE && !session.client().hasRoom()) {
+                return;
+            }
+            link.consume(frame);
+            if (frame.type() == BackendMessages.NOTIFICATION_RESPONSE) {
+                session.forwardNotification(backend, frame);
+            } else if (frame.type() == LeaderReport.TYPE) {
+                session.onReport(LeaderReport.read(frame.body()));
+            } else if (frame.type() == BackendMessages.ERROR_RESPONSE && frame.error().isFatal()) {
+                onFarewell(backend, frame.error());
+            } else {
+                backend.onInternalResponse(frame);
+            }
+        }
+        if (!link.isOpen()) {
+            session.detach(backend);
+        }
+    }
+
+    private void onFarewell(Backend backend, ErrorResponse error) {
+        // The engine's idle timeout ends only the backend, because the client may be busy on the other one.
+        if (backend.kind() != Backend.Kind.STANDBY && !ProxyErrors.isUnavailable(error) && !ProxyErrors.precedesExecution(error)) {
+            throw new FatalException(error);
+        }
+        backend.link().close();
+    }
+
+    private @Nullable Attempt running() {
+        Execution current = execution;
+        return current == null ? null : current.running();
+    }
+
+    private boolean isInUse(Backend backend) {
+        Attempt running = running();
+        return backend.isQuerying() || (running != null && running.backend().equals(backend));
+    }
+
+    /** Gives up the backends that no longer fit the node's role. */
+    public void roleChanged() {
+        Execution current = execution;
+        Optional.ofNullable(current == null ? opening : current.dispatch()).ifPresent(Dispatch::abortConnect);
+        RoleView role = session.node().host().role();
+        session.forEachBackend(backend -> {
+            if (backend.isStale(role) && !isInUse(backend)) {
+                backend.link().close();
+            } else if (backend.isStale(role) && backend.kind() != Backend.Kind.STANDBY) {
+                closeLater(backend, STALE_GRACE, () -> true);
+            } else if (backend.kind() == Backend.Kind.PEER && role.leader().isEmpty()) {
+                closeLater(backend, session.timeouts().leaderWait(), () -> session.node().host().role().leader().isEmpty());
+            }
+        });
+    }
+
+    private void closeLater(Backend backend, Duration delay, BooleanSupplier condition) {
+        session.loop().schedule(
+                () -> {
+                    if (condition.getAsBoolean()) {
+                        backend.link().close();
+                        session.pump().run();
+                    }
+                },
+                delay.toNanos(),
+                TimeUnit.NANOSECONDS);
+    }
+
+    /** Cancels the current batch. The result completes once the engine has been signaled. */
+    public CompletionStage<?> cancel() {
+        Execution current = execution;
+        Attempt running = running();
+        if (current != null) {
+            current.cancel();
+        }
+        if (running != null && cancellation.isDone() && running.backend().link().isOpen()) {
+            Backend backend = running.backend();
+            running.guard().onInterrupt();
+            cancellation = backend.kind() == Backend.Kind.PEER
+                    ? session.node().connector().cancel(session.loop(), backend.link().channel().remoteAddress(), backend.key())
+                    : session.node().engine().cancel(backend.key().processId());
+        }
+        return cancellation.whenComplete((signaled, failure) -> session.pump().runLater());
+    }
+
+    /** Ends the session after its current batch. */
+    public void shutDown() {
+        shuttingDown = true;
+    }
+
+    /** Returns the last message for a client whose session ends with {@code error}; empty if none can be sent. */
+    public Optional<ErrorResponse> farewell(ErrorResponse error) {
+        Execution current = execution;
+        Attempt running = running();
+        if (running != null && running.isWithinMessage()) {
+            return Optional.empty();
+        }
+        boolean unknown = current != null && current.mayHaveCommitted() && !error.sqlState().startsWith("08") && !ProxyErrors.precedesExecution(error);
+        return Optional.of(unknown ? ErrorResponse.fatal(ProxyErrors.OUTCOME_UNKNOWN.sqlState(), error.message() + "; the outcome of its commit is unknown") : error);
+    }
+
+    /**
+     * Applies the timeouts.
+     *
+     * @throws FatalException if the session has been idle for too long
+     */
+    public void checkIdle(long nowNanos) {
+        ProxyConfig.Timeouts timeouts = session.timeouts();
+        if (output.stuckNanos(session.client().channel(), nowNanos) > timeouts.slowReader().toNanos()
+                || (reader.isBuffering() && session.memory().blocksOthersLongerThan(timeouts.slowReader(), nowNanos))) {
+            cutSlowReader();
+        } else if (execution == null && !session.isPeer() && !state.isListening() && nowNanos - phaseStartNanos > timeouts.idle().toNanos()) {
+            session.count(ProxyCounter.IDLE_CUT);
+            throw new FatalException(ProxyErrors.IDLE);
+        }
+    }
+
+    private void cutSlowReader() {
+        session.count(ProxyCounter.SLOW_READERS_CUT);
+        session.client().channel().close();
+    }
+
+    /** Returns whether a batch has been running for longer than {@code nanos}. May be called from any thread. */
+    public boolean isExecutingLongerThan(long nanos) {
+        return execution != null && System.nanoTime() - phaseStartNanos > nanos;
+    }
+
+    /** Records what this node's engine reports about the running statement. */
+    public void observe(LongFunction<@Nullable Observation> engine) {
+        Execution current = execution;
+        Attempt running = running();
+        if (current != null && running != null && running.backend().kind() != Backend.Kind.PEER) {
+            Optional.ofNullable(engine.apply(running.backend().key().processId())).ifPresent(current.recorder()::observe);
+        }
+    }
+
+    public ManagedSession.WorkState workState() {
+        Backend leader = session.leader();
+        if (leader == null || leader.kind() != Backend.Kind.PRIMARY) {
+            return ManagedSession.WorkState.NONE;
+        }
+        if (isInUse(leader)) {
+            return ManagedSession.WorkState.EXECUTING;
+        }
+        return leader.status() == TransactionStatus.IDLE ? ManagedSession.WorkState.NONE : ManagedSession.WorkState.IN_TRANSACTION;
+    }
+
+    /** Describes the session for the management API. */
+    public SessionActivity activity() {
+        Execution current = execution;
+        Attempt running = running();
+        Backend backend = running == null ? session.leader() : running.backend();
+        SqlStatement statement = current == null ? lastStatement : current.statement();
+        long now = System.nanoTime();
+        return new SessionActivity(
+                session.key().processId(),
+                session.isPeer(),
+                session.login().user(),
+                NetUtil.toSocketAddressString(principal().address()),
+                session.setting("application_name"),
+                session.login().database(),
+                current == null ? SessionActivity.Phase.IDLE : current.activity(),
+                TimeUnit.NANOSECONDS.toMillis(now - phaseStartNanos),
+                statement == null ? null : Digest.redact(statement.text()),
+                session.isPeer() ? List.of() : state.pins().stream().map(Pin::label).toList(),
+                state.inTransaction() ? TimeUnit.NANOSECONDS.toMillis(now - state.transactionStartNanos()) : -1,
+                backend == null ? 0 : backend.key().processId(),
+                backend != null && backend.kind() != Backend.Kind.PEER);
+    }
+
+    /** Closes the backends, and returns the session's memory to the node. */
+    public void close() {
+        Execution current = execution;
+        if (current != null) {
+            current.dispatch().stop();
+        }
+        execution = null;
+        stopOpening();
+        session.forEachBackend(session::detach);
+        session.memory().commandEnded(0);
+        session.memory().responseDrained();
+    }
+}

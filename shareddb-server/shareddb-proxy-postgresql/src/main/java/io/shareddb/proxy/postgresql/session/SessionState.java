@@ -1,0 +1,190 @@
+package io.shareddb.proxy.postgresql.session;
+
+import io.shareddb.engine.postgresql.wire.TransactionStatus;
+import io.shareddb.proxy.core.SessionMemory;
+import io.shareddb.proxy.postgresql.sql.Classifier;
+import io.shareddb.proxy.postgresql.sql.Effect;
+import io.shareddb.proxy.postgresql.sql.Effects;
+import io.shareddb.proxy.postgresql.sql.SqlStatement;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** The state that a client has built up, independent of the connections that hold it. Event loop only. */
+final class SessionState {
+    private static final int MAX_CUSTOM_SETTINGS = 64;
+    private static final int MAX_PORTALS = 16;
+
+    private final SessionMemory memory;
+    private final Map<String, Prepared> prepared = new HashMap<>();
+    private final Map<String, SqlStatement> portals = new HashMap<>();
+    private final Set<String> customSettings = new TreeSet<>();
+    private StateSnapshot snapshot = StateSnapshot.INITIAL;
+    private Knowledge knowledge = Knowledge.CURRENT;
+    private Classifier.Syntax syntax = Classifier.Syntax.STANDARD;
+    private TransactionStatus status = TransactionStatus.IDLE;
+    private long transactionStartNanos;
+    private Effects transactionEffects = Effects.NONE;
+    private Effects deferredEffects = Effects.NONE;
+    private boolean rollbackUnreported;
+
+    /** The relation of the snapshot to the real state. */
+    private enum Knowledge {
+        CURRENT,
+        OUTDATED,
+        /** No snapshot can be complete before {@code DISCARD ALL}. */
+        INCOMPLETE
+    }
+
+    SessionState(SessionMemory memory) {
+        this.memory = memory;
+    }
+
+    Classifier.Syntax syntax() {
+        return syntax;
+    }
+
+    void onParameter(String name, String value) {
+        syntax = syntax.after(name, value);
+    }
+
+    /** Returns the status that the client was last sent. */
+    TransactionStatus status() {
+        return status;
+    }
+
+    boolean inTransaction() {
+        return status != TransactionStatus.IDLE;
+    }
+
+    long transactionStartNanos() {
+        return transactionStartNanos;
+    }
+
+    void onReady(TransactionStatus next) {
+        if (next == TransactionStatus.IDLE) {
+            transactionEffects = Effects.NONE;
+            portals.clear();
+        } else if (!inTransaction()) {
+            transactionStartNanos = System.nanoTime();
+        }
+        status = next;
+        rollbackUnreported = false;
+    }
+
+    void onTransactionLost() {
+        rollbackUnreported = status == TransactionStatus.IN_TRANSACTION;
+    }
+
+    /** Returns whether the client still believes in a transaction that was lost with its connection. */
+    boolean isRollbackUnreported() {
+        return rollbackUnreported;
+    }
+
+    /** Returns the effects of all statements since the session was last outside a transaction. */
+    Effects transactionEffects() {
+        return transactionEffects;
+    }
+
+    /** Records a statement that is about to run, and returns its effects with those of any cursor that it runs. */
+    Effects onStatement(SqlStatement statement, Effects own) {
+        if (own.has(Effect.DEFERS)) {
+            deferredEffects = deferredEffects.with(own.within(Effects.INHERITED));
+        }
+        for (String name : statement.customSettings()) {
+            if (customSettings.size() < MAX_CUSTOM_SETTINGS) {
+                customSettings.add(name);
+            } else if (!customSettings.contains(name)) {
+                knowledge = Knowledge.INCOMPLETE;
+            }
+        }
+        Effects effects = own.has(Effect.RUNS_DEFERRED) ? own.with(deferredEffects) : own;
+        onEffects(effects);
+        return effects;
+    }
+
+    void onEffects(Effects effects) {
+        transactionEffects = transactionEffects.with(effects);
+        if (effects.has(Effect.HIDES_STATE)) {
+            knowledge = Knowledge.INCOMPLETE;
+        } else if (effects.has(Effect.CHANGES_STATE) && knowledge == Knowledge.CURRENT) {
+            knowledge = Knowledge.OUTDATED;
+        }
+    }
+
+    void onDiscardAll() {
+        knowledge = Knowledge.OUTDATED;
+        deferredEffects = Effects.NONE;
+    }
+
+    /** Forgets the statements of an attempt that started with a current snapshot and has left no trace. */
+    void onAttemptUndone() {
+        knowledge = Knowledge.CURRENT;
+    }
+
+    /** Returns whether a new snapshot is worth its cost. A pinned session needs one only if it may become free. */
+    boolean needsSnapshot() {
+        boolean releases = transactionEffects.has(Effect.RELEASES_STATE);
+        return snapshot.pins().isEmpty()
+                ? knowledge == Knowledge.OUTDATED && (releases || transactionEffects.has(Effect.CHANGES_STATE))
+                : knowledge != Knowledge.INCOMPLETE && releases;
+    }
+
+    String snapshotQuery() {
+        return StateSnapshot.query(customSettings);
+    }
+
+    StateSnapshot snapshot() {
+        return snapshot;
+    }
+
+    /** Stores {@code next} unless the session's memory is full, in which case the session stays pinned. */
+    void onSnapshot(StateSnapshot next) {
+        int growth = next.heapBytes() - snapshot.heapBytes();
+        if (growth <= 0 || memory.canRetain(growth)) {
+            memory.retain(growth);
+            snapshot = next;
+            knowledge = Knowledge.CURRENT;
+        }
+    }
+
+    /** Returns whether the session has state that another connection cannot be given. */
+    boolean isPinned() {
+        return knowledge != Knowledge.CURRENT || !snapshot.pins().isEmpty();
+    }
+
+    Set<Pin> pins() {
+        return isPinned() && snapshot.pins().isEmpty() ? Set.of(Pin.UNKNOWN_STATE) : snapshot.pins();
+    }
+
+    boolean isListening() {
+        return !snapshot.channels().isEmpty();
+    }
+
+    @Nullable Prepared prepared(String name) {
+        return prepared.get(name);
+    }
+
+    Set<String> preparedNames() {
+        return Set.copyOf(prepared.keySet());
+    }
+
+    /** Replaces a prepared statement, or removes it if {@code next} is null. */
+    void setPrepared(String name, @Nullable Prepared next) {
+        Prepared previous = next == null ? prepared.remove(name) : prepared.put(name, next);
+        memory.retain((next == null ? 0L : next.heapBytes()) - (previous == null ? 0L : previous.heapBytes()));
+    }
+
+    SqlStatement portal(String name) {
+        return portals.getOrDefault(name, SqlStatement.UNKNOWN);
+    }
+
+    void onBind(String portal, SqlStatement statement) {
+        if (portals.size() >= MAX_PORTALS) {
+            portals.clear();
+        }
+        portals.put(portal, statement);
+    }
+}

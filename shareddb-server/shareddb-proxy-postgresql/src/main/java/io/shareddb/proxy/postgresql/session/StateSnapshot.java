@@ -1,0 +1,89 @@
+package io.shareddb.proxy.postgresql.session;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.EnumSet;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The state of a session as its engine lists it. Texts travel as hexadecimal UTF-8, so neither the client's encoding
+ * nor its string syntax matters. Immutable.
+ *
+ * @param settings the values that the session has assigned, in an order in which they can be assigned again
+ * @param channels the channels on which the session listens
+ */
+record StateSnapshot(Map<String, String> settings, List<String> channels, Set<Pin> pins) {
+    static final StateSnapshot INITIAL = new StateSnapshot(Map.of(), List.of(), Set.of());
+
+    private static final int ENTRY_BYTES = 150;
+    private static final String SETTING = "s";
+    private static final String CHANNEL = "c";
+    private static final String PIN = "p";
+
+    // pg_settings omits custom settings and the two identities. The identities come last, as they drop privileges.
+    private static final String QUERY = """
+            SELECT kind, pg_catalog.encode(pg_catalog.convert_to(name, 'UTF8'), 'hex'),
+                pg_catalog.encode(pg_catalog.convert_to(value, 'UTF8'), 'hex')
+            FROM (SELECT 's', name, setting FROM pg_catalog.pg_show_all_settings() WHERE source = 'session'
+                    AND name NOT IN ('transaction_isolation', 'transaction_read_only', 'transaction_deferrable')
+                UNION ALL SELECT 's', name, pg_catalog.current_setting(name, true)
+                    FROM pg_catalog.unnest(ARRAY[%s'session_authorization', 'role']) AS name
+                UNION ALL SELECT 'c', pg_catalog.pg_listening_channels(), '' %s) AS state(kind, name, value)
+            WHERE value IS NOT NULL""";
+
+    /** Returns the query whose rows {@link #of} reads. The names of custom settings contain no quotes. */
+    static String query(Collection<String> customSettings) {
+        return QUERY.formatted(
+                customSettings.stream().map(name -> "'" + name + "', ").collect(Collectors.joining()),
+                Arrays.stream(Pin.values())
+                        .map(pin -> " UNION ALL SELECT '" + PIN + "', '" + pin + "', '' WHERE " + pin.condition())
+                        .collect(Collectors.joining()));
+    }
+
+    static StateSnapshot of(List<List<String>> rows) {
+        StateSnapshot snapshot = new StateSnapshot(new LinkedHashMap<>(), new ArrayList<>(), EnumSet.noneOf(Pin.class));
+        for (List<String> row : rows) {
+            String name = decode(row.get(1));
+            switch (row.get(0)) {
+                case SETTING -> snapshot.settings.put(name, decode(row.get(2)));
+                case CHANNEL -> snapshot.channels.add(name);
+                default -> snapshot.pins.add(Pin.valueOf(name));
+            }
+        }
+        return snapshot;
+    }
+
+    /** Returns the statements that give another connection of the same login these settings and channels. */
+    String restoreScript() {
+        StringBuilder script = new StringBuilder("RESET SESSION AUTHORIZATION; RESET ROLE; RESET ALL;");
+        for (String channel : channels) {
+            script.append(" LISTEN U&\"");
+            channel.codePoints().forEach(c -> script.append("\\+").append(HexFormat.of().toHexDigits(c, 6)));
+            script.append("\";");
+        }
+        script.append(" SELECT 1");
+        settings.forEach((name, value) ->
+                script.append(", pg_catalog.set_config(" + encode(name) + ", " + encode(value) + ", false) IS NULL"));
+        return script.toString();
+    }
+
+    int heapBytes() {
+        return ENTRY_BYTES * (settings.size() + channels.size()) + 2 * settings.values().stream().mapToInt(String::length).sum();
+    }
+
+    private static String decode(String hex) {
+        return new String(HexFormat.of().parseHex(hex), UTF_8);
+    }
+
+    private static String encode(String text) {
+        return "pg_catalog.convert_from(pg_catalog.decode('" + HexFormat.of().formatHex(text.getBytes(UTF_8)) + "', 'hex'), 'UTF8')";
+    }
+}

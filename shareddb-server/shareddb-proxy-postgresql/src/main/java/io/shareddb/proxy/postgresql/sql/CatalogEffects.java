@@ -1,0 +1,128 @@
+package io.shareddb.proxy.postgresql.sql;
+
+import io.netty.util.collection.IntObjectHashMap;
+import io.netty.util.collection.IntObjectMap;
+import io.shareddb.engine.postgresql.catalog.StoredCode;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The effects that a statement gets from the routines, views, triggers and policies of its database. Objects are
+ * matched by name, without their schema. Immutable.
+ */
+public final class CatalogEffects {
+    /** The effects in a database whose catalog is too large or cannot be read: every object may do anything. */
+    public static final CatalogEffects UNKNOWN = new CatalogEffects(new Table(), new Table());
+
+    private static final int ENTRY_BYTES = 48;
+
+    private final Table whenRead;
+    private final Table whenWritten;
+
+    private CatalogEffects(Table whenRead, Table whenWritten) {
+        this.whenRead = whenRead;
+        this.whenWritten = whenWritten;
+    }
+
+    /** Returns all effects of {@code statement}. */
+    public Effects of(SqlStatement statement) {
+        if (!statement.has(Effect.READS)) {
+            return statement.effects();
+        }
+        Table table = statement.has(Effect.WRITES) ? whenWritten : whenRead;
+        return statement.effects().with(this == UNKNOWN ? Effects.OPAQUE : table.lookUp(statement.names()));
+    }
+
+    /** Returns an estimate of this object's size on the heap. */
+    public int heapBytes() {
+        return ENTRY_BYTES * (whenRead.byName.size() + whenWritten.byName.size());
+    }
+
+    private static final class Table {
+        private final IntObjectMap<Effects> byName = new IntObjectHashMap<>();
+        private Effects union = Effects.NONE;
+
+        Effects lookUp(Names names) {
+            if (byName.isEmpty() || !names.isComplete()) {
+                return union;
+            }
+            Effects effects = Effects.NONE;
+            for (int i = 0; i < names.count(); i++) {
+                effects = effects.with(get(names.hash(i)));
+            }
+            return effects;
+        }
+
+        private Effects get(int name) {
+            Effects effects = byName.get(name);
+            return effects == null ? Effects.NONE : effects;
+        }
+
+        /** Returns whether the object has gained an effect. */
+        boolean add(int name, Effects effects) {
+            Effects merged = get(name).with(effects);
+            if (merged.equals(get(name))) {
+                return false;
+            }
+            byName.put(name, merged);
+            union = union.with(effects);
+            return true;
+        }
+    }
+
+    /** Collects definitions, and propagates their effects to the objects that use them. Not thread-safe. */
+    public static final class Builder {
+        private static final int MAX_BYTES = 8 << 20;
+        private static final int MAX_ROUNDS = 100;
+        private static final Effects ON_SESSION =
+                Effects.of(Effect.CHANGES_STATE, Effect.RELEASES_STATE, Effect.HIDES_STATE, Effect.EVADES_QUORUM);
+
+        private final List<Definition> definitions = new ArrayList<>();
+        private long bytes;
+
+        private record Definition(int name, StoredCode.Use use, Effects effects, Names names, boolean writes) {}
+
+        public Builder add(StoredCode stored) {
+            SqlStatement body = Classifier.classifyBody(stored.code());
+            // The engine cannot list custom settings, and the caller's text does not name them.
+            Effects effects = body.customSettings().isEmpty()
+                    ? body.effects()
+                    : body.effects().with(Effects.of(Effect.HIDES_STATE));
+            bytes += 4L * ENTRY_BYTES + 2L * Integer.BYTES * body.names().count();
+            if (bytes <= MAX_BYTES) {
+                int hash = Lexer.of(stored.name(), false).next().nameHash();
+                definitions.add(new Definition(hash, stored.use(), effects, body.names(), body.has(Effect.WRITES)));
+            }
+            return this;
+        }
+
+        public CatalogEffects build() {
+            Table whenRead = new Table();
+            Table whenWritten = new Table();
+            for (int round = 0; round < MAX_ROUNDS && bytes <= MAX_BYTES; round++) {
+                boolean changed = false;
+                for (Definition definition : definitions) {
+                    changed |= whenWritten.add(definition.name(), inherit(definition, whenWritten));
+                    if (definition.use() != StoredCode.Use.WRITE) {
+                        changed |= whenRead.add(
+                                definition.name(), inherit(definition, definition.writes() ? whenWritten : whenRead));
+                    }
+                }
+                if (!changed) {
+                    return new CatalogEffects(whenRead, whenWritten);
+                }
+            }
+            return UNKNOWN;
+        }
+
+        private static Effects inherit(Definition definition, Table table) {
+            Effects all = definition.effects().with(table.lookUp(definition.names()));
+            if (definition.use() == StoredCode.Use.READ) {
+                return all.within(Effects.INHERITED);
+            }
+            // Calls and writes go to the leader anyway, so a column with the name of a harmless routine stays local.
+            Effects kept = all.within(ON_SESSION);
+            return kept.equals(Effects.NONE) ? kept : kept.with(Effects.of(Effect.NEEDS_LEADER, Effect.CALLS));
+        }
+    }
+}

@@ -1,0 +1,303 @@
+package io.shareddb.proxy.postgresql.sql;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/**
+ * Finds the {@link Effect}s of SQL text in one pass over its tokens. An unknown statement counts as a write, and an
+ * unknown function needs the leader. The static methods are thread-safe and accept any input.
+ */
+public final class Classifier {
+    private static final int MAX_TEXT_BYTES = 1_000;
+    private static final int MAX_NESTING = 2; // A routine's body, and the dynamic SQL in it.
+    private static final Effects WRITE = Effects.of(Effect.NEEDS_LEADER, Effect.WRITES, Effect.NEEDS_SPACE);
+    private static final Effects DEFINITION = Effects.OPAQUE.with(Effects.of(Effect.CHANGES_CATALOG));
+    private static final Set<String> BLOCK_STARTS = Builtins.words("begin then else loop");
+    private static final Set<String> BEFORE_ALIAS = Builtins.words("as with recursive");
+    private static final Set<String> BEFORE_TEMPORARY = Builtins.words("create replace into local global");
+
+    private final Lexer lexer;
+    private final Findings findings;
+    private final int nesting;
+    private Context context = Context.QUERY;
+    private Token previous = Token.END;
+    private Token beforePrevious = Token.END;
+    private boolean executesStrings;
+
+    /** The kind of the current statement, as far as it changes the meaning of later tokens. */
+    private enum Context {
+        QUERY,
+        /** {@code SET} or {@code RESET}, whose operands are not objects. */
+        SETTING,
+        COPY,
+        DEFINITION,
+        /** The definition of a function or a procedure, whose strings are code that runs later. */
+        ROUTINE,
+        /** {@code DO}, whose string is code that runs now. */
+        BLOCK,
+        /** A statement whose names are roles. */
+        ROLES
+    }
+
+    private Classifier(Lexer lexer, Findings findings, int nesting) {
+        this.lexer = lexer;
+        this.findings = findings;
+        this.nesting = nesting;
+    }
+
+    /**
+     * The settings of a session that determine where a string ends.
+     *
+     * @param backslashEscapes whether {@code standard_conforming_strings} is off
+     * @param asciiSafe false if the client's encoding, such as SJIS, uses ASCII bytes within multibyte characters
+     */
+    public record Syntax(boolean backslashEscapes, boolean asciiSafe) {
+        public static final Syntax STANDARD = new Syntax(false, true);
+
+        private static final Set<String> UNSAFE = Builtins.words("BIG5 GB18030 GBK JOHAB SHIFT_JIS_2004 SJIS UHC");
+
+        /** Returns the syntax after the engine has reported a setting. */
+        public Syntax after(String name, String value) {
+            return switch (name) {
+                case "standard_conforming_strings" -> new Syntax(value.equals("off"), asciiSafe);
+                case "client_encoding" -> new Syntax(backslashEscapes, !UNSAFE.contains(value));
+                default -> this;
+            };
+        }
+    }
+
+    /** Classifies the bytes of {@code sql} from {@code start} up to {@code end}. The result does not retain them. */
+    public static SqlStatement classify(byte[] sql, int start, int end, Syntax syntax) {
+        Findings findings = new Findings();
+        new Classifier(new Lexer(sql, start, end, syntax.backslashEscapes()), findings, 0).scan();
+        if (!syntax.asciiSafe() && IntStream.range(start, end - 1).anyMatch(i -> sql[i] < 0 && sql[i + 1] >= '@')) {
+            findings.add(Effects.OPAQUE.with(Effects.of(Effect.COMMITS)));
+        }
+        return findings.toStatement(new String(sql, start, Math.min(end - start, MAX_TEXT_BYTES), UTF_8));
+    }
+
+    /** Classifies the body of a routine in SQL or PL/pgSQL. */
+    static SqlStatement classifyBody(String body) {
+        Findings findings = new Findings();
+        new Classifier(Lexer.of(body, false), findings, 1).scanBody();
+        return findings.toStatement("");
+    }
+
+    private void scanBody() {
+        Lexer ahead = lexer.fork();
+        for (Token token = ahead.next(); !token.isEnd() && !executesStrings; token = ahead.next()) {
+            executesStrings = token.is("execute");
+        }
+        if (executesStrings) {
+            findings.add(Effects.OPAQUE);
+        }
+        scan();
+    }
+
+    private void scan() {
+        for (Token token = lexer.next(); !token.isEnd(); token = lexer.next()) {
+            if (previous.isEnd() || previous.is(";") || (nesting > 0 && previous.isAnyOf(BLOCK_STARTS))) {
+                onVerb(token);
+            } else if (token.isName() && context != Context.SETTING) {
+                findings.add(Effect.READS);
+            }
+            if (token.isName()) {
+                onName(token);
+            } else if (token.kind() == Token.Kind.STRING) {
+                onString(token);
+            } else if (token.is("(") && previous.isName()) {
+                onCall(previous.text());
+            }
+            beforePrevious = previous;
+            previous = token;
+        }
+    }
+
+    private void onVerb(Token verb) {
+        context = Context.QUERY;
+        switch (verb.text()) {
+            case "select", "with", "values", "table", "(", ";" -> {}
+            case "set" -> {
+                context = Context.SETTING;
+                SettingRules.set(lexer.fork(), findings);
+            }
+            case "reset" -> {
+                context = Context.SETTING;
+                findings.add(Effect.CHANGES_STATE, Effect.EVADES_QUORUM);
+            }
+            default -> {
+                findings.add(Effect.NEEDS_LEADER);
+                onLeaderVerb(verb);
+            }
+        }
+    }
+
+    private void onLeaderVerb(Token verb) {
+        Lexer rest = lexer.fork();
+        switch (verb.text()) {
+            case "begin", "start" -> findings.add(previous.isEnd() ? Effects.of(Effect.BEGINS) : Effects.NONE);
+            case "commit", "end" -> findings.add(Effect.ENDS, Effect.COMMITS);
+            case "rollback", "abort" -> onRollback(rest.next(), rest.next());
+            case "show", "explain", "savepoint", "release", "lock", "checkpoint" -> {}
+            case "notify" -> findings.add(Effect.CALLS);
+            case "listen", "unlisten" -> findings.add(Effect.CHANGES_STATE);
+            case "discard" -> findings.add(Effect.CHANGES_STATE, Effect.RELEASES_STATE, Effect.EVADES_QUORUM);
+            case "load" -> findings.add(Effect.HIDES_STATE);
+            case "declare" -> findings.add(Effect.DEFERS);
+            case "fetch", "move" -> findings.add(Effect.RUNS_DEFERRED);
+            case "close" -> findings.add(Effect.RELEASES_STATE);
+            case "prepare", "deallocate" -> onPrepared(verb, rest.next(), rest.next());
+            case "copy" -> context = Context.COPY;
+            case "call" -> findings.add(WRITE.with(Effects.of(Effect.EVADES_QUORUM)));
+            case "do" -> {
+                context = Context.BLOCK;
+                findings.add(WRITE.with(Effects.OPAQUE));
+            }
+            case "grant", "revoke" -> {
+                context = Context.ROLES;
+                findings.add(WRITE);
+            }
+            case "create", "alter", "drop" -> onDefinition(verb, rest.next(), rest.next());
+            case "truncate" -> findings.add(Effect.WRITES);
+            default -> findings.add(WRITE);
+        }
+    }
+
+    private void onRollback(Token second, Token third) {
+        if (second.is("prepared")) {
+            findings.add(Effect.COMMITS);
+        } else if (!second.is("to") && !third.is("to")) {
+            findings.add(Effect.ENDS);
+        }
+    }
+
+    private void onPrepared(Token verb, Token second, Token third) {
+        if (verb.is("deallocate")) {
+            findings.add(Effect.DEALLOCATES, Effect.RELEASES_STATE);
+            addPreparedName(second.is("prepare") ? third : second);
+        } else if (second.is("transaction") && third.kind() == Token.Kind.STRING) {
+            findings.add(Effect.ENDS, Effect.COMMITS);
+        } else {
+            findings.add(Effect.DEFERS, Effect.CHANGES_STATE);
+            addPreparedName(second);
+        }
+    }
+
+    private void addPreparedName(Token name) {
+        if (nesting == 0 && name.isName() && !name.isObscure()) {
+            findings.addPreparedName(name.kind() == Token.Kind.WORD ? name.text() : lexer.original(name, ISO_8859_1));
+        }
+    }
+
+    private void onDefinition(Token verb, Token object, Token name) {
+        context = Refusals.isRoleObject(object) && !name.is("mapping") ? Context.ROLES : Context.DEFINITION;
+        findings.add(verb.is("drop") ? Effects.of(Effect.WRITES, Effect.RELEASES_STATE) : WRITE);
+        findings.refuse(Refusals.ofDefinition(verb, object, name));
+    }
+
+    private void onName(Token name) {
+        findings.addName(name);
+        findings.add(name.isObscure() ? Effects.INHERITED : Builtins.effectsOf(name.text()));
+        if (name.text().equals("pg_settings") && !previous.is("from") && !previous.is("join")) {
+            findings.add(Effects.OPAQUE); // An update of this view calls set_config.
+        }
+        switch (context) {
+            case QUERY, COPY -> onQueryWord(name);
+            case DEFINITION, ROUTINE -> onDefinitionWord(name);
+            case ROLES -> onRoleWord(name);
+            case SETTING, BLOCK -> {}
+        }
+        if (((name.is("temp") || name.is("temporary")) && previous.isAnyOf(BEFORE_TEMPORARY))
+                || (name.is("hold") && previous.is("with"))) {
+            findings.add(Effect.CHANGES_STATE);
+        }
+    }
+
+    private void onQueryWord(Token word) {
+        if (word.kind() != Token.Kind.WORD) {
+            return;
+        }
+        boolean locksRows = previous.is("for") || previous.is("key");
+        switch (word.text()) {
+            case "into", "delete", "create" -> findings.add(WRITE);
+            case "update" -> findings.add(locksRows ? Effects.of(Effect.NEEDS_LEADER) : WRITE);
+            case "share" -> findings.add(locksRows ? Effects.of(Effect.NEEDS_LEADER) : Effects.NONE);
+            case "execute" -> {
+                findings.add(Effect.NEEDS_LEADER, Effect.CALLS, Effect.RUNS_DEFERRED);
+                addPreparedName(lexer.fork().next());
+            }
+            case "from", "to" -> {
+                if (context == Context.COPY) {
+                    onCopyTarget(word, lexer.fork());
+                }
+            }
+            default -> {}
+        }
+    }
+
+    private void onCopyTarget(Token direction, Lexer rest) {
+        Token target = rest.next();
+        if (target.kind() == Token.Kind.STRING && direction.is("from")) {
+            findings.add(WRITE);
+        } else if (target.is("program") && rest.next().kind() == Token.Kind.STRING) {
+            findings.refuse(Refusals.refuse("COPY with PROGRAM", "it would run a program on one node; use \\copy"));
+        } else if (direction.is("from") && (target.is("stdin") || target.is("stdout"))) {
+            findings.add(WRITE.with(Effects.of(Effect.COPIES_IN)));
+        }
+    }
+
+    private void onDefinitionWord(Token word) {
+        switch (word.text()) {
+            case "function", "procedure", "routine" -> {
+                context = Context.ROUTINE;
+                findings.add(DEFINITION);
+            }
+            case "view", "rule", "policy", "extension", "sequence", "rename", "database" ->
+                findings.add(Effect.CHANGES_CATALOG);
+            case "set" -> SettingRules.clause(lexer.fork(), findings);
+            default -> {}
+        }
+    }
+
+    private void onRoleWord(Token word) {
+        if (word.is("on")) {
+            context = Context.SETTING; // The statement grants privileges, not roles.
+        } else if (word.is("set")) {
+            SettingRules.clause(lexer.fork(), findings);
+        } else if (!previous.is("database") || !beforePrevious.is("in")) {
+            findings.refuse(Refusals.ofRole(word));
+        }
+    }
+
+    private void onCall(String function) {
+        if (Builtins.isPortable(function) || beforePrevious.isAnyOf(BEFORE_ALIAS)) {
+            if (function.equals("current_setting") && isBuiltInSetting(lexer.fork().next())) {
+                findings.add(Effect.NEEDS_LEADER);
+            }
+        } else {
+            findings.add(Effect.NEEDS_LEADER, Effect.CALLS);
+        }
+        if (function.equals("set_config")) {
+            findings.add(Effect.NEEDS_LEADER);
+            SettingRules.setConfig(lexer.fork(), findings);
+        } else if (context == Context.QUERY) {
+            findings.refuse(Refusals.ofFunction(function));
+        }
+    }
+
+    /** Returns whether the argument may name a setting such as {@code transaction_read_only}. */
+    private static boolean isBuiltInSetting(Token argument) {
+        return !argument.is(")") && !argument.text().contains(".");
+    }
+
+    private void onString(Token string) {
+        boolean runsNow = context == Context.BLOCK || executesStrings;
+        if (nesting < MAX_NESTING && (runsNow || context == Context.ROUTINE)) {
+            Classifier code = new Classifier(lexer.inside(string), findings, nesting + 1);
+            findings.keeping(runsNow ? Effects.INHERITED.with(DEFINITION) : Effects.NONE, code::scanBody);
+        }
+    }
+}

@@ -1,0 +1,39 @@
+package io.shareddb.proxy.postgresql.sql;
+
+/** A possible consequence of a statement. Nodes exchange the ordinals, so new constants go at the end. */
+public enum Effect {
+    /** The result depends on stored data, so the consistency level applies. */
+    READS,
+    /** A follower would refuse the statement or answer differently. */
+    NEEDS_LEADER,
+    /** The statement changes data or definitions. */
+    WRITES,
+    /** The write needs disk space, unlike {@code DROP} and {@code TRUNCATE}. */
+    NEEDS_SPACE,
+    /** The statement calls a function that may write. */
+    CALLS,
+    /** The text starts by opening a transaction block. */
+    BEGINS,
+    /** The text leaves a transaction block. */
+    ENDS,
+    /** The text commits explicitly. */
+    COMMITS,
+    /** The session's state may change in a way that the engine can list. */
+    CHANGES_STATE,
+    /** The statement may release state that pins the session to the leader. */
+    RELEASES_STATE,
+    /** The session's state may change in a way that the engine cannot list. */
+    HIDES_STATE,
+    /** A commit may skip or abandon its wait for a quorum without a warning. */
+    EVADES_QUORUM,
+    /** The statement may change the {@link CatalogEffects} of its database. */
+    CHANGES_CATALOG,
+    /** The statement may request {@code CopyData}. */
+    COPIES_IN,
+    /** The statement defines a cursor or a prepared statement, whose effects occur later. */
+    DEFERS,
+    /** The statement runs a cursor or a prepared statement. */
+    RUNS_DEFERRED,
+    /** The statement drops a prepared statement. */
+    DEALLOCATES
+}

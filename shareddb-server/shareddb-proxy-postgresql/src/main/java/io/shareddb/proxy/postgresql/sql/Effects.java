@@ -1,0 +1,46 @@
+package io.shareddb.proxy.postgresql.sql;
+
+import java.util.Arrays;
+
+/** An immutable set of {@link Effect}s, with one bit for each ordinal. */
+public record Effects(int bits) {
+    public static final Effects NONE = new Effects(0);
+
+    /** The effects of code that the proxy cannot read. */
+    public static final Effects OPAQUE =
+            of(Effect.NEEDS_LEADER, Effect.CALLS, Effect.CHANGES_STATE, Effect.EVADES_QUORUM);
+
+    /** The effects that a routine, a view or a cursor passes on to the statements that use it. */
+    public static final Effects INHERITED = OPAQUE.with(of(Effect.HIDES_STATE, Effect.RELEASES_STATE));
+
+    public static Effects of(Effect... effects) {
+        int bits = 0;
+        for (Effect effect : effects) {
+            bits |= bit(effect);
+        }
+        return new Effects(bits);
+    }
+
+    public boolean has(Effect effect) {
+        return (bits & bit(effect)) != 0;
+    }
+
+    public Effects with(Effects other) {
+        return (other.bits & ~bits) == 0 ? this : new Effects(bits | other.bits);
+    }
+
+    /** Returns the effects that are also in {@code other}. */
+    public Effects within(Effects other) {
+        return new Effects(bits & other.bits);
+    }
+
+    @SuppressWarnings("EnumOrdinal") // The order is fixed.
+    private static int bit(Effect effect) {
+        return 1 << effect.ordinal();
+    }
+
+    @Override
+    public String toString() {
+        return Arrays.stream(Effect.values()).filter(this::has).toList().toString();
+    }
+}

@@ -1,0 +1,44 @@
+package io.shareddb.proxy.postgresql.sql;
+
+import java.util.Arrays;
+
+/**
+ * The hashes of the names in a statement. A collision can only make a statement look more dangerous than it is. Not
+ * changed after the classification.
+ */
+public final class Names {
+    private static final int MAX_NAMES = 512;
+
+    private int[] hashes = new int[16];
+    private int count;
+
+    Names() {}
+
+    void add(int hash) {
+        if (!isComplete()) {
+            return;
+        }
+        for (int i = 0; i < count; i++) {
+            if (hashes[i] == hash) {
+                return;
+            }
+        }
+        if (count == hashes.length) {
+            hashes = Arrays.copyOf(hashes, 2 * count);
+        }
+        hashes[count++] = hash;
+    }
+
+    /** Returns false if the statement has too many names, in which case it may use any object. */
+    boolean isComplete() {
+        return count < MAX_NAMES;
+    }
+
+    int count() {
+        return count;
+    }
+
+    int hash(int index) {
+        return hashes[index];
+    }
+}

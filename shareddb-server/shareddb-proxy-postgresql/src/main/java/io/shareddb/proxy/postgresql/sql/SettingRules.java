@@ -1,0 +1,95 @@
+package io.shareddb.proxy.postgresql.sql;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** Classifies assignments to settings. Each method consumes a lexer that its caller has forked. Stateless. */
+final class SettingRules {
+    private static final int MAX_ARGUMENT_TOKENS = 32;
+    private static final int MAX_NAME_LENGTH = 100;
+    private static final Pattern PLAIN_NAME = Pattern.compile("[a-z0-9_.$]{1," + MAX_NAME_LENGTH + "}");
+
+    /** Settings that drivers assign when they connect. Their values do not refer to stored data. */
+    private static final Set<String> SELF_CONTAINED = Builtins.words("""
+            application_name client_encoding client_min_messages datestyle extra_float_digits intervalstyle names
+            search_path shareddb.consistency standard_conforming_strings statement_timeout time timezone
+            """);
+
+    private SettingRules() {}
+
+    /** Classifies the rest of a {@code SET} statement. */
+    static void set(Lexer rest, Findings findings) {
+        Token first = rest.next();
+        boolean local = first.is("local") && !rest.fork().next().is(".");
+        if (local || (first.is("session") && !rest.fork().next().is("."))) {
+            first = rest.next();
+        }
+        StringBuilder name = new StringBuilder(first.text());
+        while (name.length() <= MAX_NAME_LENGTH && rest.next().is(".")) {
+            name.append('.').append(rest.next().text());
+        }
+        if (name.indexOf(".") < 0 && (first.is("transaction") || first.is("constraints"))) {
+            findings.add(Effect.NEEDS_LEADER);
+        } else {
+            assign(name.toString(), rest.next(), local, findings);
+        }
+    }
+
+    /** Checks the rest of a {@code SET} clause in the definition of a role, a database or a routine. */
+    static void clause(Lexer rest, Findings findings) {
+        String name = rest.next().text();
+        rest.next();
+        findings.refuse(Refusals.ofSetting(name, rest.next().text()));
+    }
+
+    /** Classifies the arguments of {@code set_config}, which follow its opening parenthesis. */
+    static void setConfig(Lexer rest, Findings findings) {
+        List<Token> arguments = simpleArguments(rest);
+        boolean complete = arguments.size() == 3;
+        assign(
+                complete && arguments.get(0).kind() == Token.Kind.STRING ? arguments.get(0).text() : "",
+                complete && arguments.get(1).kind() == Token.Kind.STRING ? arguments.get(1) : Token.END,
+                complete && arguments.get(2).is("true"),
+                findings);
+    }
+
+    /** Returns the only token of each argument, or {@link Token#END} for an expression. Empty for a long call. */
+    private static List<Token> simpleArguments(Lexer rest) {
+        List<Token> arguments = new ArrayList<>();
+        Token argument = null;
+        int depth = 0;
+        for (int i = 0; i < MAX_ARGUMENT_TOKENS; i++) {
+            Token token = rest.next();
+            if (depth == 0 && (token.is(",") || token.is(")"))) {
+                arguments.add(argument == null ? Token.END : argument);
+                argument = null;
+                if (token.is(")")) {
+                    return arguments;
+                }
+            } else {
+                depth += token.is("(") ? 1 : token.is(")") ? -1 : 0;
+                argument = argument == null ? token : Token.END;
+            }
+        }
+        return List.of();
+    }
+
+    private static void assign(String name, Token value, boolean local, Findings findings) {
+        boolean known = PLAIN_NAME.matcher(name).matches();
+        findings.refuse(Refusals.ofSetting(name, value.text()));
+        if (!known || name.equals(Refusals.SYNCHRONOUS_COMMIT) || name.equals("client_min_messages")) {
+            findings.add(Effect.EVADES_QUORUM);
+        }
+        if (!SELF_CONTAINED.contains(name)) {
+            findings.add(Effect.READS);
+        }
+        findings.add(local ? Effect.NEEDS_LEADER : Effect.CHANGES_STATE);
+        if (name.equals("seed") || (!known && !local)) {
+            findings.add(Effect.NEEDS_LEADER, Effect.HIDES_STATE);
+        } else if (!local && name.contains(".")) {
+            findings.addCustomSetting(name);
+        }
+    }
+}
