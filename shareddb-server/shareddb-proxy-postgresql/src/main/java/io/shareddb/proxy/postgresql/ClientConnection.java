@@ -62,10 +62,13 @@ final class ClientConnection implements ManagedSession, Handshake.Listener {
     private ClientConnection(ProxyNode node, SessionTable<ClientConnection> connections, Channel channel) {
         this.node = node;
         this.connections = connections;
-        this.key = new StartupPacket.CancelRequest((int) connections.nextId(node.host().nodeNumber()), node.random().nextInt());
+        this.key = new StartupPacket.CancelRequest(
+                (int) connections.nextId(node.host().nodeNumber()),
+                node.random().nextInt());
         this.link = new Link(channel);
         this.pump = new Pump(channel.eventLoop(), this::advance);
-        this.loginTimer = channel.eventLoop().schedule(link::close, node.config().timeouts().handshake().toNanos(), TimeUnit.NANOSECONDS);
+        this.loginTimer = channel.eventLoop()
+                .schedule(link::close, node.config().timeouts().handshake().toNanos(), TimeUnit.NANOSECONDS);
         this.work = new Handshake(node, link, pump, this)::advance;
         link.onEvent(pump::run);
     }
@@ -179,12 +182,17 @@ final class ClientConnection implements ManagedSession, Handshake.Listener {
 
     private void serveReadIndex() {
         if (!pump.isWaiting() && link.hasRoom() && link.poll() != null) {
-            pump.await(node.host().history().readIndex(), node.config().timeouts().handshake(), result -> result.ifPresentOrElse(
-                    seq -> new LeaderReport(seq, node.progress().catalogSeq(), Effects.NONE).write(link.output()), link::close));
+            pump.await(
+                    node.host().history().readIndex(),
+                    node.config().timeouts().handshake(),
+                    result -> result.ifPresentOrElse(
+                            seq -> new LeaderReport(seq, node.progress().catalogSeq(), Effects.NONE)
+                                    .write(link.output()),
+                            link::close));
         }
     }
 
-    /** Passes the request to its session, which may be on another node. The client waits for the connection to close. */
+    /** Passes the request to its session, which may be on another node. The client waits for the disconnect. */
     @Override
     public void onCancelRequest(StartupPacket.CancelRequest request) {
         int id = request.processId() & ~RELAYED;
@@ -192,11 +200,18 @@ final class ClientConnection implements ManagedSession, Handshake.Listener {
         List<CompletableFuture<?>> deliveries = new ArrayList<>();
         if (target.isPresent() && target.get().key.secret() == request.secret()) {
             deliveries.add(target.get().kill(true).toCompletableFuture());
-        } else if (target.isEmpty() && SessionTable.isSessionId(request.processId()) && unknownAddress(node, link.channel()).isEmpty()) {
+        } else if (target.isEmpty()
+                && SessionTable.isSessionId(request.processId())
+                && unknownAddress(node, link.channel()).isEmpty()) {
             var relayed = new StartupPacket.CancelRequest(id | RELAYED, request.secret());
-            node.host().otherEndpoints().forEach(other -> deliveries.add(node.connector().cancel(eventLoop(), other, relayed)));
+            node.host()
+                    .otherEndpoints()
+                    .forEach(other -> deliveries.add(node.connector().cancel(eventLoop(), other, relayed)));
         }
-        pump.await(CompletableFuture.allOf(deliveries.toArray(CompletableFuture[]::new)), node.config().timeouts().handshake(), done -> link.close());
+        pump.await(
+                CompletableFuture.allOf(deliveries.toArray(CompletableFuture[]::new)),
+                node.config().timeouts().handshake(),
+                done -> link.close());
     }
 
     /** Cancels the running statement, and ends the session unless {@code queryOnly}. May be called from any thread. */
@@ -209,7 +224,9 @@ final class ClientConnection implements ManagedSession, Handshake.Listener {
             }
             // The backends stay open until the request has reached them, but the client is sent nothing more.
             work = () -> {};
-            return canceled.handle((signaled, failure) -> true).thenRunAsync(() -> guarded(() -> end(new FatalException(ProxyErrors.KILLED).error())), eventLoop());
+            return canceled.handle((signaled, failure) -> true)
+                    .thenRunAsync(
+                            () -> guarded(() -> end(new FatalException(ProxyErrors.KILLED).error())), eventLoop());
         });
     }
 
@@ -230,7 +247,9 @@ final class ClientConnection implements ManagedSession, Handshake.Listener {
 
     @Override
     public boolean isPeer() {
-        return session().filter(current -> current.principal().origin() == Principal.Origin.PEER).isPresent();
+        return session()
+                .filter(current -> current.principal().origin() == Principal.Origin.PEER)
+                .isPresent();
     }
 
     @Override

@@ -45,14 +45,16 @@ import org.slf4j.LoggerFactory;
 
 /** Takes a new connection through TLS, the admission rules and authentication. Event loop only. */
 final class Handshake {
-    private static final RefusalLog REFUSALS = new RefusalLog(LoggerFactory.getLogger(Handshake.class), System::nanoTime);
+    private static final RefusalLog REFUSALS =
+            new RefusalLog(LoggerFactory.getLogger(Handshake.class), System::nanoTime);
     private static final int MAX_ANSWER_BYTES = 2_000;
 
     private final ProxyNode node;
     private final Link client;
     private final Pump pump;
     private final Listener listener;
-    private final Set<StartupPacket.EncryptionRequest> requested = EnumSet.noneOf(StartupPacket.EncryptionRequest.class);
+    private final Set<StartupPacket.EncryptionRequest> requested =
+            EnumSet.noneOf(StartupPacket.EncryptionRequest.class);
     private InetSocketAddress address;
     private long minSeq;
     private @Nullable BooleanSupplier step = this::readStartup; // Returns false if it needs more input.
@@ -134,8 +136,9 @@ final class Handshake {
         negotiateVersion(startup);
         Login login = Login.of(startup.parameters());
         if (login.user().equals(WireProtocol.PEER_USER)) {
-            verify(login, new PeerChallenge(node.logins().peerKeys(), startup, node.random()),
-                    () -> login.forwarded().ifPresentOrElse(forwarded -> accept(forwarded, Principal.Origin.PEER), listener::onControlConnection));
+            verify(login, new PeerChallenge(node.logins().peerKeys(), startup, node.random()), () -> login.forwarded()
+                    .ifPresentOrElse(
+                            forwarded -> accept(forwarded, Principal.Origin.PEER), listener::onControlConnection));
         } else if (node.api().isApiLogin(login.attributes())) {
             onApiLogin(login);
         } else {
@@ -145,7 +148,9 @@ final class Handshake {
     }
 
     private void negotiateVersion(StartupPacket.StartupMessage startup) {
-        List<String> extensions = startup.parameters().keySet().stream().filter(name -> name.startsWith(Login.EXTENSION_PREFIX)).toList();
+        List<String> extensions = startup.parameters().keySet().stream()
+                .filter(name -> name.startsWith(Login.EXTENSION_PREFIX))
+                .toList();
         if (startup.minorVersion() > 0 || !extensions.isEmpty()) {
             MessageWriter offer = MessageWriter.begin(client.output(), BackendMessages.NEGOTIATE_PROTOCOL_VERSION);
             offer.int16(3).int16(0).int32(extensions.size());
@@ -156,8 +161,10 @@ final class Handshake {
 
     /** Handles a login of the management API, which has already admitted its caller. */
     private void onApiLogin(Login login) {
-        address = new InetSocketAddress(node.api().clientAddress(login.attributes(), address.getAddress()), address.getPort());
-        Principal.Origin origin = node.api().isReadOnly(login.attributes()) ? Principal.Origin.READ_ONLY_API : Principal.Origin.API;
+        address = new InetSocketAddress(
+                node.api().clientAddress(login.attributes(), address.getAddress()), address.getPort());
+        Principal.Origin origin =
+                node.api().isReadOnly(login.attributes()) ? Principal.Origin.READ_ONLY_API : Principal.Origin.API;
         if (login.user().equals(PostgresServer.CLUSTER_ROLE) || login.user().equals(PostgresServer.METADATA_ROLE)) {
             minSeq = node.host().history().committedSeq();
             accept(login, origin);
@@ -184,7 +191,9 @@ final class Handshake {
     }
 
     private void authenticate(Login login, Principal.Origin origin) {
-        after(node.failedLogins().remainingDelay(address.getAddress(), login.user()), () -> catchUp(upToDate -> findRole(login, origin, upToDate)));
+        after(
+                node.failedLogins().remainingDelay(address.getAddress(), login.user()),
+                () -> catchUp(upToDate -> findRole(login, origin, upToDate)));
     }
 
     /** Lets a follower's engine reach the leader, so that a role or password from any node is in effect. */
@@ -202,23 +211,36 @@ final class Handshake {
             if (progress.isApplied(minSeq) || progress.isFarBehind(minSeq)) {
                 action.accept(progress.isApplied(minSeq));
             } else {
-                await(progress.whenApplied(minSeq, timeout, client.channel().eventLoop()), timeout, applied -> action.accept(applied.orElse(false)));
+                await(
+                        progress.whenApplied(minSeq, timeout, client.channel().eventLoop()),
+                        timeout,
+                        applied -> action.accept(applied.orElse(false)));
             }
         });
     }
 
     private void findRole(Login login, Principal.Origin origin, boolean upToDate) {
-        await(node.roles().find(login.user(), upToDate), node.config().timeouts().handshake(), found -> {
-            Optional<EngineAccount> role = found.orElseThrow(() -> new FatalException(ProxyErrors.ROLES_UNAVAILABLE)).stream()
-                    .filter(account -> node.roles().admits(account.user()))
-                    .findFirst();
-            verify(login, passwordChallenge(login.user(), role.map(Roles::storedPassword).orElse("")), () -> {
-                if (role.orElseThrow().locked()) {
-                    throw new FatalException(ProxyErrors.loginRefused("the role \"" + login.user() + "\" may not log in (NOLOGIN)"));
-                }
-                accept(login, origin);
-            });
-        });
+        await(
+                node.roles().find(login.user(), upToDate),
+                node.config().timeouts().handshake(),
+                found -> {
+                    Optional<EngineAccount> role =
+                            found.orElseThrow(() -> new FatalException(ProxyErrors.ROLES_UNAVAILABLE)).stream()
+                                    .filter(account -> node.roles().admits(account.user()))
+                                    .findFirst();
+                    verify(
+                            login,
+                            passwordChallenge(
+                                    login.user(),
+                                    role.map(Roles::storedPassword).orElse("")),
+                            () -> {
+                                if (role.orElseThrow().locked()) {
+                                    throw new FatalException(ProxyErrors.loginRefused(
+                                            "the role \"" + login.user() + "\" may not log in (NOLOGIN)"));
+                                }
+                                accept(login, origin);
+                            });
+                });
     }
 
     private Challenge passwordChallenge(String user, String stored) {
@@ -226,13 +248,16 @@ final class Handshake {
             return new Md5Challenge(stored, node.random());
         }
         return new ScramChallenge(
-                ScramChallenge.isVerifier(stored) ? stored : ScramChallenge.decoy(user, node.logins().peerKeys().get(0)),
+                ScramChallenge.isVerifier(stored)
+                        ? stored
+                        : ScramChallenge.decoy(user, node.logins().peerKeys().get(0)),
                 tlsSession().map(SSLSession::getLocalCertificates).map(chain -> (X509Certificate) chain[0]),
                 node.random());
     }
 
     private Optional<SSLSession> tlsSession() {
-        return Optional.ofNullable(client.channel().pipeline().get(SslHandler.class)).map(handler -> handler.engine().getSession());
+        return Optional.ofNullable(client.channel().pipeline().get(SslHandler.class))
+                .map(handler -> handler.engine().getSession());
     }
 
     private void verify(Login login, Challenge challenge, Runnable onAccepted) {
@@ -266,7 +291,8 @@ final class Handshake {
 
     private void accept(Login login, Principal.Origin origin) {
         if (login.user().equals(PostgresServer.OPERATOR_ROLE)
-                || (login.database().equals(PostgresServer.METADATA_DATABASE) && !login.user().equals(PostgresServer.METADATA_ROLE))) {
+                || (login.database().equals(PostgresServer.METADATA_DATABASE)
+                        && !login.user().equals(PostgresServer.METADATA_ROLE))) {
             throw new FatalException(Refusals.refuse("the login " + login, "it is reserved for the cluster"));
         }
         listener.onLogin(new Principal(login, origin, address, minSeq));

@@ -33,19 +33,22 @@ final class PostgresProxy implements ClientEndpoint {
     private final Topology.Registration registration;
 
     PostgresProxy(ProxyConfig initial, WireProtocol.LoginPolicy logins, ProxyHost host) {
-        ProxyMetrics metrics = new ProxyMetrics(Arrays.stream(Pin.values()).map(Pin::label).toList());
+        ProxyMetrics metrics =
+                new ProxyMetrics(Arrays.stream(Pin.values()).map(Pin::label).toList());
         this.config = new AtomicReference<>(initial);
         this.listener = new ClientListener(initial, connections);
-        this.node = ProxyNode.create(config::get, logins, host, metrics, listener.loops().next());
+        this.node = ProxyNode.create(
+                config::get, logins, host, metrics, listener.loops().next());
         this.registration = host.onChange(role -> {
             node.roleChanged();
             connections.forEach(ClientConnection::roleChanged);
         });
-        var unused = listener.loops().scheduleAtFixedRate(
-                () -> connections.forEach(connection -> connection.checkIdle(System.nanoTime(), false)),
-                IDLE_CHECK_SECONDS,
-                IDLE_CHECK_SECONDS,
-                TimeUnit.SECONDS);
+        var unused = listener.loops()
+                .scheduleAtFixedRate(
+                        () -> connections.forEach(connection -> connection.checkIdle(System.nanoTime(), false)),
+                        IDLE_CHECK_SECONDS,
+                        IDLE_CHECK_SECONDS,
+                        TimeUnit.SECONDS);
     }
 
     /** Returns the credentials with which this node's management API logs in to this proxy. */
@@ -69,7 +72,8 @@ final class PostgresProxy implements ClientEndpoint {
 
     @Override
     public void reconfigure(ProxyConfig other) {
-        config.updateAndGet(previous -> previous.with(other.limits()).with(other.timeouts()).with(other.consistency()));
+        config.updateAndGet(
+                previous -> previous.with(other.limits()).with(other.timeouts()).with(other.consistency()));
     }
 
     @Override

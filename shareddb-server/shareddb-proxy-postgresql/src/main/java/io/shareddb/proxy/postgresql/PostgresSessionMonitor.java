@@ -39,7 +39,8 @@ final class PostgresSessionMonitor extends AbstractSessionMonitor {
 
     @Override
     public CompletionStage<Optional<Owner>> owner(long id) {
-        return CompletableFuture.completedFuture(connections.find(id)
+        return CompletableFuture.completedFuture(connections
+                .find(id)
                 .filter(connection -> !connection.isPeer())
                 .flatMap(ClientConnection::session)
                 .map(session -> new RoleOwner(session.principal().login().user(), roles)));
@@ -47,7 +48,8 @@ final class PostgresSessionMonitor extends AbstractSessionMonitor {
 
     @Override
     public CompletionStage<Optional<String>> kill(long id, boolean queryOnly) {
-        return connections.find(id)
+        return connections
+                .find(id)
                 .map(connection -> connection.kill(queryOnly))
                 .orElseGet(() -> CompletableFuture.completedFuture(null))
                 .handle((done, failure) -> Optional.ofNullable(failure).map(Throwable::toString));

@@ -20,7 +20,8 @@ public record StoredCode(String name, Use use, String code) {
     private static final int FETCH_ROWS = 50;
     private static final int TIMEOUT_SECONDS = 5;
 
-    // Objects with an OID below 16384 are built in. pg_depend omits references to them, so the parse trees are searched.
+    // Objects with an OID below 16384 are built in. pg_depend omits references to them, so the parse trees are
+    // searched.
     private static final String QUERY = """
             WITH tree(name, use, nodes) AS (
                 SELECT relname, CASE ev_type WHEN '1' THEN 'READ' ELSE 'WRITE' END, ev_action::text
@@ -76,7 +77,8 @@ public record StoredCode(String name, Use use, String code) {
             statement.setFetchSize(FETCH_ROWS);
             try (ResultSet rows = statement.executeQuery(QUERY)) {
                 while (rows.next()) {
-                    consumer.accept(new StoredCode(rows.getString(1), Use.valueOf(rows.getString(2)), rows.getString(3)));
+                    consumer.accept(
+                            new StoredCode(rows.getString(1), Use.valueOf(rows.getString(2)), rows.getString(3)));
                 }
             }
         }

@@ -44,7 +44,8 @@ public record Login(String user, String database, Map<String, String> settings, 
             throw new FatalException(ProxyErrors.loginRefused("the startup message names no user"));
         }
         if (!FALSE.contains(parameters.getOrDefault("replication", "false"))) {
-            throw new FatalException(Refusals.refuse("replication connections", "they could receive or acknowledge WAL that no quorum has"));
+            throw new FatalException(Refusals.refuse(
+                    "replication connections", "they could receive or acknowledge WAL that no quorum has"));
         }
         Login login = new Login(user, database.isEmpty() ? user : database, new LinkedHashMap<>(), new HashMap<>());
         login.addOptions(parameters.getOrDefault("options", ""));
@@ -130,7 +131,8 @@ public record Login(String user, String database, Map<String, String> settings, 
 
     /** Returns the login on whose behalf a peer connects; empty for a control connection. */
     public Optional<Login> forwarded() {
-        return Optional.ofNullable(attributes.get(PEER_ROLE)).map(role -> new Login(role, database, settings, Map.of()));
+        return Optional.ofNullable(attributes.get(PEER_ROLE))
+                .map(role -> new Login(role, database, settings, Map.of()));
     }
 
     @Override

@@ -26,7 +26,10 @@ public final class Md5Challenge implements Challenge {
 
     @Override
     public void start(ByteBuf out) {
-        MessageWriter.begin(out, BackendMessages.AUTHENTICATION).int32(REQUEST).bytes(salt).end();
+        MessageWriter.begin(out, BackendMessages.AUTHENTICATION)
+                .int32(REQUEST)
+                .bytes(salt)
+                .end();
     }
 
     @Override

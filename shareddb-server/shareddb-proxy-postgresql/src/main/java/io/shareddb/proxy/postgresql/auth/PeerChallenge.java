@@ -17,7 +17,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets two proxies prove to each other that they have a peer key. Each proof covers both nonces and the startup message.
+ * Lets two proxies prove that they have a peer key. Each proof covers both nonces and the startup message.
  *
  * <pre>
  * server: Authentication | Int32 code | String server's nonce
@@ -41,7 +41,10 @@ public final class PeerChallenge implements Challenge {
 
     @Override
     public void start(ByteBuf out) {
-        MessageWriter.begin(out, BackendMessages.AUTHENTICATION).int32(CODE).string(nonce).end();
+        MessageWriter.begin(out, BackendMessages.AUTHENTICATION)
+                .int32(CODE)
+                .string(nonce)
+                .end();
     }
 
     @Override
@@ -50,7 +53,10 @@ public final class PeerChallenge implements Challenge {
         String presented = Fields.string(body);
         for (String key : keys) {
             if (Hashes.areEqual(proof(key, "client", transcript), presented)) {
-                MessageWriter.begin(out, BackendMessages.AUTHENTICATION).int32(CODE).string(proof(key, "server", transcript)).end();
+                MessageWriter.begin(out, BackendMessages.AUTHENTICATION)
+                        .int32(CODE)
+                        .string(proof(key, "server", transcript))
+                        .end();
                 return Verdict.ACCEPTED;
             }
         }
@@ -88,7 +94,10 @@ public final class PeerChallenge implements Challenge {
             if (fromProxy && expectedProof == null) {
                 String transcript = transcript(startup, Fields.string(body), nonce);
                 expectedProof = proof(key, "server", transcript);
-                MessageWriter.begin(out, FrontendMessages.PASSWORD).string(nonce).string(proof(key, "client", transcript)).end();
+                MessageWriter.begin(out, FrontendMessages.PASSWORD)
+                        .string(nonce)
+                        .string(proof(key, "client", transcript))
+                        .end();
                 return false;
             }
             if (!fromProxy || !Hashes.areEqual(requireNonNull(expectedProof), Fields.string(body))) {

@@ -84,7 +84,8 @@ public final class ScramChallenge implements Challenge {
 
     @Override
     public void start(ByteBuf out) {
-        MessageWriter request = MessageWriter.begin(out, BackendMessages.AUTHENTICATION).int32(SASL);
+        MessageWriter request =
+                MessageWriter.begin(out, BackendMessages.AUTHENTICATION).int32(SASL);
         certificateHash.ifPresent(hash -> request.string(BOUND_MECHANISM));
         request.string(MECHANISM).int8(0).end();
     }
@@ -92,7 +93,8 @@ public final class ScramChallenge implements Challenge {
     @Override
     public Verdict onAnswer(ByteBuf body, ByteBuf out) {
         if (first == null) {
-            first = onFirst(Fields.string(body), Fields.bytes(body, Fields.int32(body)).toString(UTF_8), out);
+            first = onFirst(
+                    Fields.string(body), Fields.bytes(body, Fields.int32(body)).toString(UTF_8), out);
             return Verdict.CONTINUE;
         }
         MatchResult answer = match(FINAL, body.toString(UTF_8));
@@ -117,7 +119,8 @@ public final class ScramChallenge implements Challenge {
         MatchResult answer = match(FIRST, text);
         boolean bound = text.startsWith("p");
         // "y" says that the client saw no offer of channel binding, so an attacker may have removed the offer.
-        if (!mechanism.equals(bound ? BOUND_MECHANISM : MECHANISM) || (certificateHash.isPresent() ? text.startsWith("y") : bound)) {
+        if (!mechanism.equals(bound ? BOUND_MECHANISM : MECHANISM)
+                || (certificateHash.isPresent() ? text.startsWith("y") : bound)) {
             throw new MalformedMessageException("the SASL mechanism or its channel binding differs from the offer");
         }
         String binding = answer.group(1) + (bound ? new String(certificateHash.orElseThrow(), ISO_8859_1) : "");
@@ -136,6 +139,9 @@ public final class ScramChallenge implements Challenge {
     }
 
     private static void reply(ByteBuf out, int code, String text) {
-        MessageWriter.begin(out, BackendMessages.AUTHENTICATION).int32(code).bytes(text.getBytes(UTF_8)).end();
+        MessageWriter.begin(out, BackendMessages.AUTHENTICATION)
+                .int32(code)
+                .bytes(text.getBytes(UTF_8))
+                .end();
     }
 }

@@ -22,7 +22,8 @@ public record Frame(byte type, int bodyBytes, ByteBuf head) {
 
     /** Reads an error or a notice. The fields after the head of a long one are missing. */
     public ErrorResponse error() {
-        return ErrorResponse.read(isWhole() ? body() : Unpooled.buffer().writeBytes(body()).writeShort(0));
+        return ErrorResponse.read(
+                isWhole() ? body() : Unpooled.buffer().writeBytes(body()).writeShort(0));
     }
 
     /** Appends the header and the head to {@code out}. */

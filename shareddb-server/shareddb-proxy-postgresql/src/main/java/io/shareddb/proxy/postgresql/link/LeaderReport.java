@@ -23,6 +23,10 @@ public record LeaderReport(long seq, long catalogSeq, Effects effects) {
     }
 
     public void write(ByteBuf out) {
-        MessageWriter.begin(out, TYPE).int64(seq).int64(catalogSeq).int32(effects.bits()).end();
+        MessageWriter.begin(out, TYPE)
+                .int64(seq)
+                .int64(catalogSeq)
+                .int32(effects.bits())
+                .end();
     }
 }

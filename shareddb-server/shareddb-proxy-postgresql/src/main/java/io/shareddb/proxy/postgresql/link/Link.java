@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A channel with an input buffer, from which its owner pulls messages, and an output buffer. The link stops reading
- * while its input buffer is full. It owns both buffers until {@link #close}, which the owner must call even if the other
- * side has closed first. Event loop only.
+ * while its input buffer is full. It owns both buffers until {@link #close}, which the owner must call even if the
+ * other side has closed first. Event loop only.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel, and the owner is notified.
 public final class Link extends ChannelInboundHandlerAdapter {

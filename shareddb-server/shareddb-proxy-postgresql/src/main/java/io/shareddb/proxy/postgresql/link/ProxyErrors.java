@@ -9,21 +9,40 @@ import org.jspecify.annotations.Nullable;
 
 /** The errors that the proxy itself reports. Stateless. */
 public final class ProxyErrors {
-    public static final ErrorResponse ROLLED_BACK = ErrorResponse.error("40001", "the connection to the engine was lost, for example in a failover; the transaction was rolled " + "back, try again");
-    public static final ErrorResponse OUTCOME_UNKNOWN = ErrorResponse.error("08007", "the leader was lost during a commit, so its outcome is unknown; check whether the change exists" + " before you repeat it");
-    public static final ErrorResponse STATE_LOST = ErrorResponse.error("57P01", "the connection to the engine was lost with session state that cannot be recreated, such as " + "temporary tables or advisory locks; any open transaction was rolled back");
-    public static final ErrorResponse SHUTDOWN = ErrorResponse.error("57P01", "this node is shutting down; connect to another node");
+    public static final ErrorResponse ROLLED_BACK = ErrorResponse.error(
+            "40001",
+            "the connection to the engine was lost, for example in a failover; the transaction was rolled "
+                    + "back, try again");
+    public static final ErrorResponse OUTCOME_UNKNOWN = ErrorResponse.error(
+            "08007",
+            "the leader was lost during a commit, so its outcome is unknown; check whether the change exists"
+                    + " before you repeat it");
+    public static final ErrorResponse LEADER_LOST =
+            ErrorResponse.error("08006", "the connection to the leader was lost during the statement");
+    public static final ErrorResponse STATE_LOST = ErrorResponse.error(
+            "57P01",
+            "the connection to the engine was lost with session state that cannot be recreated, such as "
+                    + "temporary tables or advisory locks; any open transaction was rolled back");
+    public static final ErrorResponse SHUTDOWN =
+            ErrorResponse.error("57P01", "this node is shutting down; connect to another node");
     public static final ErrorResponse KILLED = ErrorResponse.error("57P01", "an administrator has ended this session");
     public static final ErrorResponse IDLE = ErrorResponse.error("57P05", "the session has been idle for too long");
-    public static final ErrorResponse CANCELED = ErrorResponse.error("57014", "canceling statement due to user request");
-    public static final ErrorResponse RESTORING = ErrorResponse.error("57P03", "a restore is being applied; nothing was executed, try again when it is done");
-    public static final ErrorResponse ROLES_UNAVAILABLE = ErrorResponse.error("57P03", "no engine is available to check the login; try again");
-    public static final ErrorResponse TOO_MANY_CLIENTS = ErrorResponse.error("53300", "this node has reached its limit of client connections");
-    public static final ErrorResponse TOO_MANY_FROM_ADDRESS = ErrorResponse.error("53300", "this node has reached its limit of connections from one address");
-    public static final ErrorResponse TLS_REQUIRED = ErrorResponse.error("28000", "this node accepts only connections with TLS; use sslmode=require");
+    public static final ErrorResponse CANCELED =
+            ErrorResponse.error("57014", "canceling statement due to user request");
+    public static final ErrorResponse RESTORING =
+            ErrorResponse.error("57P03", "a restore is being applied; nothing was executed, try again when it is done");
+    public static final ErrorResponse ROLES_UNAVAILABLE =
+            ErrorResponse.error("57P03", "no engine is available to check the login; try again");
+    public static final ErrorResponse TOO_MANY_CLIENTS =
+            ErrorResponse.error("53300", "this node has reached its limit of client connections");
+    public static final ErrorResponse TOO_MANY_FROM_ADDRESS =
+            ErrorResponse.error("53300", "this node has reached its limit of connections from one address");
+    public static final ErrorResponse TLS_REQUIRED =
+            ErrorResponse.error("28000", "this node accepts only connections with TLS; use sslmode=require");
 
     /** Tells a peer to send its statement to the next leader. Clients never see this error. */
-    public static final ErrorResponse NOT_LEADER = ErrorResponse.fatal("SD001", "this node is not the leader; nothing was executed");
+    public static final ErrorResponse NOT_LEADER =
+            ErrorResponse.fatal("SD001", "this node is not the leader; nothing was executed");
 
     /** Has the engine's own text and routine, by which drivers know that they must prepare the statement again. */
     public static final ErrorResponse RESULT_TYPE_CHANGED =
@@ -57,37 +76,51 @@ public final class ProxyErrors {
 
     /** Returns an error after which a driver with several hosts tries the next one. */
     public static ErrorResponse leaderOnly(Optional<InetSocketAddress> leader) {
-        return ErrorResponse.fatal("57P03", "only the leader accepts clients (LOGIN_ON_LEADER_ONLY): "
-                + leader.map(address -> "connect to " + address.getHostString() + ":" + address.getPort())
-                        .orElse("no leader is known now, try again"));
+        return ErrorResponse.fatal(
+                "57P03",
+                "only the leader accepts clients (LOGIN_ON_LEADER_ONLY): "
+                        + leader.map(address -> "connect to " + address.getHostString() + ":" + address.getPort())
+                                .orElse("no leader is known now, try again"));
     }
 
     public static ErrorResponse noLeader(Duration waited) {
-        return ErrorResponse.error("57P03", "no leader was available for " + waited.toMillis()
-                + " ms (LEADER_WAIT); nothing was executed, try again");
+        return ErrorResponse.error(
+                "57P03",
+                "no leader was available for " + waited.toMillis()
+                        + " ms (LEADER_WAIT); nothing was executed, try again");
     }
 
     public static ErrorResponse staleRead(Duration withoutLeader) {
-        return ErrorResponse.error("57P03", "no leader for " + withoutLeader.toSeconds()
-                + " s: the data on this node may be stale; to read it anyway, SET shareddb.consistency = eventual");
+        return ErrorResponse.error(
+                "57P03",
+                "no leader for " + withoutLeader.toSeconds()
+                        + " s: this node's data may be stale; to read it, SET shareddb.consistency = eventual");
     }
 
     public static ErrorResponse diskFull(String reason) {
-        return ErrorResponse.error("53100", "disk full: " + reason + "; nothing was executed. Reads, COMMIT, DROP and TRUNCATE still work");
+        return ErrorResponse.error(
+                "53100",
+                "disk full: " + reason + "; nothing was executed. Reads, COMMIT, DROP and TRUNCATE still work");
     }
 
     public static ErrorResponse suspectedOfCrashes(Duration remaining) {
-        return ErrorResponse.error("57000", "this statement was running during several engine crashes, and is blocked for "
-                + (remaining.toSeconds() + 1) + " s");
+        return ErrorResponse.error(
+                "57000",
+                "this statement was running during several engine crashes, and is blocked for "
+                        + (remaining.toSeconds() + 1) + " s");
     }
 
     public static ErrorResponse tooLarge(long bytes, long maxBytes) {
-        return ErrorResponse.error("54000", "message size: " + bytes + " bytes (expected: at most " + maxBytes
-                + "); send large values as parameters or with COPY");
+        return ErrorResponse.error(
+                "54000",
+                "message size: " + bytes + " bytes (expected: at most " + maxBytes
+                        + "); send large values as parameters or with COPY");
     }
 
     public static ErrorResponse sessionMemoryFull(long sessionBytes, long nodeBytes) {
-        return ErrorResponse.error("53200", "prepared statements may use " + (sessionBytes >> 20) + " MB in one session and "
-                + (nodeBytes >> 20) + " MB in all sessions of a node; close statements, or raise -Xmx");
+        return ErrorResponse.error(
+                "53200",
+                "prepared statements may use " + (sessionBytes >> 20) + " MB in one session and " + (nodeBytes >> 20)
+                        + " MB in all sessions of a node; close statements, or raise -Xmx");
     }
 }

@@ -62,7 +62,8 @@ public final class Pump {
      */
     public <T> void await(CompletionStage<T> stage, Duration timeout, Consumer<Optional<T>> action) {
         abandonWait();
-        Future<?> timer = loop.schedule(() -> resume(action, Optional.empty()), timeout.toNanos(), TimeUnit.NANOSECONDS);
+        Future<?> timer =
+                loop.schedule(() -> resume(action, Optional.empty()), timeout.toNanos(), TimeUnit.NANOSECONDS);
         waitTimer = timer;
         stage.whenCompleteAsync(
                 (result, failure) -> {

@@ -40,12 +40,14 @@ public final class CatalogCache implements AutoCloseable {
     private final Cache<String, Snapshot> snapshots = Caffeine.newBuilder()
             .executor(Runnable::run)
             .maximumWeight(MAX_BYTES)
-            .weigher((String database, Snapshot snapshot) -> ENTRY_BYTES + snapshot.effects().heapBytes())
+            .weigher((String database, Snapshot snapshot) ->
+                    ENTRY_BYTES + snapshot.effects().heapBytes())
             .build();
 
     private record Version(long generation, long catalogSeq) {}
 
-    private record Snapshot(CatalogEffects effects, Version version, long seq, long refreshNanos, AtomicBoolean refreshing) {}
+    private record Snapshot(
+            CatalogEffects effects, Version version, long seq, long refreshNanos, AtomicBoolean refreshing) {}
 
     CatalogCache(CommittedHistory history, LocalEngine engine, ReadProgress progress) {
         this.history = history;
@@ -69,7 +71,8 @@ public final class CatalogCache implements AutoCloseable {
             return null;
         }
         if (System.nanoTime() - snapshot.refreshNanos() > 0
-                && (snapshot.seq() != history.committedSeq() || snapshot.effects().equals(CatalogEffects.UNKNOWN))
+                && (snapshot.seq() != history.committedSeq()
+                        || snapshot.effects().equals(CatalogEffects.UNKNOWN))
                 && snapshot.refreshing().compareAndSet(false, true)) {
             load(database);
         }
@@ -99,10 +102,12 @@ public final class CatalogCache implements AutoCloseable {
         Version version = version();
         long seq = history.appliedSeq();
         long startNanos = System.nanoTime();
-        CatalogEffects effects = engine.server().map(server -> read(server, database)).orElse(CatalogEffects.UNKNOWN);
+        CatalogEffects effects =
+                engine.server().map(server -> read(server, database)).orElse(CatalogEffects.UNKNOWN);
         long loadNanos = effects.equals(CatalogEffects.UNKNOWN) ? 0 : System.nanoTime() - startNanos;
         long intervalNanos = Math.max(MIN_REFRESH_INTERVAL.toNanos(), REFRESH_INTERVAL_PER_LOAD_TIME * loadNanos);
-        snapshots.put(database, new Snapshot(effects, version, seq, System.nanoTime() + intervalNanos, new AtomicBoolean()));
+        snapshots.put(
+                database, new Snapshot(effects, version, seq, System.nanoTime() + intervalNanos, new AtomicBoolean()));
         return effects;
     }
 

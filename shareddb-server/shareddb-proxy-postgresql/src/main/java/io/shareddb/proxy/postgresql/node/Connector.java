@@ -62,7 +62,9 @@ public final class Connector {
         CompletableFuture<Connected> result = new CompletableFuture<>();
         StartupPacket startup = new StartupPacket.StartupMessage(parameters);
         boolean peer = address instanceof InetSocketAddress;
-        open(loop, address, config.get().timeouts().handshake(), result, link -> new Handshake(link, startup, peer, result).start());
+        open(loop, address, config.get().timeouts().handshake(), result, link -> new Handshake(
+                        link, startup, peer, result)
+                .start());
         return result;
     }
 
@@ -80,7 +82,12 @@ public final class Connector {
         return result;
     }
 
-    private static void open(EventLoop loop, SocketAddress address, Duration timeout, CompletableFuture<?> result, Consumer<Link> start) {
+    private static void open(
+            EventLoop loop,
+            SocketAddress address,
+            Duration timeout,
+            CompletableFuture<?> result,
+            Consumer<Link> start) {
         Future<?> timer = loop.schedule(() -> result.cancel(false), timeout.toMillis(), TimeUnit.MILLISECONDS);
         result.whenComplete((value, failure) -> timer.cancel(false));
         SocketConnector.connectToFirst(loop, List.of(address), CONNECT_TIMEOUT, new SocketConnector.Listener() {

@@ -44,7 +44,12 @@ public final class LocalEngine implements AutoCloseable {
 
     static ThreadPoolExecutor newWorkers(int threads, String name) {
         ThreadPoolExecutor executor = new ThreadPoolExecutor(
-                threads, threads, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(MAX_QUEUED), new DefaultThreadFactory(name, true));
+                threads,
+                threads,
+                10,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(MAX_QUEUED),
+                new DefaultThreadFactory(name, true));
         executor.allowCoreThreadTimeOut(true);
         return executor;
     }

@@ -35,7 +35,12 @@ public record ProxyNode(
     private static final int MAX_DIGESTS = 1_000;
 
     /** Creates the services. {@code loop} runs the control connection to the leader. */
-    public static ProxyNode create(Supplier<ProxyConfig> config, WireProtocol.LoginPolicy logins, ProxyHost host, ProxyMetrics metrics, EventLoop loop) {
+    public static ProxyNode create(
+            Supplier<ProxyConfig> config,
+            WireProtocol.LoginPolicy logins,
+            ProxyHost host,
+            ProxyMetrics metrics,
+            EventLoop loop) {
         SecureRandom random = new SecureRandom();
         LocalEngine engine = new LocalEngine(host);
         Connector connector = new Connector(config, logins.peerKeys().get(0), random);

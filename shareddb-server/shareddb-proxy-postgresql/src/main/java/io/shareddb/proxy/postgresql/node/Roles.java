@@ -22,8 +22,10 @@ import java.util.function.Supplier;
 public final class Roles {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
     private static final String VALID = "coalesce(rolvaliduntil > now(), true) AND rolpassword IS NOT NULL";
-    private static final String FIND = "SELECT rolname, rolpassword, rolcanlogin FROM pg_authid WHERE rolname = ?::name AND " + VALID;
-    private static final String USABLE = "SELECT rolname FROM pg_authid WHERE rolcanlogin AND " + VALID + " ORDER BY oid LIMIT 1000";
+    private static final String FIND =
+            "SELECT rolname, rolpassword, rolcanlogin FROM pg_authid WHERE rolname = ?::name AND " + VALID;
+    private static final String USABLE =
+            "SELECT rolname FROM pg_authid WHERE rolcanlogin AND " + VALID + " ORDER BY oid LIMIT 1000";
     private static final String MAY_SEE_ALL = "SELECT pg_has_role(?::name, 'pg_read_all_stats', 'USAGE')";
     private static final String MAY_KILL = """
             SELECT killer.rolsuper OR NOT target.rolsuper AND (pg_has_role(killer.oid, target.oid, 'USAGE')
@@ -58,7 +60,12 @@ public final class Roles {
         }
         return engine.query(
                 FIND,
-                row -> new EngineAccount(row.getString(1), "%", "password", HexFormat.of().formatHex(row.getString(2).getBytes(UTF_8)), !row.getBoolean(3)),
+                row -> new EngineAccount(
+                        row.getString(1),
+                        "%",
+                        "password",
+                        HexFormat.of().formatHex(row.getString(2).getBytes(UTF_8)),
+                        !row.getBoolean(3)),
                 user);
     }
 
@@ -81,7 +88,8 @@ public final class Roles {
                 throw new UncheckedIOException(e);
             }
         };
-        return engine.submit(localFirst ? local : remote).exceptionallyCompose(failure -> engine.submit(localFirst ? remote : local));
+        return engine.submit(localFirst ? local : remote)
+                .exceptionallyCompose(failure -> engine.submit(localFirst ? remote : local));
     }
 
     /** Returns whether the last check found no role that can log in. Starts another check if that one is old. */

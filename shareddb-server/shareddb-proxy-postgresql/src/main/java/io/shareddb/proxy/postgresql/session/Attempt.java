@@ -53,7 +53,12 @@ final class Attempt {
         PARTIAL_MESSAGE
     }
 
-    Attempt(Session session, Batch batch, Backend backend, @Nullable CatalogEffects catalog, StatementRecorder recorder) {
+    Attempt(
+            Session session,
+            Batch batch,
+            Backend backend,
+            @Nullable CatalogEffects catalog,
+            StatementRecorder recorder) {
         this.session = session;
         this.backend = backend;
         this.client = session.client();
@@ -81,12 +86,14 @@ final class Attempt {
     }
 
     /** Returns the statement that the backend is probably executing, or null. */
-    @Nullable SqlStatement running() {
+    @Nullable
+    SqlStatement running() {
         return sender.oldestStatement();
     }
 
     /** Returns the error or warning with which the backend announced its end, or null. */
-    @Nullable ErrorResponse farewell() {
+    @Nullable
+    ErrorResponse farewell() {
         return farewell;
     }
 
@@ -172,7 +179,8 @@ final class Attempt {
                 recorder.onRow();
                 yield true;
             }
-            case BackendMessages.PARSE_COMPLETE, BackendMessages.BIND_COMPLETE, BackendMessages.CLOSE_COMPLETE -> onAcknowledged(sender.onAnswered());
+            case BackendMessages.PARSE_COMPLETE, BackendMessages.BIND_COMPLETE, BackendMessages.CLOSE_COMPLETE ->
+                onAcknowledged(sender.onAnswered());
             case BackendMessages.PARAMETER_DESCRIPTION -> !oldest().hidden();
             case BackendMessages.ROW_DESCRIPTION, BackendMessages.NO_DATA -> oldest().endsBatch() || onDescribed(frame);
             case BackendMessages.COMMAND_COMPLETE -> onExecuted(Fields.string(frame.body(), ISO_8859_1));
@@ -252,7 +260,8 @@ final class Attempt {
         Expected request = oldest();
         ErrorResponse refusal = request.refusal();
         refused = client.isHolding() && STANDBY_ERRORS.contains(error.sqlState());
-        recorder.onFailed(request.prepared() == null ? running() : request.prepared().sql());
+        recorder.onFailed(
+                request.prepared() == null ? running() : request.prepared().sql());
         if (request.type() == FrontendMessages.PARSE && "".equals(request.name())) {
             changes.onClosed("");
         }

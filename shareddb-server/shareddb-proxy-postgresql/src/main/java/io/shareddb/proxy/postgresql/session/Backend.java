@@ -170,7 +170,9 @@ final class Backend {
                 running.bytes += ROW_BYTES + frame.bodyBytes();
                 running.failed |= !frame.isWhole() || running.bytes > MAX_RESULT_BYTES;
                 if (!running.failed) {
-                    running.rows.add(BackendMessages.readDataRow(frame.body()).stream().map(String::valueOf).toList());
+                    running.rows.add(BackendMessages.readDataRow(frame.body()).stream()
+                            .map(String::valueOf)
+                            .toList());
                 }
             }
             case BackendMessages.ERROR_RESPONSE -> running.failed = true;

@@ -72,7 +72,9 @@ final class Batch {
     private boolean keep(Request request) {
         int bytes = request.heapBytes();
         boolean small = keptBytes + bytes <= SessionMemory.UNRESERVED_BYTES;
-        if (request.isStreamed() || keptBytes + bytes > MAX_KEPT_BYTES || !(small || session.memory().canRetain(bytes))) {
+        if (request.isStreamed()
+                || keptBytes + bytes > MAX_KEPT_BYTES
+                || !(small || session.memory().canRetain(bytes))) {
             return false;
         }
         session.memory().retain(bytes);
@@ -91,7 +93,10 @@ final class Batch {
             if (prepared != null && prepared.parseBody() == null) {
                 requireLeader();
             }
-        } else if (uses && name == null && portal != null && !isDefined(FrontendMessages.BIND, Request::portal, portal)) {
+        } else if (uses
+                && name == null
+                && portal != null
+                && !isDefined(FrontendMessages.BIND, Request::portal, portal)) {
             statement = session.state().portal(portal);
         } else if (request.type() == FrontendMessages.PARSE && request.bodyBytes() > Link.HEAD_BYTES) {
             requireLeader();
@@ -146,14 +151,13 @@ final class Batch {
     }
 
     /** Returns the next request, or null if it has not arrived. Only {@code COPY} reads on after the end. */
-    @Nullable Request next() {
+    @Nullable
+    Request next() {
         Request request;
         if (position < gathered.size()) {
             request = gathered.get(position++);
         } else {
-            if (!repeatable) {
-                dropGathered();
-            }
+            releaseSent();
             request = poll();
             if (request != null && repeatable) {
                 gathered.add(request);
@@ -187,9 +191,15 @@ final class Batch {
         ended = false;
     }
 
-    private void dropGathered() {
-        gathered.clear();
-        position = 0;
+    /** Frees the requests that have been sent and are not kept, so that a slow statement holds no reservation. */
+    void releaseSent() {
+        if (position == gathered.size()) {
+            if (!repeatable) {
+                gathered.clear();
+                position = 0;
+            }
+            reader.release();
+        }
     }
 
     /** Returns the batch's memory to the node. */

@@ -38,7 +38,10 @@ final class CommitGuard {
     /** Asks an idle primary whether its session waits for the quorum, and would warn of an abandoned wait. */
     static void checkSettings(Backend primary) {
         primary.query("SHOW synchronous_commit; SHOW client_min_messages", result -> {
-            boolean reliable = result.filter(rows -> !Refusals.isAsynchronous(rows.get(0).get(0)) && !rows.get(1).get(0).equals("error")).isPresent();
+            boolean reliable = result.filter(
+                            rows -> !Refusals.isAsynchronous(rows.get(0).get(0))
+                                    && !rows.get(1).get(0).equals("error"))
+                    .isPresent();
             primary.commits(reliable ? Backend.Commits.RELIABLE : Backend.Commits.UNRELIABLE);
         });
     }
@@ -46,7 +49,8 @@ final class CommitGuard {
     /** Records a statement that is sent for execution. */
     void onExecute(Effects effects) {
         inBlock = (inBlock || effects.has(Effect.BEGINS)) && !effects.has(Effect.ENDS);
-        boolean commits = effects.has(Effect.COMMITS) || (!inBlock && (effects.has(Effect.WRITES) || effects.has(Effect.CALLS)));
+        boolean commits =
+                effects.has(Effect.COMMITS) || (!inBlock && (effects.has(Effect.WRITES) || effects.has(Effect.CALLS)));
         mayCommit |= commits && backend.kind() != Backend.Kind.STANDBY;
         if (effects.has(Effect.EVADES_QUORUM)) {
             backend.commits(Backend.Commits.UNCHECKED);
@@ -77,12 +81,17 @@ final class CommitGuard {
      */
     boolean admits(byte type) {
         boolean suspect = interrupted || (mayCommit && backend.commits() != Backend.Commits.RELIABLE);
-        if (!suspect || backend.kind() != Backend.Kind.PRIMARY || !revealsOutcome(type) || backend.link().consumedBytes() < confirmedBytes) {
+        if (!suspect
+                || backend.kind() != Backend.Kind.PRIMARY
+                || !revealsOutcome(type)
+                || backend.link().consumedBytes() < confirmedBytes) {
             return true;
         }
         long receivedBytes = backend.link().receivedBytes();
         long startNanos = System.nanoTime();
-        CompletionStage<Boolean> confirmation = session.node().engine().server()
+        CompletionStage<Boolean> confirmation = session.node()
+                .engine()
+                .server()
                 .filter(server -> !backend.isStale(session.node().host().role()))
                 .map(PostgresServer::confirmCommits)
                 .orElseGet(() -> CompletableFuture.completedFuture(false));
@@ -99,6 +108,8 @@ final class CommitGuard {
     }
 
     private static boolean revealsOutcome(byte type) {
-        return type == BackendMessages.COMMAND_COMPLETE || type == BackendMessages.ERROR_RESPONSE || type == BackendMessages.READY_FOR_QUERY;
+        return type == BackendMessages.COMMAND_COMPLETE
+                || type == BackendMessages.ERROR_RESPONSE
+                || type == BackendMessages.READY_FOR_QUERY;
     }
 }

@@ -52,17 +52,20 @@ final class Dispatch implements Router.RoutingContext {
     }
 
     /** Returns the reason why the batch cannot run, or null. */
-    @Nullable ErrorResponse failure() {
+    @Nullable
+    ErrorResponse failure() {
         return failure;
     }
 
     /** Returns the catalog of the ready backend, or null if the statements need none here. */
-    @Nullable CatalogEffects catalog() {
+    @Nullable
+    CatalogEffects catalog() {
         return catalog;
     }
 
     /** Takes one step. Returns the backend once it is ready, and otherwise null. */
-    @Nullable Backend advance() {
+    @Nullable
+    Backend advance() {
         RoleView role = node.host().role();
         if (session.isPeer() && !role.writable()) {
             throw new FatalException(ProxyErrors.NOT_LEADER);
@@ -78,7 +81,9 @@ final class Dispatch implements Router.RoutingContext {
                 return prepare(onStandby ? session.standby() : session.leader(), onStandby, role);
             }
             case BEHIND -> avoidsStandby = true;
-            case STALE -> failure = ProxyErrors.staleRead(node.host().readRefusalDuration().orElse(Duration.ZERO));
+            case STALE ->
+                failure =
+                        ProxyErrors.staleRead(node.host().readRefusalDuration().orElse(Duration.ZERO));
             case NO_LEADER -> retryLater();
             case WAITING -> {}
         }
@@ -92,7 +97,10 @@ final class Dispatch implements Router.RoutingContext {
         }
         boolean known = batch.isEmpty() || (batch.isComplete() && batch.isRepeatable());
         boolean anyEngine = !avoidsStandby && (isReadOnlyApi() || (known && !batch.has(Effect.NEEDS_LEADER)));
-        return Router.route(Router.Role.of(role), anyEngine ? Router.EngineRequirement.ANY_ENGINE : Router.EngineRequirement.LEADER, this);
+        return Router.route(
+                Router.Role.of(role),
+                anyEngine ? Router.EngineRequirement.ANY_ENGINE : Router.EngineRequirement.LEADER,
+                this);
     }
 
     private boolean isReadOnlyApi() {
@@ -101,7 +109,9 @@ final class Dispatch implements Router.RoutingContext {
 
     private @Nullable Backend prepare(@Nullable Backend backend, boolean onStandby, RoleView role) {
         if (backend == null) {
-            connect(onStandby ? Backend.Kind.STANDBY : role.writable() ? Backend.Kind.PRIMARY : Backend.Kind.PEER, role);
+            connect(
+                    onStandby ? Backend.Kind.STANDBY : role.writable() ? Backend.Kind.PRIMARY : Backend.Kind.PEER,
+                    role);
         } else if (backend.isStale(role)) {
             backend.link().close();
         } else if (checkCatalog(backend) && (backend.status() != TransactionStatus.IDLE || synchronize(backend))) {
@@ -119,14 +129,21 @@ final class Dispatch implements Router.RoutingContext {
             return;
         }
         Login login = session.login();
-        var attempt = node.connector().connect(session.loop(), address.get(), kind == Backend.Kind.PEER ? login.forPeer() : login.forEngine());
+        var attempt = node.connector()
+                .connect(
+                        session.loop(), address.get(), kind == Backend.Kind.PEER ? login.forPeer() : login.forEngine());
         connecting = attempt;
         attempt.thenAccept(connected -> session.attach(new Backend(kind, role, connected)));
-        session.pump().await(attempt.handle((connected, error) -> error), session.timeouts().handshake().multipliedBy(2), error -> error.ifPresent(cause -> onConnectFailed(kind, cause)));
+        session.pump()
+                .await(
+                        attempt.handle((connected, error) -> error),
+                        session.timeouts().handshake().multipliedBy(2),
+                        error -> error.ifPresent(cause -> onConnectFailed(kind, cause)));
     }
 
     private void onConnectFailed(Backend.Kind kind, Throwable cause) {
-        log.debug("session {} cannot connect: backend={} cause={}", session.key().processId(), kind, cause.toString());
+        log.debug(
+                "session {} cannot connect: backend={} cause={}", session.key().processId(), kind, cause.toString());
         if (kind == Backend.Kind.STANDBY) {
             avoidsStandby = true;
         } else if (cause instanceof FatalException refused && !ProxyErrors.isUnavailable(refused.error())) {
@@ -139,7 +156,10 @@ final class Dispatch implements Router.RoutingContext {
     /** Returns whether the catalog is loaded, and allows the batch on {@code backend}. */
     private boolean checkCatalog(Backend backend) {
         boolean onStandby = backend.kind() == Backend.Kind.STANDBY;
-        if (backend.kind() == Backend.Kind.PEER || (onStandby && isReadOnlyApi()) || batch.isEmpty() || (batch.isComplete() && !batch.has(Effect.READS))) {
+        if (backend.kind() == Backend.Kind.PEER
+                || (onStandby && isReadOnlyApi())
+                || batch.isEmpty()
+                || (batch.isComplete() && !batch.has(Effect.READS))) {
             return true;
         }
         String database = session.login().database();
@@ -148,7 +168,11 @@ final class Dispatch implements Router.RoutingContext {
             catalog = node.catalogs().get(database, batch.has(Effect.CHANGES_CATALOG));
         }
         if (catalog == null) {
-            session.pump().await(node.catalogs().load(database), CATALOG_TIMEOUT, loaded -> catalog = loaded.orElse(CatalogEffects.UNKNOWN));
+            session.pump()
+                    .await(
+                            node.catalogs().load(database),
+                            CATALOG_TIMEOUT,
+                            loaded -> catalog = loaded.orElse(CatalogEffects.UNKNOWN));
             return false;
         }
         for (SqlStatement statement : batch.statements()) {
@@ -178,6 +202,9 @@ final class Dispatch implements Router.RoutingContext {
             backend.snapshot(wanted);
         } else if (backend.kind() == Backend.Kind.STANDBY) {
             avoidsStandby = true;
+            if (!backend.snapshot().equals(StateSnapshot.INITIAL)) {
+                backend.link().close(); // Its old settings may be the cause.
+            }
         } else {
             throw new FatalException(ProxyErrors.STATE_LOST);
         }

@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Takes one batch from its routing to its {@code ReadyForQuery}, through as many attempts as needed. Event loop only. */
+/** Takes one batch from its routing to its {@code ReadyForQuery}, in one or more attempts. Event loop only. */
 final class Execution {
     private static final String REPORT_ORIGIN = "shareddb.report_origin";
 
@@ -63,12 +63,14 @@ final class Execution {
     }
 
     /** Returns the attempt whose backend is executing the batch, or null. */
-    @Nullable Attempt running() {
+    @Nullable
+    Attempt running() {
         return phase == Phase.RELAYING ? attempt : null;
     }
 
     /** Returns the statement that is running, or else the last one that was gathered. */
-    @Nullable SqlStatement statement() {
+    @Nullable
+    SqlStatement statement() {
         SqlStatement running = attempt == null || phase != Phase.RELAYING ? null : attempt.running();
         List<SqlStatement> all = batch.statements();
         return running != null || all.isEmpty() ? running : all.get(all.size() - 1);
@@ -76,13 +78,15 @@ final class Execution {
 
     /** Returns whether the client awaits the outcome of a possible commit. */
     boolean mayHaveCommitted() {
-        return (phase == Phase.RELAYING || phase == Phase.FINISHING) && requireNonNull(attempt).guard().mayCommit();
+        return (phase == Phase.RELAYING || phase == Phase.FINISHING)
+                && requireNonNull(attempt).guard().mayCommit();
     }
 
     SessionActivity.Phase activity() {
         return switch (phase) {
             case ROUTING -> SessionActivity.Phase.WAITING_FOR_NODE;
-            case RELAYING, FINISHING -> session.pump().isWaiting() ? SessionActivity.Phase.WAITING_FOR_LOG : SessionActivity.Phase.EXECUTING;
+            case RELAYING, FINISHING ->
+                session.pump().isWaiting() ? SessionActivity.Phase.WAITING_FOR_LOG : SessionActivity.Phase.EXECUTING;
             case SKIPPING, DONE -> SessionActivity.Phase.IDLE;
         };
     }
@@ -149,7 +153,8 @@ final class Execution {
         if (leader != null && state.inTransaction()) {
             session.detach(leader); // An error aborts the transaction.
         }
-        boolean endsBlock = !batch.statements().isEmpty() && batch.statements().get(0).has(Effect.ENDS);
+        boolean endsBlock =
+                !batch.statements().isEmpty() && batch.statements().get(0).has(Effect.ENDS);
         fail(error, state.inTransaction() && !endsBlock);
     }
 
@@ -192,7 +197,8 @@ final class Execution {
             node.catalogs().invalidate();
             node.progress().recordCatalogChange(node.host().history().committedSeq());
         }
-        if (state.transactionEffects().has(Effect.WRITES) || state.transactionEffects().has(Effect.CALLS)) {
+        if (state.transactionEffects().has(Effect.WRITES)
+                || state.transactionEffects().has(Effect.CALLS)) {
             session.countWriter();
             node.metrics().recordGateWait(guard.waitNanos());
             long delayNanos = node.host().reserveDelayNanos();
@@ -217,7 +223,11 @@ final class Execution {
         current.keep();
         session.reportProgress(backend, current.effects().within(Effects.INHERITED));
         if (reportsOrigin()) {
-            long seq = onStandby ? Math.max(session.node().progress().appliedSeq(), session.node().host().history().appliedSeq()) : session.seenSeq();
+            long seq = onStandby
+                    ? Math.max(
+                            session.node().progress().appliedSeq(),
+                            session.node().host().history().appliedSeq())
+                    : session.seenSeq();
             session.sendParameter("shareddb.served_by", onStandby ? "follower" : "leader");
             session.sendParameter("shareddb.seq", Long.toString(seq));
         }
@@ -268,12 +278,19 @@ final class Execution {
             session.count(ProxyCounter.UNKNOWN_OUTCOMES);
             throw new FatalException(ProxyErrors.OUTCOME_UNKNOWN);
         }
-        if (farewell != null && !ProxyErrors.isUnavailable(farewell) && lost.backend().kind() != Backend.Kind.STANDBY) {
+        if (farewell != null
+                && !ProxyErrors.isUnavailable(farewell)
+                && lost.backend().kind() != Backend.Kind.STANDBY) {
             throw new FatalException(farewell);
         }
         if (!suspect && lost.isUndoable() && batch.isRepeatable() && !session.isPeer()) {
             retry(lost, ProxyCounter.RETRIED_STATEMENTS);
             return;
+        }
+        if (suspect
+                && lost.backend().kind() == Backend.Kind.PEER
+                && !lost.guard().inBlock()) {
+            throw new FatalException(ProxyErrors.LEADER_LOST); // Only the leader knows whether a view has written.
         }
         if (session.isPeer() && !suspect) {
             throw new FatalException(ProxyErrors.SHUTDOWN);
@@ -289,7 +306,9 @@ final class Execution {
     private void recordCrash(Attempt lost) {
         SqlStatement running = lost.running();
         ProxyNode node = session.node();
-        if (running != null && lost.backend().kind() != Backend.Kind.PEER && !lost.backend().link().isClosed()) {
+        if (running != null
+                && lost.backend().kind() != Backend.Kind.PEER
+                && !lost.backend().link().isClosed()) {
             node.metrics().engineConnectionLosses.increment();
             node.poisonQueries().recordCrash(running.text().hashCode());
         }

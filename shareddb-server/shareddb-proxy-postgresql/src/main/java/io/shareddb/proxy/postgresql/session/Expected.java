@@ -14,7 +14,13 @@ import org.jspecify.annotations.Nullable;
  * @param sql the statement that the request executes; otherwise null
  * @param refusal the error to report in place of the engine's; null for none
  */
-record Expected(byte type, boolean hidden, @Nullable String name, @Nullable Prepared prepared, @Nullable SqlStatement sql, @Nullable ErrorResponse refusal) {
+record Expected(
+        byte type,
+        boolean hidden,
+        @Nullable String name,
+        @Nullable Prepared prepared,
+        @Nullable SqlStatement sql,
+        @Nullable ErrorResponse refusal) {
     private static final int OVERHEAD_BYTES = 100;
 
     static Expected of(Request request, @Nullable Prepared prepared, @Nullable SqlStatement sql) {

@@ -6,8 +6,10 @@ import java.util.Locale;
 public enum Pin {
     TEMPORARY_OBJECT("""
             EXISTS (SELECT FROM pg_catalog.pg_depend WHERE refclassid = 'pg_catalog.pg_namespace'::pg_catalog.regclass
-                AND refobjid = pg_catalog.pg_my_temp_schema()) OR pg_catalog.current_setting('search_path') ~ '^"?pg_temp'"""),
-    ADVISORY_LOCK("EXISTS (SELECT FROM pg_catalog.pg_lock_status() WHERE locktype = 'advisory'" + " AND pid = pg_catalog.pg_backend_pid())"),
+                AND refobjid = pg_catalog.pg_my_temp_schema())
+            OR pg_catalog.current_setting('search_path') ~ '^"?pg_temp'"""),
+    ADVISORY_LOCK("EXISTS (SELECT FROM pg_catalog.pg_lock_status() WHERE locktype = 'advisory'"
+            + " AND pid = pg_catalog.pg_backend_pid())"),
     CURSOR("EXISTS (SELECT FROM pg_catalog.pg_cursor() WHERE is_holdable)"),
     SQL_PREPARED_STATEMENT("EXISTS (SELECT FROM pg_catalog.pg_prepared_statement() WHERE from_sql)"),
     /** State that the engine cannot list, or that is too large to copy. */

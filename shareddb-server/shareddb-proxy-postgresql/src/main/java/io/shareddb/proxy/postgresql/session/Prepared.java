@@ -33,7 +33,8 @@ final class Prepared {
     }
 
     /** Returns the body of the {@code Parse}, or null if the statement exists only on the leader. */
-    @Nullable ByteBuf parseBody() {
+    @Nullable
+    ByteBuf parseBody() {
         return parseBody;
     }
 
@@ -45,7 +46,9 @@ final class Prepared {
     boolean checkResultType(Frame description) {
         ByteBuf body = description.body();
         long hash = body.isReadable() ? Fields.int16(body) : 0;
-        for (int name = body.bytesBefore((byte) 0); name >= 0 && name + COLUMN_BYTES < body.readableBytes(); name = body.bytesBefore((byte) 0)) {
+        for (int name = body.bytesBefore((byte) 0);
+                name >= 0 && name + COLUMN_BYTES < body.readableBytes();
+                name = body.bytesBefore((byte) 0)) {
             hash = 31 * hash + ByteBufUtil.hashCode(Fields.stringBytes(body));
             hash = 31 * hash + ByteBufUtil.hashCode(body.readSlice(COLUMN_BYTES).skipBytes(COLUMN_ORIGIN_BYTES));
         }

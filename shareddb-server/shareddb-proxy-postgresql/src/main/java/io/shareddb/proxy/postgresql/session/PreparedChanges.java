@@ -27,19 +27,22 @@ final class PreparedChanges {
     }
 
     /** Returns the statement that the client means by {@code name}, or null. */
-    @Nullable Prepared find(String name) {
+    @Nullable
+    Prepared find(String name) {
         Optional<Prepared> changed = sent.get(name);
         return changed == null ? session.state().prepared(name) : changed.orElse(null);
     }
 
     /** Returns the statement {@code name} if the session has it but the backend does not, and otherwise null. */
-    @Nullable Prepared missing(String name) {
+    @Nullable
+    Prepared missing(String name) {
         Prepared statement = sent.containsKey(name) ? null : session.state().prepared(name);
         return statement == null || backend.has(name, statement) ? null : statement;
     }
 
     /** Reserves memory for a new named statement. Returns the error if there is none, and otherwise null. */
-    @Nullable ErrorResponse reserve(Prepared statement) {
+    @Nullable
+    ErrorResponse reserve(Prepared statement) {
         int bytes = statement.heapBytes();
         Optional<ErrorResponse> error = session.memory().checkRetainLimit(bytes, ProxyErrors::sessionMemoryFull);
         if (error.isEmpty()) {

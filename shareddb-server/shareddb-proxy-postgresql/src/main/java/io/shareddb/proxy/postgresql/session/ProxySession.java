@@ -56,7 +56,7 @@ public final class ProxySession {
     private boolean greeted;
     private boolean shuttingDown;
 
-    /** Creates a session for a client that has been sent {@code AuthenticationOk}. {@code pump} calls {@link #advance}. */
+    /** Creates a session for an authenticated client. {@code pump} calls {@link #advance}. */
     public ProxySession(ProxyNode node, Principal principal, StartupPacket.CancelRequest key, Link client, Pump pump) {
         this.session = new Session(node, principal, key, client, pump);
         this.state = session.state();
@@ -92,7 +92,9 @@ public final class ProxySession {
     private boolean isWaiting() {
         Backend standby = session.standby();
         Backend leader = session.leader();
-        return session.pump().isWaiting() || (standby != null && standby.isQuerying()) || (leader != null && leader.isQuerying());
+        return session.pump().isWaiting()
+                || (standby != null && standby.isQuerying())
+                || (leader != null && leader.isQuerying());
     }
 
     private boolean step() {
@@ -183,7 +185,8 @@ public final class ProxySession {
         }
         Link link = backend.link();
         for (Frame frame = link.peek(); frame != null; frame = link.peek()) {
-            if (frame.type() == BackendMessages.NOTIFICATION_RESPONSE && !session.client().hasRoom()) {
+            if (frame.type() == BackendMessages.NOTIFICATION_RESPONSE
+                    && !session.client().hasRoom()) {
                 return;
             }
             link.consume(frame);
@@ -191,7 +194,8 @@ public final class ProxySession {
                 session.forwardNotification(backend, frame);
             } else if (frame.type() == LeaderReport.TYPE) {
                 session.onReport(LeaderReport.read(frame.body()));
-            } else if (frame.type() == BackendMessages.ERROR_RESPONSE && frame.error().isFatal()) {
+            } else if (frame.type() == BackendMessages.ERROR_RESPONSE
+                    && frame.error().isFatal()) {
                 onFarewell(backend, frame.error());
             } else {
                 backend.onInternalResponse(frame);
@@ -204,7 +208,9 @@ public final class ProxySession {
 
     private void onFarewell(Backend backend, ErrorResponse error) {
         // The engine's idle timeout ends only the backend, because the client may be busy on the other one.
-        if (backend.kind() != Backend.Kind.STANDBY && !ProxyErrors.isUnavailable(error) && !ProxyErrors.precedesExecution(error)) {
+        if (backend.kind() != Backend.Kind.STANDBY
+                && !ProxyErrors.isUnavailable(error)
+                && !ProxyErrors.precedesExecution(error)) {
             throw new FatalException(error);
         }
         backend.link().close();
@@ -231,21 +237,25 @@ public final class ProxySession {
             } else if (backend.isStale(role) && backend.kind() != Backend.Kind.STANDBY) {
                 closeLater(backend, STALE_GRACE, () -> true);
             } else if (backend.kind() == Backend.Kind.PEER && role.leader().isEmpty()) {
-                closeLater(backend, session.timeouts().leaderWait(), () -> session.node().host().role().leader().isEmpty());
+                closeLater(
+                        backend,
+                        session.timeouts().leaderWait(),
+                        () -> session.node().host().role().leader().isEmpty());
             }
         });
     }
 
     private void closeLater(Backend backend, Duration delay, BooleanSupplier condition) {
-        session.loop().schedule(
-                () -> {
-                    if (condition.getAsBoolean()) {
-                        backend.link().close();
-                        session.pump().run();
-                    }
-                },
-                delay.toNanos(),
-                TimeUnit.NANOSECONDS);
+        session.loop()
+                .schedule(
+                        () -> {
+                            if (condition.getAsBoolean()) {
+                                backend.link().close();
+                                session.pump().run();
+                            }
+                        },
+                        delay.toNanos(),
+                        TimeUnit.NANOSECONDS);
     }
 
     /** Cancels the current batch. The result completes once the engine has been signaled. */
@@ -259,7 +269,9 @@ public final class ProxySession {
             Backend backend = running.backend();
             running.guard().onInterrupt();
             cancellation = backend.kind() == Backend.Kind.PEER
-                    ? session.node().connector().cancel(session.loop(), backend.link().channel().remoteAddress(), backend.key())
+                    ? session.node()
+                            .connector()
+                            .cancel(session.loop(), backend.link().channel().remoteAddress(), backend.key())
                     : session.node().engine().cancel(backend.key().processId());
         }
         return cancellation.whenComplete((signaled, failure) -> session.pump().runLater());
@@ -277,8 +289,16 @@ public final class ProxySession {
         if (running != null && running.isWithinMessage()) {
             return Optional.empty();
         }
-        boolean unknown = current != null && current.mayHaveCommitted() && !error.sqlState().startsWith("08") && !ProxyErrors.precedesExecution(error);
-        return Optional.of(unknown ? ErrorResponse.fatal(ProxyErrors.OUTCOME_UNKNOWN.sqlState(), error.message() + "; the outcome of its commit is unknown") : error);
+        boolean unknown = current != null
+                && current.mayHaveCommitted()
+                && !error.sqlState().startsWith("08")
+                && !ProxyErrors.precedesExecution(error);
+        return Optional.of(
+                unknown
+                        ? ErrorResponse.fatal(
+                                ProxyErrors.OUTCOME_UNKNOWN.sqlState(),
+                                error.message() + "; the outcome of its commit is unknown")
+                        : error);
     }
 
     /**
@@ -288,10 +308,14 @@ public final class ProxySession {
      */
     public void checkIdle(long nowNanos) {
         ProxyConfig.Timeouts timeouts = session.timeouts();
-        if (output.stuckNanos(session.client().channel(), nowNanos) > timeouts.slowReader().toNanos()
+        if (output.stuckNanos(session.client().channel(), nowNanos)
+                        > timeouts.slowReader().toNanos()
                 || (reader.isBuffering() && session.memory().blocksOthersLongerThan(timeouts.slowReader(), nowNanos))) {
             cutSlowReader();
-        } else if (execution == null && !session.isPeer() && !state.isListening() && nowNanos - phaseStartNanos > timeouts.idle().toNanos()) {
+        } else if (execution == null
+                && !session.isPeer()
+                && !state.isListening()
+                && nowNanos - phaseStartNanos > timeouts.idle().toNanos()) {
             session.count(ProxyCounter.IDLE_CUT);
             throw new FatalException(ProxyErrors.IDLE);
         }
@@ -312,7 +336,8 @@ public final class ProxySession {
         Execution current = execution;
         Attempt running = running();
         if (current != null && running != null && running.backend().kind() != Backend.Kind.PEER) {
-            Optional.ofNullable(engine.apply(running.backend().key().processId())).ifPresent(current.recorder()::observe);
+            Optional.ofNullable(engine.apply(running.backend().key().processId()))
+                    .ifPresent(current.recorder()::observe);
         }
     }
 
@@ -324,7 +349,9 @@ public final class ProxySession {
         if (isInUse(leader)) {
             return ManagedSession.WorkState.EXECUTING;
         }
-        return leader.status() == TransactionStatus.IDLE ? ManagedSession.WorkState.NONE : ManagedSession.WorkState.IN_TRANSACTION;
+        return leader.status() == TransactionStatus.IDLE
+                ? ManagedSession.WorkState.NONE
+                : ManagedSession.WorkState.IN_TRANSACTION;
     }
 
     /** Describes the session for the management API. */
@@ -344,7 +371,9 @@ public final class ProxySession {
                 current == null ? SessionActivity.Phase.IDLE : current.activity(),
                 TimeUnit.NANOSECONDS.toMillis(now - phaseStartNanos),
                 statement == null ? null : Digest.redact(statement.text()),
-                session.isPeer() ? List.of() : state.pins().stream().map(Pin::label).toList(),
+                session.isPeer()
+                        ? List.of()
+                        : state.pins().stream().map(Pin::label).toList(),
                 state.inTransaction() ? TimeUnit.NANOSECONDS.toMillis(now - state.transactionStartNanos()) : -1,
                 backend == null ? 0 : backend.key().processId(),
                 backend != null && backend.kind() != Backend.Kind.PEER);

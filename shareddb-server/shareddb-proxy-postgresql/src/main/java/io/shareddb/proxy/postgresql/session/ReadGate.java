@@ -45,7 +45,9 @@ final class ReadGate {
         this.session = session;
         this.node = session.node();
         // A transaction may read later, when it can no longer wait.
-        this.reads = !session.state().inTransaction() && !batch.has(Effect.WRITES) && (batch.has(Effect.READS) || batch.has(Effect.BEGINS));
+        this.reads = !session.state().inTransaction()
+                && !batch.has(Effect.WRITES)
+                && (batch.has(Effect.READS) || batch.has(Effect.BEGINS));
         Consistency strictest = Consistency.EVENTUAL;
         for (SqlStatement statement : reads ? batch.statements() : List.<SqlStatement>of()) {
             Consistency level = statement.hint().consistency().orElseGet(this::sessionConsistency);
@@ -54,15 +56,18 @@ final class ReadGate {
         }
         this.consistency = strictest;
         this.readIndex = consistency == Consistency.STRONG && !session.isPeer() ? ReadIndex.NEEDED : ReadIndex.SETTLED;
-        this.minSeq = Math.max(minSeq, switch (consistency) {
-            case EVENTUAL -> 0;
-            case SESSION, STRONG -> session.seenSeq();
-            case NODE -> Math.max(session.seenSeq(), node.progress().seenSeq());
-        });
+        this.minSeq = Math.max(
+                minSeq,
+                switch (consistency) {
+                    case EVENTUAL -> 0;
+                    case SESSION, STRONG -> session.seenSeq();
+                    case NODE -> Math.max(session.seenSeq(), node.progress().seenSeq());
+                });
     }
 
     private Consistency sessionConsistency() {
-        return Consistency.of(session.setting(Refusals.CONSISTENCY)).orElse(node.config().consistency());
+        return Consistency.of(session.setting(Refusals.CONSISTENCY))
+                .orElse(node.config().consistency());
     }
 
     Verdict check(boolean onStandby, RoleView role) {
@@ -88,7 +93,8 @@ final class ReadGate {
     }
 
     private Verdict checkStandby() {
-        if (consistency != Consistency.EVENTUAL && node.host().readRefusalDuration().isPresent()) {
+        if (consistency != Consistency.EVENTUAL
+                && node.host().readRefusalDuration().isPresent()) {
             return Verdict.STALE;
         }
         node.host().history().expedite(ReadDemand.READING);

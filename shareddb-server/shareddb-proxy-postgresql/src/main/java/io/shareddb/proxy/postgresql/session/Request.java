@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param sql the text of a {@code Query} or {@code Parse}, or the effects of a function call; otherwise null
  * @param refusal the error that replaces the message; null if it may be sent
  */
-record Request(
+public record Request(
         byte type,
         int bodyBytes,
         ByteBuf body,
@@ -37,14 +37,15 @@ record Request(
 
     private static final int MAX_NAME_BYTES = 63; // The engine ignores the rest.
     private static final int OVERHEAD_BYTES = 200;
-    private static final SqlStatement FUNCTION_CALL = SqlStatement.of(Effects.of(Effect.NEEDS_LEADER, Effect.CALLS, Effect.CHANGES_STATE, Effect.EVADES_QUORUM));
+    private static final SqlStatement FUNCTION_CALL =
+            SqlStatement.of(Effects.of(Effect.NEEDS_LEADER, Effect.CALLS, Effect.CHANGES_STATE, Effect.EVADES_QUORUM));
 
     /**
      * Decodes a message.
      *
      * @throws MalformedMessageException if a name or a text is invalid
      */
-    static Request read(byte type, int bodyBytes, byte[] bytes, Classifier.Syntax syntax) {
+    public static Request read(byte type, int bodyBytes, byte[] bytes, Classifier.Syntax syntax) {
         ByteBuf body = Unpooled.wrappedBuffer(bytes);
         String preparedName = null;
         String portal = null;
@@ -53,7 +54,8 @@ record Request(
             case FrontendMessages.QUERY, FrontendMessages.PARSE -> {
                 preparedName = type == FrontendMessages.PARSE ? name(body) : null;
                 int start = body.readerIndex();
-                sql = Classifier.classify(bytes, start, start + Fields.stringBytes(body).readableBytes(), syntax);
+                sql = Classifier.classify(
+                        bytes, start, start + Fields.stringBytes(body).readableBytes(), syntax);
             }
             case FrontendMessages.BIND -> {
                 portal = name(body);
@@ -70,7 +72,8 @@ record Request(
             case FrontendMessages.FUNCTION_CALL -> sql = FUNCTION_CALL;
             default -> {}
         }
-        return new Request(type, bodyBytes, body.readerIndex(0), preparedName, portal, sql, sql == null ? null : sql.refusal());
+        return new Request(
+                type, bodyBytes, body.readerIndex(0), preparedName, portal, sql, sql == null ? null : sql.refusal());
     }
 
     static Request refused(byte type, ErrorResponse error) {
@@ -92,11 +95,15 @@ record Request(
     }
 
     static boolean endsBatch(byte type) {
-        return type == FrontendMessages.SYNC || type == FrontendMessages.QUERY || type == FrontendMessages.FUNCTION_CALL;
+        return type == FrontendMessages.SYNC
+                || type == FrontendMessages.QUERY
+                || type == FrontendMessages.FUNCTION_CALL;
     }
 
     boolean belongsToCopy() {
-        return type == FrontendMessages.COPY_DATA || type == FrontendMessages.COPY_DONE || type == FrontendMessages.COPY_FAIL;
+        return type == FrontendMessages.COPY_DATA
+                || type == FrontendMessages.COPY_DONE
+                || type == FrontendMessages.COPY_FAIL;
     }
 
     int heapBytes() {

@@ -42,7 +42,8 @@ final class RequestReader {
     }
 
     /** Returns the next request, or null if it has not arrived. The previous request loses its reservation. */
-    @Nullable Request poll() {
+    @Nullable
+    Request poll() {
         if (partial != null) {
             return fill(partial);
         }
@@ -67,7 +68,11 @@ final class RequestReader {
         }
         client.consume(frame);
         byte[] head = ByteBufUtil.getBytes(frame.head());
-        return Request.read(type, split ? head.length : frame.bodyBytes(), head, session.state().syntax());
+        return Request.read(
+                type,
+                split ? head.length : frame.bodyBytes(),
+                head,
+                session.state().syntax());
     }
 
     private long maxBodyBytes(Frame frame) {
@@ -77,10 +82,14 @@ final class RequestReader {
                 Math.min(configured, session.node().memory().commands().maxBytes());
             case FrontendMessages.BIND, FrontendMessages.FUNCTION_CALL -> configured;
             case FrontendMessages.COPY_DATA -> Message.MAX_BODY_BYTES;
-            case FrontendMessages.CLOSE, FrontendMessages.DESCRIBE, FrontendMessages.EXECUTE, FrontendMessages.COPY_FAIL ->
-                requireAtMost(frame, Link.HEAD_BYTES);
-            case FrontendMessages.SYNC, FrontendMessages.FLUSH, FrontendMessages.COPY_DONE, FrontendMessages.TERMINATE ->
-                requireAtMost(frame, 0);
+            case FrontendMessages.CLOSE,
+                    FrontendMessages.DESCRIBE,
+                    FrontendMessages.EXECUTE,
+                    FrontendMessages.COPY_FAIL -> requireAtMost(frame, Link.HEAD_BYTES);
+            case FrontendMessages.SYNC,
+                    FrontendMessages.FLUSH,
+                    FrontendMessages.COPY_DONE,
+                    FrontendMessages.TERMINATE -> requireAtMost(frame, 0);
             default -> throw new MalformedMessageException("unknown message type " + frame.type());
         };
     }

@@ -58,7 +58,13 @@ final class RequestSender {
         SKIPPING
     }
 
-    RequestSender(Session session, Batch batch, Backend backend, @Nullable CatalogEffects catalog, PreparedChanges changes, CommitGuard guard) {
+    RequestSender(
+            Session session,
+            Batch batch,
+            Backend backend,
+            @Nullable CatalogEffects catalog,
+            PreparedChanges changes,
+            CommitGuard guard) {
         this.session = session;
         this.batch = batch;
         this.backend = backend;
@@ -91,6 +97,9 @@ final class RequestSender {
                 undescribed = null;
                 addDescribe(parse);
             } else if (!sendNext()) {
+                if (postponed == null) {
+                    batch.releaseSent();
+                }
                 return;
             }
         }
@@ -128,7 +137,8 @@ final class RequestSender {
      */
     private boolean awaitsOwnResponse() {
         Expected last = expected.peekLast();
-        return last != null && (postponed != null || (last.sql() != null && last.sql().has(Effect.COPIES_IN)));
+        return last != null
+                && (postponed != null || (last.sql() != null && last.sql().has(Effect.COPIES_IN)));
     }
 
     private void sendCopy(Request request) {
@@ -151,8 +161,10 @@ final class RequestSender {
         switch (request.type()) {
             case FrontendMessages.PARSE -> sendParse(request, requireNonNull(name));
             case FrontendMessages.BIND, FrontendMessages.DESCRIBE -> sendUse(request, name);
-            case FrontendMessages.EXECUTE -> sendExecution(request, session.state().portal(requireNonNull(request.portal())));
-            case FrontendMessages.QUERY, FrontendMessages.FUNCTION_CALL -> sendExecution(request, requireNonNull(request.sql()));
+            case FrontendMessages.EXECUTE ->
+                sendExecution(request, session.state().portal(requireNonNull(request.portal())));
+            case FrontendMessages.QUERY, FrontendMessages.FUNCTION_CALL ->
+                sendExecution(request, requireNonNull(request.sql()));
             case FrontendMessages.FLUSH -> write(request);
             default -> {
                 if (name != null) {
@@ -221,7 +233,8 @@ final class RequestSender {
     private Optional<ErrorResponse> checkAdmission(SqlStatement statement) {
         ProxyNode node = session.node();
         if (backend.kind() == Backend.Kind.PRIMARY && statement.has(Effect.WRITES)) {
-            if (node.host().restoreFence().filter(RestoreFence::isClosed).isPresent() && !session.login().user().equals(PostgresServer.METADATA_ROLE)) {
+            if (node.host().restoreFence().filter(RestoreFence::isClosed).isPresent()
+                    && !session.login().user().equals(PostgresServer.METADATA_ROLE)) {
                 return Optional.of(ProxyErrors.RESTORING);
             }
             Optional<String> reason = node.host().writeRefusalReason();
@@ -252,7 +265,11 @@ final class RequestSender {
     /** Gives the backend an empty statement with this name, for a request that needs only the name to exist. */
     private void addPlaceholder(String name) {
         if (changes.missing(name) != null && !backend.hasName(name)) {
-            MessageWriter.begin(link.output(), FrontendMessages.PARSE).string(name, ISO_8859_1).string("").int16(0).end();
+            MessageWriter.begin(link.output(), FrontendMessages.PARSE)
+                    .string(name, ISO_8859_1)
+                    .string("")
+                    .int16(0)
+                    .end();
             expect(Expected.added(FrontendMessages.PARSE, name, null));
         }
     }
@@ -266,7 +283,10 @@ final class RequestSender {
     }
 
     private void addForStatement(byte type, String name, @Nullable Prepared statement) {
-        MessageWriter.begin(link.output(), type).int8(Request.STATEMENT).string(name, ISO_8859_1).end();
+        MessageWriter.begin(link.output(), type)
+                .int8(Request.STATEMENT)
+                .string(name, ISO_8859_1)
+                .end();
         expect(Expected.added(type, name, statement));
     }
 
@@ -279,9 +299,14 @@ final class RequestSender {
         if (request.endsBatch()) {
             FrontendMessages.query(link.output(), REFUSED);
         } else {
-            MessageWriter.begin(link.output(), FrontendMessages.PARSE).string(REFUSED).string(REFUSED).int16(0).end();
+            MessageWriter.begin(link.output(), FrontendMessages.PARSE)
+                    .string(REFUSED)
+                    .string(REFUSED)
+                    .int16(0)
+                    .end();
         }
-        expect(new Expected(request.endsBatch() ? FrontendMessages.QUERY : FrontendMessages.PARSE, true, null, null, null, error));
+        expect(new Expected(
+                request.endsBatch() ? FrontendMessages.QUERY : FrontendMessages.PARSE, true, null, null, null, error));
     }
 
     private void forward(Request request, @Nullable Prepared prepared, @Nullable SqlStatement sql) {
@@ -305,13 +330,19 @@ final class RequestSender {
     }
 
     /** Returns the oldest request without a complete response, or null. */
-    @Nullable Expected oldest() {
+    @Nullable
+    Expected oldest() {
         return expected.peekFirst();
     }
 
     /** Returns the oldest statement that has been sent for execution and has not completed, or null. */
-    @Nullable SqlStatement oldestStatement() {
-        return expected.stream().map(Expected::sql).filter(Objects::nonNull).findFirst().orElse(null);
+    @Nullable
+    SqlStatement oldestStatement() {
+        return expected.stream()
+                .map(Expected::sql)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
     }
 
     /** Removes and returns the oldest request, whose response is complete. */

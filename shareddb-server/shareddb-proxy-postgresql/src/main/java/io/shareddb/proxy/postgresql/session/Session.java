@@ -107,14 +107,18 @@ final class Session {
     }
 
     boolean mayHoldLocks() {
-        return state.inTransaction() || state.isPinned() || state.transactionEffects().has(Effect.WRITES);
+        return state.inTransaction()
+                || state.isPinned()
+                || state.transactionEffects().has(Effect.WRITES);
     }
 
-    @Nullable Backend standby() {
+    @Nullable
+    Backend standby() {
         return standby;
     }
 
-    @Nullable Backend leader() {
+    @Nullable
+    Backend leader() {
         return leader;
     }
 
@@ -161,7 +165,8 @@ final class Session {
     /** Records this leader's progress before a message that reveals commits, and passes it on to a peer. */
     void reportProgress(Backend source, Effects effects) {
         if (source.kind() == Backend.Kind.PRIMARY) {
-            LeaderReport report = new LeaderReport(node.host().history().committedSeq(), node.progress().catalogSeq(), effects);
+            LeaderReport report = new LeaderReport(
+                    node.host().history().committedSeq(), node.progress().catalogSeq(), effects);
             onReport(report);
             if (isPeer()) {
                 report.write(client.output());

@@ -163,7 +163,8 @@ final class SessionState {
         return !snapshot.channels().isEmpty();
     }
 
-    @Nullable Prepared prepared(String name) {
+    @Nullable
+    Prepared prepared(String name) {
         return prepared.get(name);
     }
 

@@ -66,7 +66,8 @@ record StateSnapshot(Map<String, String> settings, List<String> channels, Set<Pi
         StringBuilder script = new StringBuilder("RESET SESSION AUTHORIZATION; RESET ROLE; RESET ALL;");
         for (String channel : channels) {
             script.append(" LISTEN U&\"");
-            channel.codePoints().forEach(c -> script.append("\\+").append(HexFormat.of().toHexDigits(c, 6)));
+            channel.codePoints()
+                    .forEach(c -> script.append("\\+").append(HexFormat.of().toHexDigits(c, 6)));
             script.append("\";");
         }
         script.append(" SELECT 1");
@@ -76,7 +77,8 @@ record StateSnapshot(Map<String, String> settings, List<String> channels, Set<Pi
     }
 
     int heapBytes() {
-        return ENTRY_BYTES * (settings.size() + channels.size()) + 2 * settings.values().stream().mapToInt(String::length).sum();
+        return ENTRY_BYTES * (settings.size() + channels.size())
+                + 2 * settings.values().stream().mapToInt(String::length).sum();
     }
 
     private static String decode(String hex) {
@@ -84,6 +86,7 @@ record StateSnapshot(Map<String, String> settings, List<String> channels, Set<Pi
     }
 
     private static String encode(String text) {
-        return "pg_catalog.convert_from(pg_catalog.decode('" + HexFormat.of().formatHex(text.getBytes(UTF_8)) + "', 'hex'), 'UTF8')";
+        return "pg_catalog.convert_from(pg_catalog.decode('" + HexFormat.of().formatHex(text.getBytes(UTF_8))
+                + "', 'hex'), 'UTF8')";
     }
 }

@@ -89,7 +89,8 @@ final class StatementRecorder {
             return;
         }
         boolean onLeader = backend == null || backend.kind() != Backend.Kind.STANDBY;
-        StatementSample sample = new StatementSample((untilNanos - startNanos) / 1_000, onLeader, failed, false, rowsSent, rowsChanged);
+        StatementSample sample =
+                new StatementSample((untilNanos - startNanos) / 1_000, onLeader, failed, false, rowsSent, rowsChanged);
         StatementStatistics statistics = session.node().statistics();
         String database = session.login().database();
         if (!session.isPeer() && !statement.text().isEmpty()) {
@@ -98,16 +99,18 @@ final class StatementRecorder {
             session.count(onLeader ? ProxyCounter.LEADER_STATEMENTS : ProxyCounter.LOCAL_STATEMENTS);
         }
         if (SlowStatements.isSlow(sample.micros())) {
-            statistics.slow().add(new SlowStatement(
-                    System.currentTimeMillis(),
-                    session.key().processId(),
-                    session.isPeer(),
-                    backend == null ? 0 : backend.key().processId(),
-                    session.login().user(),
-                    database,
-                    Digest.redact(statement.text()),
-                    sample,
-                    waits.toWaits(backend == null ? untilNanos - startNanos : nodeWaitNanos, commitWaitNanos)));
+            statistics
+                    .slow()
+                    .add(new SlowStatement(
+                            System.currentTimeMillis(),
+                            session.key().processId(),
+                            session.isPeer(),
+                            backend == null ? 0 : backend.key().processId(),
+                            session.login().user(),
+                            database,
+                            Digest.redact(statement.text()),
+                            sample,
+                            waits.toWaits(backend == null ? untilNanos - startNanos : nodeWaitNanos, commitWaitNanos)));
         }
         startNanos = untilNanos;
         nodeWaitNanos = 0;

@@ -274,7 +274,8 @@ public final class Classifier {
 
     private void onCall(String function) {
         if (Builtins.isPortable(function) || beforePrevious.isAnyOf(BEFORE_ALIAS)) {
-            if (function.equals("current_setting") && isBuiltInSetting(lexer.fork().next())) {
+            if (function.equals("current_setting")
+                    && isBuiltInSetting(lexer.fork().next())) {
                 findings.add(Effect.NEEDS_LEADER);
             }
         } else {

@@ -7,7 +7,8 @@ import java.util.regex.Pattern;
 
 /** Reduces statements to their text without literals and comments. Stateless. */
 public final class Digest {
-    private static final Pattern SECRET = Pattern.compile("password|secret|crypt|dblink|connection", Pattern.CASE_INSENSITIVE);
+    private static final Pattern SECRET =
+            Pattern.compile("password|secret|crypt|dblink|connection", Pattern.CASE_INSENSITIVE);
     private static final Set<String> NO_SPACE_BEFORE = Builtins.words(", ) . ;");
     private static final String LIST = "?, ...";
 
@@ -25,7 +26,8 @@ public final class Digest {
             }
             switch (token.kind()) {
                 case STRING, NUMBER, PARAMETER -> appendValue(digest, previous.is("-") && !spaced);
-                case QUOTED_NAME -> digest.append('"').append(lexer.original(token, UTF_8)).append('"');
+                case QUOTED_NAME ->
+                    digest.append('"').append(lexer.original(token, UTF_8)).append('"');
                 default -> digest.append(lexer.original(token, UTF_8));
             }
             previous = token;

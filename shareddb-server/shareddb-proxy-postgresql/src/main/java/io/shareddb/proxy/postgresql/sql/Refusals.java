@@ -41,7 +41,10 @@ public final class Refusals {
         if (name.equals(SYNCHRONOUS_COMMIT) && isAsynchronous(value)) {
             return refuse(name + " = " + value, "a commit would be visible before a quorum has it");
         }
-        if (name.equals(CONSISTENCY) && !value.isEmpty() && !value.equals("default") && Consistency.of(value).isEmpty()) {
+        if (name.equals(CONSISTENCY)
+                && !value.isEmpty()
+                && !value.equals("default")
+                && Consistency.of(value).isEmpty()) {
             return ErrorResponse.error("22023", name + ": " + value + " (expected: eventual, session, node or strong)");
         }
         return null;

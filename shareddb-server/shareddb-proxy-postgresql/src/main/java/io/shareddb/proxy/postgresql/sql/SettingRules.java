@@ -49,7 +49,9 @@ final class SettingRules {
         List<Token> arguments = simpleArguments(rest);
         boolean complete = arguments.size() == 3;
         assign(
-                complete && arguments.get(0).kind() == Token.Kind.STRING ? arguments.get(0).text() : "",
+                complete && arguments.get(0).kind() == Token.Kind.STRING
+                        ? arguments.get(0).text()
+                        : "",
                 complete && arguments.get(1).kind() == Token.Kind.STRING ? arguments.get(1) : Token.END,
                 complete && arguments.get(2).is("true"),
                 findings);

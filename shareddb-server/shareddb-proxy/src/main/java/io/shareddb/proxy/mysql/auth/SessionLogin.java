@@ -40,7 +40,7 @@ public record SessionLogin(
         return new SessionLogin(capabilities, attributes, 0, principal);
     }
 
-    /** Returns a copy with a different account. Each engine has its own password for {@link Authentication#CLUSTER_USER}. */
+    /** Returns a copy with a different account. Each engine has its own password for the cluster's account. */
     public SessionLogin withAccount(String user, LoginSecret secret) {
         Accounts.Account account = new Accounts.Account(user, Optional.empty(), false);
         return new SessionLogin(
