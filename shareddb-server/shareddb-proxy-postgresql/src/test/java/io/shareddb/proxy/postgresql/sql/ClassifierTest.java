@@ -1,0 +1,103 @@
+package io.shareddb.proxy.postgresql.sql;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.engine.postgresql.catalog.StoredCode;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ClassifierTest {
+    private static SqlStatement classify(String sql) {
+        byte[] bytes = sql.getBytes(UTF_8);
+        return Classifier.classify(bytes, 0, bytes.length, Classifier.Syntax.STANDARD);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SELECT count(*), lower(name) FROM t WHERE id IN (1, 2) GROUP BY 2",
+                "WITH x(a) AS (VALUES (1)) TABLE x",
+                "SELECT 'a; DELETE', $q$ $$; DELETE $q$, E'\\'; DELETE', \"update\" /* /* */ ; DELETE */ -- ; DELETE",
+                "SELECT current_setting('app.tenant')",
+                "SET search_path = a, b"
+            })
+    void plainReadsAndSettingsRunOnAnyEngine(String sql) {
+        assertThat(classify(sql).has(Effect.NEEDS_LEADER)).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            SELECT '\\'; DELETE FROM t                        | WRITES
+            WITH x AS (UPDATE t SET a = 1) SELECT 1          | WRITES
+            SELECT 1 INTO t                                  | WRITES
+            SELECT * FROM t FOR KEY SHARE                    | NEEDS_LEADER
+            SELECT * FROM pg_stat_activity                   | NEEDS_LEADER
+            SELECT DISTINCT ON (a) "f" /* */ (a) FROM t      | CALLS
+            SELECT pg_advisory_lock(1)                       | CHANGES_STATE
+            DECLARE c CURSOR WITH HOLD FOR SELECT 1          | CHANGES_STATE
+            SELECT set_config($1, $2, false)                 | HIDES_STATE
+            SELECT set_config($1, $2, true)                  | EVADES_QUORUM
+            SET U&"synchronous\\005fcommit" = off             | EVADES_QUORUM
+            UPDATE pg_settings SET setting = 'off'           | EVADES_QUORUM
+            BEGIN; INSERT INTO t VALUES (1); END             | COMMITS
+            PREPARE TRANSACTION 'a'                          | COMMITS
+            COPY t (a) FROM stdin                            | COPIES_IN
+            """)
+    void effectIsFound(String sql, Effect effect) {
+        assertThat(classify(sql).has(effect)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SELECT 1; set SESSION \"Synchronous_Commit\" TO 'Local'",
+                "SELECT pg_catalog.set_config('synchronous_commit', 'off', true)",
+                "ALTER ROLE a IN DATABASE b SET synchronous_commit = 0",
+                "ALTER DATABASE b SET synchronous_commit = off",
+                "CREATE FUNCTION f() RETURNS void AS $$ BEGIN SET LOCAL synchronous_commit = off; END $$",
+                "DO $$ BEGIN EXECUTE 'GRANT pg_execute_server_program TO a'; END $$",
+                "CREATE USER a IN ROLE pg_read_server_files",
+                "GRANT U&\"shareddb\\005fmetadata\" TO a",
+                "ALTER USER shareddb_metadata PASSWORD 'a'",
+                "COPY t TO PROGRAM 'cat'",
+                "ALTER SYSTEM SET fsync = off",
+                "SELECT pg_promote()"
+            })
+    void escapeIsRefused(String sql) {
+        assertThat(classify(sql).refusal()).isNotNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SET synchronous_commit = remote_apply",
+                "UPDATE servers SET synchronous_commit = 'off'",
+                "GRANT ALL ON DATABASE shareddb_test TO a",
+                "COPY (SELECT * FROM program) TO STDOUT"
+            })
+    void similarStatementIsAllowed(String sql) {
+        assertThat(classify(sql).refusal()).isNull();
+    }
+
+    @Test
+    void triggerPassesItsEffectsToWritesOnly() {
+        CatalogEffects catalog = new CatalogEffects.Builder()
+                .add(new StoredCode("add_row", StoredCode.Use.CALL, "INSERT INTO \"Tä b\" VALUES (1)"))
+                .add(new StoredCode("\"Tä b\"", StoredCode.Use.WRITE, "SELECT note()"))
+                .add(new StoredCode("note", StoredCode.Use.CALL, "BEGIN SET app.a = 1; END"))
+                .build();
+        assertThat(catalog.of(classify("SELECT add_row()")).has(Effect.HIDES_STATE))
+                .isTrue();
+        assertThat(catalog.of(classify("TABLE \"Tä b\""))).isEqualTo(Effects.of(Effect.READS));
+    }
+
+    @Test
+    void digestHasNoValues() {
+        assertThat(Digest.of("INSERT  INTO \"T\" /* a */ VALUES (1,-2, 'a'), ($1, $2, $$b$$);", false))
+                .isEqualTo("INSERT INTO \"T\" VALUES (?, ...)");
+        assertThat(Digest.redact("ALTER USER a PASSWORD 'cut off")).isEqualTo("ALTER USER a PASSWORD ?");
+    }
+}
