@@ -122,6 +122,20 @@ enum FuzzTarget {
         }
     },
 
+    /** Input: a startup packet of PostgreSQL's protocol, then messages. */
+    POSTGRESQL_CODEC {
+        @Override
+        void parse(ByteBuf in) {
+            PostgresInputs.parseMessages(in);
+        }
+    },
+    /** Input: PostgreSQL's SQL in any encoding. */
+    POSTGRESQL_LEXER {
+        @Override
+        void parse(ByteBuf in) {
+            PostgresInputs.parseSql(in);
+        }
+    },
     /** Input: a script as the {@code mariadb} program reads it. */
     DUMP {
         @Override
