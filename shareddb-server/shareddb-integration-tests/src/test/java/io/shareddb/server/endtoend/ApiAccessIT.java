@@ -123,6 +123,7 @@ class ApiAccessIT {
         assertThat(publicRoutes)
                 .containsExactlyInAnyOrder(
                         "GET /v1/openapi.json",
+                        "GET /v1/engine",
                         "POST /v1/login",
                         "DELETE /v1/login",
                         "GET /logout",

@@ -14,21 +14,19 @@ import java.time.Duration;
 import java.util.Base64;
 
 /** A client for the management API of one node. Thread-safe. */
-record ApiClient(int port) {
+public record ApiClient(int port, String authorization) {
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     /** The {@code Authorization} header of the root account. */
-    static final String AUTHORIZATION = "Basic "
-            + Base64.getEncoder()
-                    .encodeToString(("root:" + TestCluster.DEFAULT_PASSWORD).getBytes(StandardCharsets.UTF_8));
+    static final String AUTHORIZATION = basic("root", TestCluster.DEFAULT_PASSWORD);
 
     private static final JsonMapper JSON = JsonMapper.builder()
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .build();
 
     /** The status and body of an HTTP response. */
-    record Response(int status, String text) {
-        JsonNode json() {
+    public record Response(int status, String text) {
+        public JsonNode json() {
             try {
                 return JSON.readTree(text);
             } catch (IOException e) {
@@ -37,8 +35,18 @@ record ApiClient(int port) {
         }
     }
 
-    Response get(String path) throws IOException, InterruptedException {
-        return send("GET", path, "", "application/json", AUTHORIZATION);
+    /** Creates a client that logs in as root. */
+    ApiClient(int port) {
+        this(port, AUTHORIZATION);
+    }
+
+    /** Returns the {@code Authorization} header of a database account. */
+    public static String basic(String user, String password) {
+        return "Basic " + Base64.getEncoder().encodeToString((user + ":" + password).getBytes(StandardCharsets.UTF_8));
+    }
+
+    public Response get(String path) throws IOException, InterruptedException {
+        return send("GET", path, "", "application/json", authorization);
     }
 
     /** Sends a {@code GET} with the given {@code Authorization} header instead of root's. */
@@ -47,20 +55,20 @@ record ApiClient(int port) {
     }
 
     /**
-     * Sends a request as root. Single and double quotes in {@code body} are swapped, so that tests can write JSON
+     * Sends a request. Single and double quotes in {@code body} are swapped, so that tests can write JSON
      * without escapes.
      */
-    Response send(String method, String path, String body) throws IOException, InterruptedException {
-        return send(method, path, swapQuotes(body), "application/json", AUTHORIZATION);
+    public Response send(String method, String path, String body) throws IOException, InterruptedException {
+        return send(method, path, swapQuotes(body), "application/json", authorization);
     }
 
     /** Sends a query request. Its quotes are swapped as in {@link #send}. */
-    Response query(String request) throws IOException, InterruptedException {
+    public Response query(String request) throws IOException, InterruptedException {
         return send("POST", "/v1/query", request);
     }
 
-    Response query(String request, String accept) throws IOException, InterruptedException {
-        return send("POST", "/v1/query", swapQuotes(request), accept, AUTHORIZATION);
+    public Response query(String request, String accept) throws IOException, InterruptedException {
+        return send("POST", "/v1/query", swapQuotes(request), accept, authorization);
     }
 
     private static String swapQuotes(String body) {

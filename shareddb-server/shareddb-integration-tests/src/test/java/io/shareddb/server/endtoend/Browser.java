@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * Drives the machine's Chromium with one open page. Records problems that a user would not see: errors and requests to
  * other hosts. Not thread-safe.
  */
-final class Browser implements AutoCloseable {
+public final class Browser implements AutoCloseable {
     /** All views that the menu and the tabs link to, for a cluster with a table {@code shop.customers}. */
     static final List<String> VIEWS = List.of(
             "overview",
@@ -92,7 +92,7 @@ final class Browser implements AutoCloseable {
     }
 
     /** Returns the address of the node's web UI, to which the caller appends the name of a view. */
-    static String baseUrl(TestNode node) {
+    public static String baseUrl(TestNode node) {
         return node.url() + "/#/";
     }
 
@@ -109,7 +109,7 @@ final class Browser implements AutoCloseable {
     }
 
     /** Starts the program that {@code -Dshareddb.chromium} names, or the one on the PATH. */
-    static Browser start() {
+    public static Browser start() {
         Path program = findExecutable();
         Playwright playwright = Playwright.create(
                 new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")));
@@ -123,12 +123,12 @@ final class Browser implements AutoCloseable {
                                 .setArgs(List.of("--no-sandbox"))));
     }
 
-    Page page() {
+    public Page page() {
         return page;
     }
 
     /** Opens {@code url} and waits until the view has loaded completely. */
-    void open(String url) {
+    public void open(String url) {
         page.navigate(url);
         awaitFrames(); // Within one document, the previous view is still displayed when navigate returns.
         awaitLoaded();
@@ -140,8 +140,12 @@ final class Browser implements AutoCloseable {
     }
 
     void logIn(String baseUrl, String password) {
+        logIn(baseUrl, "root", password);
+    }
+
+    public void logIn(String baseUrl, String user, String password) {
         open(baseUrl + "login");
-        page.getByLabel("User").fill("root");
+        page.getByLabel("User").fill(user);
         page.getByLabel("Password").fill(password);
         page.getByText("Log in", new Page.GetByTextOptions().setExact(true)).click();
         page.locator("[data-box=leader] .badge").waitFor();
@@ -168,17 +172,17 @@ final class Browser implements AutoCloseable {
         awaitFrames();
     }
 
-    Locator button(String name) {
+    public Locator button(String name) {
         return page.getByRole(
                 AriaRole.BUTTON, new Page.GetByRoleOptions().setName(name).setExact(true));
     }
 
-    Locator field(String label) {
+    public Locator field(String label) {
         return page.getByLabel(label, new Page.GetByLabelOptions().setExact(true));
     }
 
     /** Runs a statement in the query editor, which must be open. */
-    void runQuery(String sql) {
+    public void runQuery(String sql) {
         field("SQL").fill(sql);
         field("SQL").press("Control+Enter");
     }
@@ -189,7 +193,7 @@ final class Browser implements AutoCloseable {
     }
 
     /** Returns and clears the problems that were recorded since the last call. */
-    List<String> problems() {
+    public List<String> problems() {
         List<String> recorded = List.copyOf(problems);
         problems.clear();
         return recorded;

@@ -125,7 +125,7 @@ public final class PostgresAdminClient implements AdminClient {
 
     private record Session(Connection connection, boolean writable, ResponseMeter meter, NodeNames nodeNames)
             implements DriverSession {
-        /** Makes a read-only session one read-only transaction. Nothing commits it, so no function can leave a change. */
+        /** Makes a read-only session one read-only transaction that is never committed. */
         @Override
         public void initialize() throws SQLException {
             connection.setReadOnly(!writable);

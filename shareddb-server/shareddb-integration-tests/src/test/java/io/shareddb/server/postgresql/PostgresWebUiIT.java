@@ -1,0 +1,56 @@
+package io.shareddb.server.postgresql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.microsoft.playwright.Page;
+import io.shareddb.engine.sql.Jdbc;
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestDatabase;
+import io.shareddb.server.endtoend.Browser;
+import io.shareddb.testing.Tags;
+import java.sql.Connection;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests the parts of the web UI that depend on the engine family. */
+@OnPostgresCluster
+@Tag(Tags.BROWSER)
+class PostgresWebUiIT {
+    @Test
+    void pagesUseSchemasAndHideUnsupportedFeatures(TestCluster cluster, TestDatabase database) throws Exception {
+        try (Connection connection = cluster.node(0).connect(database.name())) {
+            Jdbc.execute(connection, """
+                    CREATE SCHEMA "order"; CREATE TABLE "order"."Items" (id serial PRIMARY KEY, name text);
+                    INSERT INTO "order"."Items" (name) VALUES ('Teapot')""");
+        }
+        String base = Browser.baseUrl(cluster.node(0));
+        try (Browser browser = Browser.start()) {
+            Page page = browser.page();
+            browser.logIn(base, cluster.user(), cluster.password());
+            for (String view : List.of("overview", "nodes/node1", "events", "sessions", "statements", "backups")) {
+                browser.open(base + view);
+                assertThat(page.locator("body").innerText()).as(view).doesNotContainIgnoringCase("mysql", "binlog");
+                assertThat(page.locator("a[href^='#/transactions'], .dropzone, .message.error")
+                                .count())
+                        .as(view)
+                        .isZero();
+            }
+
+            browser.open(base + "data/" + database.name() + "/order/Items");
+            page.getByText("Teapot").dblclick();
+            browser.field("name").fill("Kettle");
+            browser.field("name").press("Enter");
+            browser.button("Save").click();
+            page.getByText("Saved (transaction").waitFor();
+
+            browser.open(base + "query");
+            page.locator(".suggestions button").first().click();
+            page.getByText("Kettle").waitFor();
+            browser.runQuery("SELECT 1; SELECT upper($a$x;y$a$) || (1 # 3)::text");
+            page.getByText("X;Y2").waitFor();
+            assertThat(page.locator("label.parameter .mono").count()).isZero();
+            assertThat(browser.problems()).isEmpty();
+        }
+    }
+}
