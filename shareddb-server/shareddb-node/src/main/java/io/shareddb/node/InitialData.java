@@ -4,6 +4,7 @@ import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.NodeStatus.Condition;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.role.NodeState;
+import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.node.config.AccessConfig;
 import io.shareddb.node.config.NodeConfig;
@@ -76,39 +77,50 @@ final class InitialData implements AutoCloseable {
         if (state.get() == State.DONE) {
             return;
         }
-        member.role().addListener(view -> {
-            if (view.writable()
-                    && member.startedEmpty()
-                    && member.archive().committed().seq() == 0
-                    && state.compareAndSet(State.WAITING, State.RUNNING)) {
-                executor.execute(this::load);
-            }
-        });
+        member.role().addListener(view -> startIfWritable(member, view));
         var unused = executor.scheduleWithFixedDelay(
                 () -> detectCompletion(member), 0, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private void startIfWritable(ClusterMember member, RoleView view) {
+        if (view.writable() && member.startedEmpty() && state.compareAndSet(State.WAITING, State.RUNNING)) {
+            long seq = member.archive().committed().seq();
+            executor.execute(() -> loadIfPristine(seq));
+        }
+    }
+
+    private void loadIfPristine(long seq) {
+        try {
+            proxy.endpoint().listen();
+            if (proxy.initialLoader().isPristine(seq)) {
+                load();
+                return;
+            }
+        } catch (IOException | RuntimeException e) {
+            log.debug("cannot determine whether the cluster has data", e);
+        }
+        state.set(State.WAITING);
     }
 
     /** Detects that another node, or an earlier run of this node, has finished the initial load. */
     private void detectCompletion(ClusterMember member) {
         NodeStatus status = member.roleStatus();
         boolean serving = status.state() == NodeState.FOLLOWING || status.state() == NodeState.LEADING;
-        if (state.get() == State.WAITING
-                && serving
-                && (status.appliedSeq() > 0 || !member.startedEmpty())
-                && (scripts.isEmpty() || !hasMarker())) {
-            state.compareAndSet(State.WAITING, State.DONE);
+        try {
+            if (state.get() == State.WAITING && serving) {
+                InitialLoader loader = proxy.initialLoader();
+                if (member.startedEmpty() && loader.isPristine(status.appliedSeq())) {
+                    startIfWritable(
+                            member, member.role().view()); // An earlier attempt may not have reached the engine.
+                } else if (scripts.isEmpty() || !loader.hasMarker()) {
+                    state.compareAndSet(State.WAITING, State.DONE);
+                }
+            }
+        } catch (IOException | RuntimeException e) {
+            log.debug("cannot determine whether the initial data is complete", e);
         }
         if (state.get() == State.DONE) {
             executor.shutdown();
-        }
-    }
-
-    private boolean hasMarker() {
-        try {
-            return proxy.initialLoader().hasMarker();
-        } catch (IOException | RuntimeException e) {
-            log.debug("cannot determine whether the initial data is complete", e);
-            return true;
         }
     }
 
@@ -127,7 +139,6 @@ final class InitialData implements AutoCloseable {
 
     private void load() {
         try {
-            proxy.endpoint().listen();
             AccessConfig access = config.access();
             proxy.initialLoader()
                     .load(

@@ -11,6 +11,16 @@ public interface InitialLoader {
     /** The database that exists while scripts are running, and after one of them has failed. */
     String MARKER_DATABASE = "shareddb_initial_load";
 
+    /**
+     * Returns whether the cluster has no user data and no initial load has begun. A family whose engine writes to the
+     * log by itself must inspect the data.
+     *
+     * @param seq the last transaction that this node's engine is known to have
+     */
+    default boolean isPristine(long seq) throws IOException {
+        return seq == 0;
+    }
+
     /** Returns whether {@link #MARKER_DATABASE} exists. */
     boolean hasMarker() throws IOException;
 

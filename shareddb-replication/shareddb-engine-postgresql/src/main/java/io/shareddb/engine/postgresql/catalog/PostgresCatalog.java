@@ -1,5 +1,6 @@
 package io.shareddb.engine.postgresql.catalog;
 
+import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.sql.Jdbc;
 import io.shareddb.engine.sql.SqlDialect.DatabaseList;
 import io.shareddb.engine.sql.TableStructure;
@@ -18,6 +19,11 @@ public record PostgresCatalog(Connection connection) {
             SELECT datname FROM pg_database
             WHERE datallowconn AND datconnlimit <> -2 AND NOT datistemplate AND has_database_privilege(oid, 'CONNECT')
             ORDER BY datname""";
+
+    /** The objects of {@code initdb} have IDs below 16384. */
+    private static final String USER_DATA = """
+            SELECT FROM pg_database WHERE oid >= 16384 AND datname <> ?
+            UNION ALL SELECT FROM pg_class WHERE oid >= 16384 LIMIT 1""";
 
     /** A table that was never analyzed has no row estimate, so the query assumes 100 bytes per row. */
     private static final String TABLES = """
@@ -73,6 +79,12 @@ public record PostgresCatalog(Connection connection) {
     /** Returns the databases to which the role may connect, without templates. */
     public List<String> databases() throws SQLException {
         return Jdbc.query(connection, row -> row.getString(1), DATABASES);
+    }
+
+    /** Returns whether the server has a user database, or the connection's database has a user table. */
+    public boolean hasUserData() throws SQLException {
+        return !Jdbc.query(connection, row -> true, USER_DATA, PostgresServer.METADATA_DATABASE)
+                .isEmpty();
     }
 
     /** Returns whether a database exists, even if the role may not connect to it. */

@@ -19,6 +19,9 @@ record LocalConnector(InetSocketAddress address) {
     /** The login of requests without a database account. The API's key replaces the password. */
     static final Credentials CLUSTER = new Credentials(PostgresServer.CLUSTER_ROLE, "");
 
+    /** The login of the owner of the metadata database. */
+    static final Credentials METADATA = new Credentials(PostgresServer.METADATA_ROLE, "");
+
     private static final int LOGIN_TIMEOUT_SECONDS = 30;
 
     /** The database does not exist, or the role may not connect to it. */

@@ -49,10 +49,14 @@ public final class PostgresAdminClient implements AdminClient {
 
     @Override
     public MetadataStore newMetadataStore() {
-        Credentials owner = new Credentials(PostgresServer.METADATA_ROLE, "");
+
         return new JdbcMetadataStore(
-                (caller, options) ->
-                        open(proxy, owner, PostgresServer.METADATA_DATABASE, proxySettings(caller, options), options),
+                (caller, options) -> open(
+                        proxy,
+                        LocalConnector.METADATA,
+                        PostgresServer.METADATA_DATABASE,
+                        proxySettings(caller, options),
+                        options),
                 new PostgresMetadata());
     }
 

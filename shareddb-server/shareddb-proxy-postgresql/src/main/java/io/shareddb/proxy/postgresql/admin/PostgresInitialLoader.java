@@ -4,6 +4,7 @@ import io.shareddb.engine.Credentials;
 import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.postgresql.catalog.PostgresCatalog;
 import io.shareddb.engine.postgresql.query.PsqlScript;
+import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.sql.Jdbc;
 import io.shareddb.proxy.InitialLoader;
 import io.shareddb.proxy.core.ApiLogin;
@@ -41,6 +42,13 @@ public final class PostgresInitialLoader implements InitialLoader {
     private static final Pattern CONNECT = Pattern.compile(
             "\\\\c(?:onnect)?\\s+(?:([\\w.-]+)|\"([^\"=]+)\"|-reuse-previous=on \"dbname='([^'\"\\\\]+)'\");?");
 
+    /** A comment on the metadata database records the load, because the scripts may leave no other trace. */
+    private static final String RECORD_LOAD =
+            "COMMENT ON DATABASE " + PostgresServer.METADATA_DATABASE + " IS 'initial data loaded'";
+
+    private static final String FIND_RECORD =
+            "SELECT FROM pg_shdescription JOIN pg_database ON oid = objoid WHERE datname = ?";
+
     private final LocalConnector proxy;
     private final ApiLogin login;
 
@@ -48,6 +56,17 @@ public final class PostgresInitialLoader implements InitialLoader {
     public PostgresInitialLoader(InetSocketAddress endpoint, ApiLogin login) {
         this.proxy = new LocalConnector(endpoint);
         this.login = login;
+    }
+
+    @Override
+    public boolean isPristine(long seq) throws IOException {
+        try (Connection connection = connect(LocalConnector.CLUSTER, "")) {
+            return !new PostgresCatalog(connection).hasUserData()
+                    && Jdbc.query(connection, row -> true, FIND_RECORD, PostgresServer.METADATA_DATABASE)
+                            .isEmpty();
+        } catch (SQLException e) {
+            throw new IOException(e.getMessage(), e);
+        }
     }
 
     @Override
@@ -73,6 +92,9 @@ public final class PostgresInitialLoader implements InitialLoader {
                         "CREATE DATABASE "
                                 + connection.unwrap(PGConnection.class).escapeIdentifier(database.get()));
                 log.info("created the database {}", database.get());
+            }
+            try (Connection metadata = connect(LocalConnector.METADATA, PostgresServer.METADATA_DATABASE)) {
+                Jdbc.execute(metadata, RECORD_LOAD);
             }
             for (Path script : scripts) {
                 log.info("running {}", script);
