@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,7 +48,8 @@ final class RoleAccounts implements DatabaseAccounts, AutoCloseable {
     private final ScheduledExecutorService poller =
             Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory("api-roles"));
 
-    private volatile long version;
+    private final AtomicLong rolesHash = new AtomicLong();
+    private final AtomicLong version = new AtomicLong();
 
     RoleAccounts(SqlConnections connections, ProxyHost host) {
         this.connections = connections;
@@ -59,6 +61,7 @@ final class RoleAccounts implements DatabaseAccounts, AutoCloseable {
     public Scope authenticate(Caller.Login login, InetAddress client) {
         Caller caller = new Caller(login.user(), Scope.NONE, client.getHostAddress(), login);
         try (SqlSession session = connections.open(caller, SESSION_OPTIONS)) {
+            poll(); // A role that is created and dropped between two polls would otherwise leave no trace.
             return Jdbc.query(session.connection(), row -> row.getBoolean(1), IS_ADMINISTRATOR)
                             .contains(true)
                     ? Scope.ADMIN
@@ -71,10 +74,10 @@ final class RoleAccounts implements DatabaseAccounts, AutoCloseable {
         }
     }
 
-    /** Returns a hash of all roles that is about a second old at most. A witness has no roles to track. */
+    /** Counts the changes of roles, with a delay of about a second. A witness has no roles to track. */
     @Override
     public long version() {
-        return version;
+        return version.get();
     }
 
     /** Starts to track changes of roles. */
@@ -89,7 +92,11 @@ final class RoleAccounts implements DatabaseAccounts, AutoCloseable {
             return;
         }
         try (Connection connection = PostgresServer.of(engine.get()).operatorConnection()) {
-            version = Jdbc.query(connection, row -> row.getLong(1), ROLES_HASH).get(0);
+            long hash =
+                    Jdbc.query(connection, row -> row.getLong(1), ROLES_HASH).get(0);
+            if (rolesHash.getAndSet(hash) != hash) {
+                version.incrementAndGet();
+            }
         } catch (SQLException | EngineException e) {
             log.debug("cannot read the roles: {}", e.toString());
         }
