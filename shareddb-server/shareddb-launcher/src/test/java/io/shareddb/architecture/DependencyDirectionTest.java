@@ -69,9 +69,7 @@ class DependencyDirectionTest {
                 .that()
                 .resideOutsideOfPackages(PROTOCOL, Family.MYSQL.engine(), Family.MYSQL.proxy())
                 .should()
-                // The package transport has only event loops and sockets.
-                .dependOnClassesThat(
-                        resideInAPackage(PROTOCOL).and(not(resideInAPackage("io.shareddb.protocol.transport")))));
+                .dependOnClassesThat(resideInAPackage(PROTOCOL).and(not(resideInAPackage(TRANSPORT)))));
     }
 
     @Test
