@@ -41,23 +41,33 @@ class ComposeIT {
 
     @Test
     void managedEnginesLoseNoAcknowledgedRow(@TempDir Path directory) throws Exception {
-        runWithFaults("managed.yaml", directory, Map.of());
+        runWithFaults(Family.MYSQL, "managed.yaml", directory, Map.of());
     }
 
     @Test
     void mySqlContainersLoseNoAcknowledgedRow(@TempDir Path directory, @TempDir Path context) throws Exception {
         String image = Images.engine(System.getProperty("shareddb.test.mysqlImage", "mysql:9.6"), context);
-        runWithFaults("mysql.yaml", directory, Map.of("MYSQL_IMAGE", image));
+        runWithFaults(Family.MYSQL, "mysql.yaml", directory, Map.of("MYSQL_IMAGE", image));
     }
 
     @Test
     void mariaDbContainersLoseNoAcknowledgedRow(@TempDir Path directory, @TempDir Path context) throws Exception {
-        runWithFaults("mariadb.yaml", directory, Map.of("MARIADB_IMAGE", Images.engine("mariadb:10.11", context)));
+        runWithFaults(
+                Family.MYSQL,
+                "mariadb.yaml",
+                directory,
+                Map.of("MARIADB_IMAGE", Images.engine("mariadb:10.11", context)));
     }
 
-    private void runWithFaults(String file, Path directory, Map<String, String> images) throws Exception {
+    @Test
+    void postgresEnginesLoseNoAcknowledgedRow(@TempDir Path directory) throws Exception {
+        runWithFaults(Family.POSTGRESQL, "postgresql.yaml", directory, Map.of());
+    }
+
+    private void runWithFaults(Family family, String file, Path directory, Map<String, String> images)
+            throws Exception {
         Files.copy(Shell.REPOSITORY.resolve("docs/deploy/compose/" + file), directory.resolve(file));
-        Shell shell = new Shell(directory, variables(images));
+        Shell shell = new Shell(directory, variables(family, images));
         String program = shell.succeeds("docker compose version") ? "docker compose" : "docker-compose";
         String compose = program + " -f " + file;
         String up = documentedCommand("up -d --wait", compose);
@@ -66,10 +76,10 @@ class ComposeIT {
         try {
             shell.run(up);
             assertThat(shell.run(compose + " exec -T node1 shareddb status")).contains("node1", "node2", "node3");
-            Host.execute(clientPort(1), password, "CREATE DATABASE shop");
-            Host.execute(clientPort(2), password, "CREATE TABLE shop.orders (id INT PRIMARY KEY)");
+            family.execute(clientPort(1), password, "CREATE SCHEMA shop");
+            family.execute(clientPort(2), password, "CREATE TABLE shop.orders (id INT PRIMARY KEY)");
 
-            Writer writer = new Writer(password);
+            Writer writer = new Writer(family, password);
             try (writer) {
                 writer.awaitProgress("the start");
 
@@ -98,7 +108,7 @@ class ComposeIT {
             }
             for (int node : NODES) {
                 Poll.until("node" + node + " has all acknowledged rows", Host.TIMEOUT, () -> new HashSet<>(
-                                Host.execute(clientPort(node), password, "SELECT id FROM shop.orders"))
+                                family.execute(clientPort(node), password, "SELECT id FROM shop.orders"))
                         .containsAll(writer.acknowledged));
             }
         } catch (AssertionError | SQLException e) {
@@ -109,10 +119,11 @@ class ComposeIT {
         }
     }
 
-    private Map<String, String> variables(Map<String, String> images) throws IOException, InterruptedException {
+    private Map<String, String> variables(Family family, Map<String, String> images)
+            throws IOException, InterruptedException {
         Map<String, String> variables = new HashMap<>(images);
         variables.put("COMPOSE_PROJECT_NAME", project);
-        variables.put("SHAREDDB_IMAGE", Images.sharedDb());
+        variables.put("SHAREDDB_IMAGE", Images.sharedDb(family));
         for (int node : NODES) {
             variables.put("NODE" + node + "_CLIENT_PORT", String.valueOf(clientPort(node)));
             variables.put("NODE" + node + "_ADMIN_PORT", String.valueOf(adminPort(node)));
@@ -165,17 +176,17 @@ class ComposeIT {
         private final List<Thread> threads;
         private volatile boolean closed;
 
-        Writer(String password) {
+        Writer(Family family, String password) {
             threads = NODES.stream()
-                    .map(node -> new Thread(() -> write(node, password), "writer-" + node))
+                    .map(node -> new Thread(() -> write(family, node, password), "writer-" + node))
                     .toList();
             threads.forEach(Thread::start);
         }
 
-        private void write(int node, String password) {
+        private void write(Family family, int node, String password) {
             for (int id = node; !closed; id += NODES.size()) {
                 try {
-                    Host.execute(clientPort(node), password, "INSERT INTO shop.orders VALUES (" + id + ")");
+                    family.execute(clientPort(node), password, "INSERT INTO shop.orders VALUES (" + id + ")");
                     acknowledged.add(String.valueOf(id));
                 } catch (SQLException e) {
                     log.debug("Row {} was not acknowledged: {}", id, e.getMessage());

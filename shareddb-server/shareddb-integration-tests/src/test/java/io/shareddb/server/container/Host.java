@@ -1,20 +1,12 @@
 package io.shareddb.server.container;
 
-import io.shareddb.junit.internal.Poll;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.stream.IntStream;
 
 /** A client on the Docker host, which reaches nodes through their published ports. */
@@ -25,33 +17,6 @@ final class Host {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     private Host() {}
-
-    static Connection connect(int port, String password) throws SQLException {
-        return DriverManager.getConnection(
-                "jdbc:mysql://127.0.0.1:" + port + "/?connectTimeout=5000&socketTimeout=15000", "root", password);
-    }
-
-    /** Runs {@code sql} as root, and returns the first column of its result. */
-    static List<String> execute(int port, String password, String sql) throws SQLException {
-        List<String> values = new ArrayList<>();
-        try (Connection connection = connect(port, password);
-                Statement statement = connection.createStatement()) {
-            if (statement.execute(sql)) {
-                try (ResultSet rows = statement.getResultSet()) {
-                    while (rows.next()) {
-                        values.add(rows.getString(1));
-                    }
-                }
-            }
-        }
-        return values;
-    }
-
-    /** Waits until {@code sql} returns the single value {@code expected}. */
-    static void awaitValue(int port, String password, String sql, String expected) {
-        Poll.until(sql + " returns " + expected + " on port " + port, TIMEOUT, () -> execute(port, password, sql)
-                .equals(List.of(expected)));
-    }
 
     /** Requests {@code path} over plain HTTP, as a browser does. */
     static HttpResponse<String> get(int port, String path) throws IOException, InterruptedException {

@@ -1,5 +1,7 @@
 package io.shareddb.server.container;
 
+import static io.shareddb.server.container.Family.MYSQL;
+import static io.shareddb.server.container.Family.POSTGRESQL;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -56,13 +58,14 @@ class ImageIT {
 
     @Test
     void imageIsSmallAndDescribesItsContents() throws Exception {
-        InspectImageResponse image = docker.inspectImageCmd(Images.sharedDb()).exec();
+        InspectImageResponse image =
+                docker.inspectImageCmd(Images.sharedDb(MYSQL)).exec();
         assertThat(image.getSize()).isLessThanOrEqualTo(MAX_IMAGE_BYTES);
         assertThat(image.getConfig().getUser()).isEqualTo("7071:7071");
         assertThat(image.getConfig().getLabels())
                 .containsKeys("org.opencontainers.image.version", "org.opencontainers.image.revision");
         assertThat(Shell.ROOT.run(
-                        "docker run --rm --entrypoint cat " + Images.sharedDb() + " /opt/shareddb/sbom.cdx.json"))
+                        "docker run --rm --entrypoint cat " + Images.sharedDb(MYSQL) + " /opt/shareddb/sbom.cdx.json"))
                 .contains("CycloneDX", "pkg:maven/com.mysql/mysql-connector-j@", "pkg:deb/debian/mariadb-server-core@");
     }
 
@@ -75,8 +78,8 @@ class ImageIT {
         Poll.until("the log says that the node is ready", Host.TIMEOUT, () -> Shell.ROOT
                 .run("docker logs " + name)
                 .contains("is ready. Connect with: mysql -h"));
-        Host.execute(clientPort, PASSWORD, "CREATE DATABASE shop");
-        assertThatThrownBy(() -> Host.execute(clientPort, "wrong", "SELECT 1"))
+        MYSQL.execute(clientPort, PASSWORD, "CREATE DATABASE shop");
+        assertThatThrownBy(() -> MYSQL.execute(clientPort, "wrong", "SELECT 1"))
                 .isInstanceOfSatisfying(
                         SQLException.class, e -> assertThat(e.getErrorCode()).isEqualTo(1045));
         awaitHealthy(name);
@@ -103,7 +106,7 @@ class ImageIT {
         String uid = shell.run("id -u");
         String user = uid.equals("0") ? "12345:12345" : uid;
 
-        try (GenericContainer<?> node = new GenericContainer<>(Images.sharedDb())) {
+        try (GenericContainer<?> node = new GenericContainer<>(Images.sharedDb(MYSQL))) {
             node.withEnv("DB_INIT_PASS_FILE", "/run/secrets/password")
                     .withEnv("INIT_DB_NAME", "shop")
                     .withEnv("ADMIN_PORT", "9009")
@@ -120,7 +123,7 @@ class ImageIT {
                     .waitingFor(Wait.forHealthcheck().withStartupTimeout(Host.TIMEOUT))
                     .start();
 
-            assertThat(Host.execute(node.getMappedPort(3307), PASSWORD, "SELECT id FROM shop.t"))
+            assertThat(MYSQL.execute(node.getMappedPort(3307), PASSWORD, "SELECT id FROM shop.t"))
                     .containsExactly("7");
             String cli = "docker exec " + node.getContainerId() + " shareddb ";
             shell.run(cli + "backup create --wait");
@@ -128,14 +131,56 @@ class ImageIT {
             assertThat(data.resolve(shell.run(cli + "support-bundle"))).isNotEmptyFile();
             String reset = shell.run(cli + "account reset-password");
             String newPassword = reset.substring(reset.lastIndexOf(' ') + 1);
-            Host.awaitValue(node.getMappedPort(3307), newPassword, "SELECT id FROM shop.t", "7");
+            MYSQL.awaitValue(node.getMappedPort(3307), newPassword, "SELECT id FROM shop.t", "7");
             assertThat(node.getLogs()).doesNotContain(" ERROR ", "\tat ");
         }
     }
 
     @Test
+    void postgresSurvivesAnEngineCrashInAHardenedContainerOfAnUnknownUser() throws Exception {
+        String name = prefix + "postgresql";
+        Shell shell = new Shell(
+                Shell.REPOSITORY, Map.of("NODE", name, "IMAGE", Images.sharedDb(POSTGRESQL), "PGPASSWORD", PASSWORD));
+        shell.run("docker run --rm --user 0 -v $NODE:/data --entrypoint install $IMAGE -d -o 12345 /data /data/tmp");
+        shell.run(Guide.block("docker.md", "-p 5433:5433")
+                .replace("node1", name)
+                .replace("-p 5433", "--user 12345 --read-only --cap-drop ALL --memory 1g -p 127.0.0.1:" + clientPort)
+                .replace("shareddb:postgresql", "$IMAGE"));
+        awaitHealthy(name);
+        shell.run("docker exec -e PGPASSWORD $NODE psql -U postgres -c 'CREATE TABLE t AS SELECT 7 AS id'");
+        shell.run("docker exec $NODE shareddb backup create --wait");
+        assertThat(shell.run("docker exec $NODE shareddb backup verify manual --wait"))
+                .contains("verified");
+        assertThat(shell.run("docker logs $NODE"))
+                .contains("is ready. Connect with: psql -h")
+                .doesNotContain(" ERROR ", "\tat ");
+
+        shell.run("docker exec $NODE sh -c 'kill -9 $(cat engine.pid)'");
+        POSTGRESQL.awaitValue(clientPort, PASSWORD, "UPDATE t SET id = 8 RETURNING id", "8");
+        Poll.until(
+                "all zombies are reaped",
+                Host.TIMEOUT,
+                () -> !shell.succeeds("docker exec $NODE sh -c 'grep -qs zombie /proc/*/status'"));
+
+        String reset = shell.run("docker exec $NODE shareddb account reset-password");
+        POSTGRESQL.awaitValue(clientPort, reset.substring(reset.lastIndexOf(' ') + 1), "SELECT id FROM t", "8");
+        shell.run("docker stop -t 60 $NODE");
+        assertThat(state(name).getExitCodeLong()).isZero();
+        assertThat(shell.run("docker run --rm --user 12345 -v $NODE:/data -e DB_INIT_PASS=x " + Images.sharedDb(MYSQL)
+                        + " || true"))
+                .contains("ENGINE_FAMILY: mysql (expected: postgresql");
+    }
+
+    @Test
+    void imageOfAnotherFamilyIsRefusedWithTheRemedy() throws Exception {
+        assertThat(Shell.ROOT.run("docker run --rm -e ENGINE_FAMILY=postgresql " + Images.sharedDb(MYSQL) + " || true"))
+                .contains("--build-arg ENGINE=postgresql");
+    }
+
+    @Test
     void volumeOfAnotherUserIsRefusedWithTheRemedy() throws Exception {
-        assertThat(Shell.ROOT.run("docker run --rm --user 12345 -e DB_INIT_PASS=x " + Images.sharedDb() + " || true"))
+        assertThat(Shell.ROOT.run(
+                        "docker run --rm --user 12345 -e DB_INIT_PASS=x " + Images.sharedDb(MYSQL) + " || true"))
                 .contains("uid 12345 cannot write to DATA_DIR", "chown");
     }
 
@@ -144,8 +189,8 @@ class ImageIT {
         String first = prefix + "node1";
         Shell.ROOT.run(documentedCommand("--name node1"));
         awaitHealthy(first);
-        Host.execute(clientPort, PASSWORD, "CREATE DATABASE shop");
-        Host.execute(clientPort, PASSWORD, "CREATE TABLE shop.t (id INT PRIMARY KEY) SELECT 1 AS id");
+        MYSQL.execute(clientPort, PASSWORD, "CREATE DATABASE shop");
+        MYSQL.execute(clientPort, PASSWORD, "CREATE TABLE shop.t (id INT PRIMARY KEY) SELECT 1 AS id");
         assertWebUiUsesHttps(first);
         Shell.ROOT.run(documentedCommand("shareddb backup create"));
 
@@ -166,10 +211,10 @@ class ImageIT {
                         == 3);
         docker.killContainerCmd(first).exec();
         Poll.until("a new node accepts a write", Host.TIMEOUT, () -> {
-            Host.execute(clientPort + 1, PASSWORD, "REPLACE INTO shop.t VALUES (2)");
+            MYSQL.execute(clientPort + 1, PASSWORD, "REPLACE INTO shop.t VALUES (2)");
             return true;
         });
-        Host.awaitValue(clientPort + 2, PASSWORD, "SELECT SUM(id) FROM shop.t", "3");
+        MYSQL.awaitValue(clientPort + 2, PASSWORD, "SELECT SUM(id) FROM shop.t", "3");
     }
 
     private void assertWebUiUsesHttps(String container) throws Exception {
@@ -208,7 +253,7 @@ class ImageIT {
     private String documentedCommand(String text) throws IOException, InterruptedException {
         return Guide.block("docker.md", text)
                 .replaceAll("(network|network create) shareddb", "$1 " + prefix + "network")
-                .replaceAll("(?m) shareddb$", " " + Images.sharedDb())
+                .replaceAll("(?m) shareddb$", " " + Images.sharedDb(MYSQL))
                 .replaceAll("\\bnode(\\d|\\$i)", prefix + "$0")
                 .replace("-p 3307:", "-p " + clientPort + ":")
                 .replace("-p 8008:", "-p " + adminPort + ":")

@@ -4,8 +4,9 @@ import io.shareddb.engine.mysql.managed.EngineBinaries;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,25 +26,28 @@ final class Images {
             ldd "$SERVER" | grep -o "$BASE/[^ ]*" | xargs -I{} cp -L {} $to/lib
             """;
 
-    private static @Nullable String sharedDb;
+    private static final Set<Family> built = EnumSet.noneOf(Family.class);
 
     private Images() {}
 
     /**
-     * Builds the Dockerfile once, and returns the image's name. The build reuses the jars if Maven ran with the profile
-     * {@code image}. The property {@code shareddb.test.image} names an existing image instead.
+     * Builds the Dockerfile once for a family, and returns the image's name. The build reuses the jars if Maven ran
+     * with the profile {@code image}. The property {@code shareddb.test.image.FAMILY} names an existing image instead.
      */
-    static synchronized String sharedDb() throws IOException, InterruptedException {
-        if (sharedDb == null) {
-            sharedDb = System.getProperty("shareddb.test.image");
+    static synchronized String sharedDb(Family family) throws IOException, InterruptedException {
+        String existing = System.getProperty("shareddb.test.image." + family.id());
+        if (existing != null) {
+            return existing;
         }
-        if (sharedDb == null) {
+        String image = "shareddb:test-" + family.id();
+        if (!built.contains(family)) {
             boolean prebuilt =
                     Files.exists(Shell.REPOSITORY.resolve("shareddb-server/shareddb-launcher/target/bom.json"));
-            Shell.ROOT.run("docker build --build-arg PREBUILT=" + prebuilt + " -t shareddb:test .");
-            sharedDb = "shareddb:test";
+            Shell.ROOT.run("docker build --build-arg PREBUILT=%s --build-arg ENGINE=%s -t %s ."
+                    .formatted(prebuilt, family.id(), image));
+            built.add(family);
         }
-        return sharedDb;
+        return image;
     }
 
     /**
