@@ -1,14 +1,15 @@
 #!/usr/bin/env bash
 # Installs, scales, restarts and upgrades the chart under writes, and checks that no acknowledged row is lost.
 #
-#   docs/deploy/helm/test-chart.sh IMAGE:TAG [IMAGE:NEW_TAG]
+#   [ENGINE=postgresql] docs/deploy/helm/test-chart.sh IMAGE:TAG [IMAGE:NEW_TAG]
 #
-# The test needs helm, kubectl and the mariadb client, and a machine that can reach the addresses of pods and Services.
+# The test needs helm, kubectl and mariadb or psql, and a machine that can reach the addresses of pods and Services.
 # It works in a new namespace of the current kubectl context, and deletes that namespace after a success.
 set -euo pipefail
 
 image=${1:?usage: test-chart.sh IMAGE:TAG [IMAGE:NEW_TAG]}
 new_image=${2:-$image}
+engine=${ENGINE:-mysql}
 chart=$(dirname "$0")/shareddb
 namespace=shareddb-test-$$
 work=$(mktemp -d)
@@ -20,7 +21,19 @@ fail() { echo "FAILED: $*" >&2; exit 1; }
 expect() { [[ $2 == "$3" ]] || fail "$1 is '$2' (expected: '$3')"; }
 pods() { k get pods --selector app.kubernetes.io/part-of=shareddb-nodes "$@"; }
 secrets() { k get secret shareddb shareddb-tls -o jsonpath='{.items[*].data}' | sha256sum; }
-sql() { timeout 30 mariadb --no-defaults --comments --connect-timeout 3 -h "$1" -P 3307 -u root -N -B -e "$2"; }
+
+# The function sql runs a statement on a host. The function stored_ids reads from that host's own engine.
+case $engine in
+  mysql)
+    sql() { timeout 30 mariadb --no-defaults --comments --connect-timeout 3 -h "$1" -P 3307 -u root -NB -e "$2" shop; }
+    stored_ids() { sql "$1" "SELECT /* shareddb: consistency=eventual */ id FROM writes"; }
+    ;;
+  postgresql)
+    sql() { PGCONNECT_TIMEOUT=3 timeout 30 psql -XAtq -h "$1" -p 5433 -U postgres -c "$2" shop; }
+    stored_ids() { PGOPTIONS="-c shareddb.consistency=eventual" sql "$1" "SELECT id FROM writes"; }
+    ;;
+  *) fail "ENGINE is '$engine' (expected: mysql or postgresql)" ;;
+esac
 
 finish() {
   local code=$?
@@ -47,7 +60,7 @@ write() {
   local id=0
   until [[ -e $work/stop ]]; do
     id=$((id + 1))
-    if sql "$service" "INSERT INTO shop.writes VALUES ($id)" 2>>"$work/errors"; then
+    if sql "$service" "INSERT INTO writes VALUES ($id)" 2>>"$work/errors"; then
       echo "$id $(date +%s.%N)" >>"$work/acknowledged"
     fi
     sleep 0.3
@@ -80,9 +93,8 @@ verify() {
   step "  $1 voters and $2 replicas have all $(wc -l <"$work/expected") acknowledged rows"
 }
 
-# The hint makes the pod answer from its own engine.
 has_rows() {
-  sql "$1" "SELECT /* shareddb: consistency=eventual */ id FROM shop.writes" | sort >"$work/found" &&
+  stored_ids "$1" | sort >"$work/found" &&
     [[ -z $(comm -23 "$work/expected" "$work/found") ]]
 }
 
@@ -93,13 +105,13 @@ kubectl create namespace "$namespace"
 kubectl label namespace "$namespace" pod-security.kubernetes.io/enforce=restricted
 k create service clusterip db --tcp 3306
 echo "CREATE TABLE writes (id INT PRIMARY KEY);" >"$work/schema.sql"
-helm install shareddb "$chart" --namespace "$namespace" --wait --timeout 10m --set voters=1 \
+helm install shareddb "$chart" --namespace "$namespace" --wait --timeout 10m --set "engine=$engine,voters=1" \
   --set "image.repository=${image%:*}" --set-string "image.tag=${image##*:}" \
   --set auth.database=shop --set-file 'initSql.schema\.sql'="$work/schema.sql" --set networkPolicy.enabled=true \
   --set settings.LEADER_TIMEOUT=3s >/dev/null
 expect "the number of service variables" "$(k exec shareddb-0 -- env | grep -Ec '^(SHARED)?DB_PORT=tcp:')" 2
 MYSQL_PWD=$(k get secret shareddb -o jsonpath='{.data.password}' | base64 -d)
-export MYSQL_PWD
+export MYSQL_PWD PGPASSWORD=$MYSQL_PWD
 service=$(k get service shareddb -o jsonpath='{.spec.clusterIP}')
 first_secrets=$(secrets)
 first_pod=$(k get pod shareddb-0 -o jsonpath='{.metadata.uid}')
@@ -121,7 +133,7 @@ step "Scale down to three voters while a departing voter leads, and add a replic
 await k exec shareddb-0 -- shareddb cluster switchover shareddb-4
 upgrade --set voters=3 --set replicas=1
 verify 3 1
-await sql "$(k get service shareddb-replica -o jsonpath='{.spec.clusterIP}')" "DO 1"
+await sql "$(k get service shareddb-replica -o jsonpath='{.spec.clusterIP}')" "SELECT 1" >/dev/null
 
 step "Try to scale up on the volumes of the removed nodes"
 if upgrade --set voters=5 2>"$work/refusal"; then
@@ -154,5 +166,6 @@ wait "$writer"
 writer=
 pause=$(awk 'NR > 1 && $2 - last > max { max = $2 - last } { last = $2 } END { printf "%.1f", max }' \
   "$work/acknowledged")
-step "Passed: $(acknowledged) acknowledged writes, $(grep -c ERROR "$work/errors") errors, longest pause ${pause}s"
-grep ERROR "$work/errors" | cut -c1-100 | sort | uniq -c || true
+errors=$(grep -Eci "error|fatal" "$work/errors" || true)
+step "Passed: $(acknowledged) acknowledged writes, $errors errors, longest pause ${pause}s"
+grep -Ei "error|fatal" "$work/errors" | cut -c1-100 | sort | uniq -c || true

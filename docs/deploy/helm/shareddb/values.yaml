@@ -1,5 +1,8 @@
 # The guide for this chart is docs/how-to/kubernetes.md.
 
+# The engine family, mysql or postgresql. It cannot change after the installation.
+engine: mysql
+
 # The number of voters, 1 to 9. Three voters tolerate one failure, and five tolerate two.
 # Change it with "helm upgrade". The command "kubectl scale" does not change the Raft membership.
 voters: 3
@@ -9,14 +12,14 @@ replicas: 0
 
 image:
   repository: shareddb
-  # The default is the chart's appVersion.
+  # The default is the chart's appVersion, with the suffix "-postgresql" for that family.
   tag: ""
   pullPolicy: IfNotPresent
   pullSecrets: []
 
 auth:
-  # The account and the database that the first start creates.
-  user: root
+  # The account and the database that the first start creates. The default account is root or postgres.
+  user: ""
   database: ""
   # The chart generates the password if this value is empty. Only the first installation reads it.
   password: ""
@@ -25,7 +28,7 @@ auth:
 
 tls:
   # A Secret with the keys "tls.crt", "tls.key" and "ca.crt", in place of the generated one. The certificate serves
-  # MySQL clients and the admin port. It must cover *.NAME-nodes.NAMESPACE.svc.CLUSTER_DOMAIN.
+  # database clients and the admin port. It must cover *.NAME-nodes.NAMESPACE.svc.CLUSTER_DOMAIN.
   existingSecret: ""
 
 # SQL files for the first start of the cluster, as file name and content. They run in the order of their names.
@@ -65,7 +68,8 @@ resources:
 
 service:
   type: ClusterIP
-  port: 3307
+  # With 0, the port is 3307 for mysql and 5433 for postgresql.
+  port: 0
   annotations: {}
 
 # With "required", each voter needs its own machine. With "preferred", voters share a machine if necessary.

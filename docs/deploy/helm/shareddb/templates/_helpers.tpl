@@ -9,6 +9,23 @@
 {{ include "shareddb.name" . }}-nodes.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end }}
 
+{{/* The values whose defaults depend on the engine family. */}}
+{{- define "shareddb.clientPort" -}}
+{{ get (dict "mysql" 3307 "postgresql" 5433) .Values.engine }}
+{{- end }}
+
+{{- define "shareddb.servicePort" -}}
+{{ .Values.service.port | default (include "shareddb.clientPort" .) }}
+{{- end }}
+
+{{- define "shareddb.user" -}}
+{{ .Values.auth.user | default (get (dict "mysql" "root" "postgresql" "postgres") .Values.engine) }}
+{{- end }}
+
+{{- define "shareddb.tag" -}}
+{{ .Values.image.tag | default (printf "%s-%s" .Chart.AppVersion .Values.engine | trimSuffix "-mysql") }}
+{{- end }}
+
 {{- define "shareddb.authSecret" -}}
 {{ .Values.auth.existingSecret | default (include "shareddb.name" .) }}
 {{- end }}
@@ -49,7 +66,7 @@ priorityClassName: {{ . }}
 
 {{/* The fields that all containers share. */}}
 {{- define "shareddb.container" -}}
-image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
+image: {{ printf "%s:%s" .Values.image.repository (include "shareddb.tag" .) | quote }}
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 securityContext:
   allowPrivilegeEscalation: false
@@ -69,7 +86,8 @@ key: {{ last . }}
 CLUSTER_NAME: {{ include "shareddb.name" . | quote }}
 DISCOVERY: dns:{{ include "shareddb.domain" . }}
 ADVERTISE_HOST: $(NODE_NAME).{{ include "shareddb.domain" . }}
-DB_USER: {{ .Values.auth.user | quote }}
+ENGINE_FAMILY: {{ .Values.engine }}
+DB_USER: {{ include "shareddb.user" . | quote }}
 DB_INIT_PASS_FILE: /etc/shareddb/auth/password
 CLUSTER_SECRET_FILE: /etc/shareddb/auth/cluster-secret
 CLIENT_TLS_CERT: /etc/shareddb/tls/tls.crt

@@ -13,7 +13,7 @@ spec:
         - podSelector:
             matchLabels: {{- include "shareddb.selector" . | nindent 14 }}
     - ports:
-        - port: mysql
+        - port: client
         - port: admin
       {{- with .Values.networkPolicy.clients }}
       from: {{- toYaml . | nindent 8 }}

@@ -29,7 +29,7 @@ spec:
           env:
             - {name: NAME, value: {{ quote $name }}}
             - {name: DOMAIN, value: {{ include "shareddb.domain" . | quote }}}
-            - {name: SHAREDDB_USER, value: {{ quote .Values.auth.user }}}
+            - {name: SHAREDDB_USER, value: {{ include "shareddb.user" . | quote }}}
             {{- range $size := list "voters" "replicas" }}
             - {name: {{ upper $size }}, value: {{ get $.Values $size | quote }}}
             - name: CURRENT_{{ upper $size }}

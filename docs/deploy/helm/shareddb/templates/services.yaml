@@ -14,7 +14,7 @@ spec:
     {{- include "shareddb.selector" . | nindent 4 }}
     app.kubernetes.io/part-of: shareddb-nodes
   ports:
-    - {name: mysql, port: 3307, targetPort: mysql}
+    - {name: {{ $.Values.engine }}, port: {{ include "shareddb.clientPort" $ }}, targetPort: client}
     - {name: cluster, port: 7071, targetPort: cluster}
     - {name: admin, port: 8008, targetPort: admin}
 {{- range $component := ternary (list "voter" "replica") (list "voter") (gt (int .Values.replicas) 0) }}
@@ -35,5 +35,5 @@ spec:
     {{- include "shareddb.selector" $ | nindent 4 }}
     app.kubernetes.io/component: {{ $component }}
   ports:
-    - {name: mysql, port: {{ $.Values.service.port }}, targetPort: mysql}
+    - {name: {{ $.Values.engine }}, port: {{ include "shareddb.servicePort" $ }}, targetPort: client}
 {{- end }}

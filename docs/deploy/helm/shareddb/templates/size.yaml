@@ -2,6 +2,9 @@
 
 {{- /* The volume of a removed node cannot join again, so a scale-up must not reuse it. */}}
 {{- with $sizes := (lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-size" $name)).data }}
+{{- if ne ($sizes.engine | default "mysql") $.Values.engine }}
+{{- fail (printf "The engine cannot change to %s. Use --reuse-values, or install another release." $.Values.engine) }}
+{{- end }}
 {{- $stale := list }}
 {{- range $key, $set := dict "voters" $name "replicas" (printf "%s-replica" $name) }}
 {{- range $i := untilStep (int (get $sizes $key)) (int (get $.Values $key)) 1 }}
@@ -23,5 +26,6 @@ metadata:
   name: {{ $name }}-size
   labels: {{- include "shareddb.labels" . | nindent 4 }}
 data:
+  engine: {{ .Values.engine }}
   voters: {{ .Values.voters | quote }}
   replicas: {{ .Values.replicas | quote }}

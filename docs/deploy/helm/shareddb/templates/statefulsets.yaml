@@ -104,7 +104,7 @@ spec:
             {{- toYaml . | nindent 12 }}
             {{- end }}
           ports:
-            - {name: mysql, containerPort: 3307}
+            - {name: client, containerPort: {{ include "shareddb.clientPort" . }}}
             - {name: cluster, containerPort: 7071}
             - {name: admin, containerPort: 8008}
           startupProbe:
@@ -131,6 +131,7 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /data}
             - {name: tmp, mountPath: /tmp}
+            - {name: shm, mountPath: /dev/shm}
             - {name: init-sql, mountPath: /docker-entrypoint-initdb.d, readOnly: true}
             {{- range $directory, $_ := $secrets }}
             - {name: {{ $directory }}, mountPath: /etc/shareddb/{{ $directory }}, readOnly: true}
@@ -138,6 +139,9 @@ spec:
       volumes:
         - name: tmp
           emptyDir: {}
+        # Parallel queries in PostgreSQL can need more than the default of 64 MiB.
+        - name: shm
+          emptyDir: {medium: Memory}
         - name: init-sql
           secret: {secretName: {{ $name }}-init-sql, defaultMode: 288, optional: true} # mode 0440
         {{- range $directory, $secret := $secrets }}
