@@ -30,8 +30,8 @@ class TutorialIT {
     private static final Logger log = LoggerFactory.getLogger(TutorialIT.class);
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final Pattern BLOCK = Pattern.compile("(?s)```sh\\n(.*?)\\n```(?:\\s+```text\\n(.*?)\\n```)?");
-    private static final List<String> PAGES =
-            List.of("README.md", "docs/tutorial/first-cluster.md", "docs/tutorial/undo-a-mistake.md");
+    private static final String UP = "./shareddb up";
+    private static final List<String> DOCUMENTED_PORTS = List.of("8008", "8009", "8010", "5433", "5434", "5435");
 
     /** Carries the variables from one block to the next, as one terminal would. */
     private static final String SHELL_TEMPLATE =
@@ -44,22 +44,32 @@ class TutorialIT {
 
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
-    void commandsWorkAsWritten() throws Exception {
+    void mySqlCommandsWorkAsWritten() throws Exception {
+        runPages("README.md", "docs/tutorial/first-cluster.md", "docs/tutorial/undo-a-mistake.md");
+    }
+
+    @Test
+    void postgresCommandsWorkAsWritten() throws Exception {
+        runPages("docs/tutorial/postgresql.md");
+    }
+
+    /** Runs all pages on the cluster that the first page starts. */
+    private void runPages(String... pages) throws Exception {
         Path script = Files.writeString(
                 directory.resolve("shareddb"),
                 "#!/bin/sh\nexec '" + Launcher.REPOSITORY.resolve("shareddb") + "' \"$@\"\n");
         assertThat(script.toFile().setExecutable(true)).isTrue();
         Path upOutput = directory.resolve("up.out");
         Process up = start(
-                "exec ./shareddb up --admin-port %d --client-port %d --cluster-port %d"
-                        .formatted(firstPort, firstPort + 3, firstPort + 6),
+                "exec %s --admin-port %d --client-port %d --cluster-port %d"
+                        .formatted(upCommand(pages[0]), firstPort, firstPort + 3, firstPort + 6),
                 upOutput);
         try {
             Poll.until(() -> "'shareddb up' is ready", TIMEOUT, () -> {
                 assertThat(up.isAlive()).as(Files.readString(upOutput)).isTrue();
                 return Files.readString(upOutput).contains("reset-password");
             });
-            for (String page : PAGES) {
+            for (String page : pages) {
                 runPage(Files.readString(Launcher.REPOSITORY.resolve(page)));
             }
         } finally {
@@ -70,6 +80,15 @@ class TutorialIT {
                 nodes.forEach(ProcessHandle::destroyForcibly);
             }
         }
+    }
+
+    private static String upCommand(String page) throws IOException {
+        return BLOCK.matcher(Files.readString(Launcher.REPOSITORY.resolve(page)))
+                .results()
+                .map(block -> block.group(1))
+                .filter(commands -> commands.startsWith(UP))
+                .findFirst()
+                .orElseThrow();
     }
 
     private void runPage(String page) throws Exception {
@@ -83,7 +102,7 @@ class TutorialIT {
                 Poll.until(
                         commands, TIMEOUT, () -> expected.matcher(run(commands).output())
                                 .find());
-            } else if (!commands.equals("./shareddb up")) {
+            } else if (!commands.startsWith(UP)) {
                 Launcher.Outcome outcome = run(commands);
                 assertThat(outcome.exitCode())
                         .as("%s%n%s", commands, outcome.output())
@@ -95,9 +114,9 @@ class TutorialIT {
     }
 
     private String withTestPorts(String commands) {
-        return Pattern.compile(":(8008|8009|8010)")
+        return Pattern.compile(String.join("|", DOCUMENTED_PORTS))
                 .matcher(commands)
-                .replaceAll(port -> ":" + (firstPort + Integer.parseInt(port.group(1)) - 8008));
+                .replaceAll(port -> String.valueOf(firstPort + DOCUMENTED_PORTS.indexOf(port.group())));
     }
 
     private static Pattern outputPattern(String sample) {
