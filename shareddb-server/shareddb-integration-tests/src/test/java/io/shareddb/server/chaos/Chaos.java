@@ -84,6 +84,12 @@ final class Chaos implements Callable<Integer> {
                     + " Default: ${DEFAULT-VALUE} in the integration test module")
     private Path directory;
 
+    @Option(
+            names = "--light",
+            description = "Spares a small machine, so that nodes recover sooner: clients pause longer,"
+                    + " and operators run without the optimizing compiler.")
+    private boolean light;
+
     @Option(names = "--list", description = "Prints the kinds of fault and the seed's schedule, then exits.")
     private boolean list;
 
@@ -117,6 +123,7 @@ final class Chaos implements Callable<Integer> {
                 perRound,
                 kinds,
                 nodes,
+                light,
                 runDirectory));
         print(report.toString());
         return report.violations().isEmpty() ? 0 : 1;

@@ -38,6 +38,7 @@ class ChaosIT {
                 10,
                 family.kinds(),
                 3,
+                false,
                 DIRECTORY.resolve(family.name())));
         assertThat(report.violations()).as("%s", report).isEmpty();
         assertThat(report.faults()).isGreaterThan(1);

@@ -38,8 +38,9 @@ final class ChaosRun {
 
     private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(3);
     private static final Duration DDL_PAUSE = Duration.ofSeconds(1);
+    private static final Duration LIGHT_PAUSE = Duration.ofMillis(100);
     private static final Duration WARM_UP = Duration.ofSeconds(2);
-    private static final int COMMITS_BETWEEN_FAULTS = 100;
+    private static final int COMMITS_BETWEEN_FAULTS = 50;
 
     private final Settings settings;
     private final FaultSchedule schedule;
@@ -53,6 +54,7 @@ final class ChaosRun {
      * @param seed the seed of the fault schedule
      * @param duration the time after the cluster has formed during which new faults may start
      * @param faultsPerRound the number of faults between two checks
+     * @param light whether to save CPU time with a lower load and with the JVM flags of tests
      * @param directory the directory for nodes, histories and reports; it is emptied first, and the nodes' files are
      *     deleted if the run finds no violation
      */
@@ -65,6 +67,7 @@ final class ChaosRun {
             int faultsPerRound,
             List<FaultKind> kinds,
             int nodes,
+            boolean light,
             Path directory) {}
 
     private ChaosRun(Settings settings) {
@@ -95,7 +98,7 @@ final class ChaosRun {
                 .set(Setting.LEADER_TIMEOUT, ""); // Selects the default of production nodes.
         settings.engineBinary().ifPresent(path -> builder.set(Setting.ENGINE_BINARY, path.toString()));
         TestCluster cluster = builder.build();
-        Machines machines = new Machines(cluster, settings.kinds());
+        Machines machines = new Machines(cluster, settings.kinds(), settings.light());
         try (machines) {
             cluster.startNodes();
             report.putHeader("kinds", ids(settings.kinds().stream().filter(machines::supports)));
@@ -160,10 +163,11 @@ final class ChaosRun {
                 new DdlWorkload(history, dialect)));
         workloads.addAll(settings.family().workloads(history, machines.cluster(), database));
         prepare(machines, database, workloads);
+        Duration clientPause = settings.light() ? LIGHT_PAUSE : Duration.ZERO;
         try (Clients clients = new Clients(machines.cluster(), database, history, dialect)) {
             for (Workload workload : workloads) {
                 boolean ddl = workload instanceof DdlWorkload;
-                clients.start(workload, ddl ? 1 : machines.cluster().nodes().size(), ddl ? DDL_PAUSE : Duration.ZERO);
+                clients.start(workload, ddl ? 1 : machines.cluster().nodes().size(), ddl ? DDL_PAUSE : clientPause);
             }
             pause(WARM_UP);
             for (int i = 0;

@@ -38,14 +38,15 @@ final class Machines implements AutoCloseable {
      * Prepares the nodes of {@code cluster}, which must not have started, and takes ownership of the cluster.
      *
      * @param kinds the planned faults; use {@link #supports} to find out which of them this host can inject
+     * @param light whether operators run without the optimizing compiler, which production nodes use
      */
-    Machines(TestCluster cluster, List<FaultKind> kinds) throws IOException, InterruptedException {
+    Machines(TestCluster cluster, List<FaultKind> kinds, boolean light) throws IOException, InterruptedException {
         this.cluster = cluster;
         this.network = Network.open(cluster.nodes().stream()
                 .map(node -> Set.of(node.clientPort(), node.apiPort(), node.apiPort() + 1))
                 .toList());
         for (TestNode node : cluster.nodes()) {
-            useNetwork(node);
+            useNetwork(node, light);
             assignNewBootId(node);
             if (kinds.stream().anyMatch(FaultKind::needsDisk)) {
                 mountDisk(node);
@@ -59,7 +60,7 @@ final class Machines implements AutoCloseable {
         }
     }
 
-    private void useNetwork(TestNode node) throws IOException {
+    private void useNetwork(TestNode node, boolean light) throws IOException {
         Path hosts = file(node, "hosts");
         network.writeHosts(node.index(), hosts);
         String peers = cluster.nodes().stream()
@@ -68,10 +69,10 @@ final class Machines implements AutoCloseable {
         node.set(Setting.ADVERTISE_HOST, Network.hostName(node.index()))
                 .set(Setting.PEERS, peers)
                 .set(Setting.ALLOWED_CLIENTS, "127.0.0.0/8")
-                // The report should measure the nodes with production JVM flags.
                 .setEnvironment(
                         "_JAVA_OPTIONS",
-                        "-XX:TieredStopAtLevel=4 -Dio.netty.leakDetection.level=simple -Djdk.net.hosts.file=" + hosts
+                        "-XX:TieredStopAtLevel=" + (light ? 1 : 4)
+                                + " -Dio.netty.leakDetection.level=simple -Djdk.net.hosts.file=" + hosts
                                 + " -Dshareddb.bootIdFile=" + file(node, "boot"));
     }
 
