@@ -89,8 +89,8 @@ final class ResetPasswordCommand implements Callable<Integer> {
         Terminal terminal = Terminal.of(spec);
         terminal.print(
                 response.created()
-                        ? "Created the account " + name + "@" + host + " with all privileges."
-                        : "Changed the password of " + name + "@" + host + ".");
+                        ? "Created the account " + user + " with all privileges."
+                        : "Changed the password of " + user + ".");
         if (specified.isEmpty()) {
             terminal.print("Password: " + newPassword);
         }

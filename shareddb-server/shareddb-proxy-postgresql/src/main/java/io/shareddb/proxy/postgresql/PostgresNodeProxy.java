@@ -52,7 +52,9 @@ final class PostgresNodeProxy implements NodeProxy {
 
     @Override
     public boolean resetPassword(EngineProcess engine, String user, String host, String password) {
-        return RolePasswords.reset(PostgresServer.of(engine), user, password);
+        // Roles have no host, so a name such as ada@example.org belongs together.
+        String role = host.equals("%") ? user : user + "@" + host;
+        return RolePasswords.reset(PostgresServer.of(engine), role, password);
     }
 
     @Override
