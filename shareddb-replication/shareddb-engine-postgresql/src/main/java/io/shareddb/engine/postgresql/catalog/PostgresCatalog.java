@@ -38,9 +38,12 @@ public record PostgresCatalog(Connection connection) {
                        sum(CASE WHEN p.reltuples >= 0 THEN p.reltuples::bigint
                                 ELSE greatest(pg_relation_size(p.oid) - 8192, 0) / 100 END) AS estimate
                 FROM pg_class p
-                WHERE p.oid = ANY (ARRAY(SELECT relid::oid FROM pg_partition_tree(c.oid)) || c.oid) AND p.relkind <> 'p'
+                WHERE p.relkind <> 'p' AND p.oid = ANY (ARRAY(
+                    WITH RECURSIVE tree (id) AS (
+                        SELECT c.oid UNION SELECT inhrelid FROM pg_inherits JOIN tree ON inhparent = id)
+                    TABLE tree))
                   -- The size of a locked table is omitted, because the functions would wait for the lock.
-                  AND c.oid <> ALL (ARRAY(SELECT relation FROM pg_locks
+                  AND p.oid <> ALL (ARRAY(SELECT relation FROM pg_locks
                                           WHERE locktype = 'relation' AND mode = 'AccessExclusiveLock'))) size ON true
             WHERE relkind IN ('r', 'p', 'f', 'v', 'm') AND nspname !~ '^(pg_|information_schema$)'
               AND has_schema_privilege(n.oid, 'USAGE') AND has_any_column_privilege(c.oid, 'SELECT, INSERT, UPDATE')
