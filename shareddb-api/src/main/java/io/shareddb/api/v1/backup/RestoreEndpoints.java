@@ -14,18 +14,21 @@ import io.shareddb.api.v1.cluster.OperationEndpoints;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
+import io.shareddb.engine.spi.Feature;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** The endpoints for restores and branches. Thread-safe. */
-public record RestoreEndpoints(BackupFeature feature, OperationEndpoints operations) implements EndpointGroup {
+public record RestoreEndpoints(BackupFeature feature, OperationEndpoints operations, Set<Feature> supported)
+        implements EndpointGroup {
     /** The time to wait for a preview. It is shorter than the timeout of a forwarded request. */
     private static final int PREVIEW_TIMEOUT_SECONDS = 10;
 
@@ -69,6 +72,9 @@ public record RestoreEndpoints(BackupFeature feature, OperationEndpoints operati
     private Response restore(Request request, RestorePoint point, JsonNode onlyField) throws InterruptedException {
 
         List<String> selection = onlyField.valueStream().map(JsonNode::asText).toList();
+        if (!selection.isEmpty() && !supported.contains(Feature.PARTIAL_RESTORE)) {
+            throw new ProblemException(Problem.notSupported("the restore of a single database or table"));
+        }
 
         if (request.dryRun()) {
             return preview(request, point, selection);

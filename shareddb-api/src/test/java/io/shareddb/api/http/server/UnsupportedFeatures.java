@@ -37,6 +37,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** A test fixture with the feature endpoints of a node whose engine family supports no optional feature. */
 final class UnsupportedFeatures implements AutoCloseable {
@@ -79,7 +80,7 @@ final class UnsupportedFeatures implements AutoCloseable {
         OriginEndpoints origins = new OriginEndpoints(this::noHistory, nodes, NodeId::value);
         groups = List.of(
                 new BackupEndpoints(backups, operations, EndpointGroup.find(cluster.groups(), "PATCH", "/v1/settings")),
-                new RestoreEndpoints(backups, operations),
+                new RestoreEndpoints(backups, operations, Set.of()),
                 new CheckEndpoints(check, operations, nodes),
                 new DataEndpoints(NO_SQL, backups::connectionsAt),
                 new HistoryEndpoints(this::noHistory, origins, NO_SQL, Optional.empty(), clock),

@@ -77,6 +77,7 @@ class PostgresApiIT {
         assertProblem(api.get("/v1/transactions"), "not-supported");
         assertProblem(api.get("/v1/changes"), "not-supported");
         assertProblem(api.send("POST", "/v1/transactions/1/undo", "{}"), "not-supported");
+        assertProblem(api.send("POST", "/v1/restore?dryRun=true", "{'toSeq': '2', 'only': ['shop']}"), "not-supported");
     }
 
     @Test

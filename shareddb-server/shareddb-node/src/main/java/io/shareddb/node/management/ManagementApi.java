@@ -112,7 +112,8 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
          */
         Optional<NodeHistory> history() {
             return member.get().map(joined -> joined.nodeHistory()
-                    .orElseThrow(() -> new ProblemException(Problem.notSupported("the transaction history"))));
+                    .orElseThrow(() -> new ProblemException(
+                            Problem.notSupported("the transaction history, with undo and the change stream,"))));
         }
 
         Optional<StatusReader> engineStatus() {
@@ -169,13 +170,14 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
         BackupFeature backups = closer.register(
                 "backups",
                 new BackupFeature(new NodeBackups(node, sqlConnections), cluster.monitor(), nodes, cluster.registry()));
+        EngineProvider provider = node.config().engineProvider();
         List<EndpointGroup> backupEndpoints = List.of(
                 new BackupEndpoints(
                         backups, cluster.operations(), EndpointGroup.find(features, "PATCH", "/v1/settings")),
-                new RestoreEndpoints(backups, cluster.operations()));
+                new RestoreEndpoints(backups, cluster.operations(), provider.features()));
         features.addAll(backupEndpoints);
         features.add(new FluxBackupEndpoints(backupEndpoints));
-        EngineProvider provider = node.config().engineProvider();
+
         features.add(new EngineEndpoints(provider, Setting.DB_USER.defaultText(provider), sqlConnections));
         features.add(new DataEndpoints(sqlConnections, backups::connectionsAt));
         features.addAll(historyEndpoints(node, nodes, sqlConnections));

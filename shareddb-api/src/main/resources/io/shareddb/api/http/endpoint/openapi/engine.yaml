@@ -16,7 +16,7 @@ components:
         family: {type: string, description: The value of ENGINE_FAMILY.}
         features:
           type: array
-          description: Requests for other features are answered with status 501.
+          description: The optional features that the family supports.
           items: {enum: [sql, backups, partial-restore, dump-import, history, undo, change-stream, self-check]}
         defaultUser: {type: string, description: The family's default for DB_USER.}
         clientCommand: {type: string, description: "A shell command with the placeholders {host}, {port} and {user}."}
