@@ -254,7 +254,7 @@ public final class Restores {
             checks.ok("The restore runs as one transaction. Clients that use the affected tables wait until"
                     + " it commits.");
         } else {
-            checks.warn("Client writes fail with error 1290 while the restore is applied.");
+            checks.warn("Client writes fail while the restore is applied.");
         }
         return checks.ok(
                         resolver.coversCurrentState()
