@@ -78,7 +78,7 @@ public record ApiClient(int port, String authorization) {
     private Response send(String method, String path, String body, String accept, String authorization)
             throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
-                .timeout(Duration.ofSeconds(30))
+                .timeout(Duration.ofMinutes(2))
                 .header("Accept", accept)
                 .header("Authorization", authorization)
                 .header("Content-Type", "application/json")

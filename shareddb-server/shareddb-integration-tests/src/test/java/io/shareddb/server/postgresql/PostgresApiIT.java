@@ -94,6 +94,15 @@ class PostgresApiIT {
     }
 
     @Test
+    void queryReadsAnEarlierState() throws Exception {
+        String seq = ok(query("CREATE TABLE t AS SELECT 1", "'write': true"))
+                .path("seq")
+                .asText();
+        execute("DROP TABLE t");
+        assertThat(rows(query("TABLE t", "'atSeq': '" + seq + "'"))).isEqualTo("[[1]]");
+    }
+
+    @Test
     void readOnlyQueryCannotWriteEvenOnTheLeader() throws Exception {
         execute("CREATE TABLE t (id serial)");
         api = new ApiClient(cluster.leader().uiPort(), api.authorization());

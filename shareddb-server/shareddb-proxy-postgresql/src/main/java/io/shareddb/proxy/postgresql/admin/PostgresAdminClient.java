@@ -79,6 +79,14 @@ public final class PostgresAdminClient implements AdminClient {
 
     @Override
     public SqlSession open(Caller caller, Options options) throws SQLException {
+        Caller.Login account = caller.login();
+        // With the API's key, the proxy would admit an internal role whatever the password is.
+        if (account != null
+                && (account.user().startsWith("shareddb_")
+                        || account.user().isEmpty()
+                        || account.password().isEmpty())) {
+            throw new SQLException("password authentication failed for user \"" + account.user() + "\"", "28P01");
+        }
         return open(proxy, accountOf(caller), options.database(), proxySettings(caller, options), options);
     }
 
@@ -99,17 +107,12 @@ public final class PostgresAdminClient implements AdminClient {
         });
     }
 
-    private static Credentials accountOf(Caller caller) throws SQLException {
+    private static Credentials accountOf(Caller caller) {
         Caller.Login account = caller.login();
         if (account == null) {
             return LocalConnector.CLUSTER;
         }
-        // With the API's key, the proxy would admit an internal role whatever the password is.
-        if (account.user().startsWith("shareddb_")
-                || account.user().isEmpty()
-                || account.password().isEmpty()) {
-            throw new SQLException("password authentication failed for user \"" + account.user() + "\"", "28P01");
-        }
+
         return new Credentials(account.user(), account.password());
     }
 
