@@ -155,7 +155,8 @@ class PostgresApiIT {
     void rowsAreEditedInTheirSchema() throws Exception {
         execute("""
                 CREATE SCHEMA "Sales"; CREATE TABLE t (id serial PRIMARY KEY);
-                CREATE TABLE "Sales".t (at timestamptz PRIMARY KEY, paid boolean, doc json, parent int REFERENCES t)""");
+                CREATE TABLE "Sales".t (at timestamptz PRIMARY KEY, paid boolean, doc json,
+                                        parent int REFERENCES t)""");
         assertThat(ok(api.get("/v1/databases")).findValuesAsText("schema")).contains("Sales", "public");
         assertThat(ok(api.get(table("t?schema=Sales")))
                         .at("/foreignKeys/0/references")
