@@ -17,6 +17,9 @@ import org.postgresql.ds.PGSimpleDataSource;
  * @param code text in SQL or PL/pgSQL; dynamic SQL stands for a body that is very long or in another language
  */
 public record StoredCode(String name, Use use, String code) {
+    /** The name for the code of operators, casts and domains, which any statement may run without naming them. */
+    public static final String ANY_STATEMENT = "shareddb_any";
+
     private static final int FETCH_ROWS = 50;
     private static final int TIMEOUT_SECONDS = 5;
 
@@ -36,6 +39,15 @@ public record StoredCode(String name, Use use, String code) {
                 UNION ALL SELECT relname, 'WRITE', ':relid ' || conrelid
                     FROM pg_constraint JOIN pg_class c ON c.oid = confrelid
                     WHERE confdeltype NOT IN ('a', 'r') OR confupdtype NOT IN ('a', 'r')
+                UNION ALL SELECT relname, 'WRITE', conbin::text
+                    FROM pg_constraint JOIN pg_class c ON c.oid = conrelid WHERE contype = 'c'
+                UNION ALL SELECT 'shareddb_any', 'CALL', conbin::text FROM pg_constraint WHERE contypid >= 16384
+                UNION ALL SELECT 'shareddb_any', 'CALL', ':funcid ' || oprcode::oid FROM pg_operator WHERE oid >= 16384
+                UNION ALL SELECT 'shareddb_any', 'CALL', ':funcid ' || castfunc FROM pg_cast WHERE oid >= 16384
+                UNION ALL SELECT verb, 'WRITE', ':funcid ' || evtfoid
+                    FROM pg_event_trigger, unnest('{create,alter,drop,grant,revoke,comment}'::name[]) AS verb
+                UNION ALL SELECT proname, 'CALL', format(':funcid %s :funcid %s', aggtransfn::oid, aggfinalfn::oid)
+                    FROM pg_aggregate JOIN pg_proc ON oid = aggfnoid WHERE oid >= 16384
                 UNION ALL SELECT proname, 'CALL', prosqlbody::text
                     FROM pg_proc WHERE oid >= 16384 AND prosqlbody IS NOT NULL
             ), reference AS (
@@ -51,7 +63,9 @@ public record StoredCode(String name, Use use, String code) {
                 FROM pg_class WHERE relkind = 'S' AND right(relname, 4) <> '_seq'
             UNION ALL SELECT quote_ident(proname), 'CALL',
                     CASE WHEN lanname IN ('sql', 'plpgsql') AND octet_length(prosrc) < 100000
-                        AND concat(proconfig) NOT LIKE '%synchronous_commit%' THEN prosrc ELSE 'EXECUTE body' END
+                        AND concat(proconfig) NOT LIKE '%synchronous_commit%' THEN prosrc
+                    WHEN prosrc ~* 'set_config|set +(session +)?[a-z_]+[.]' THEN 'SELECT set_config()'
+                    ELSE 'EXECUTE body' END
                 FROM pg_proc p JOIN pg_language l ON l.oid = prolang
                 WHERE p.oid >= 16384 AND lanname NOT IN ('c', 'internal')
             """;

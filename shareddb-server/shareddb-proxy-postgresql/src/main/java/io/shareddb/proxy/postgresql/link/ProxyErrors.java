@@ -57,6 +57,11 @@ public final class ProxyErrors {
         return UNAVAILABLE.contains(error.sqlState());
     }
 
+    /** Returns whether {@code error} is of the class that promises nothing about a running statement. */
+    public static boolean isConnectionLoss(ErrorResponse error) {
+        return error.sqlState().startsWith("08");
+    }
+
     /** Returns whether an engine sends {@code error} only while it waits for the next statement. */
     public static boolean precedesExecution(@Nullable ErrorResponse error) {
         return error != null && error.sqlState().equals(IDLE.sqlState());

@@ -70,7 +70,11 @@ public final class CatalogCache implements AutoCloseable {
         if (snapshot == null || !(acceptsInvalid || snapshot.version().equals(version()))) {
             return null;
         }
-        if (System.nanoTime() - snapshot.refreshNanos() > 0
+        long overdueNanos = System.nanoTime() - snapshot.refreshNanos();
+        if (overdueNanos > MIN_REFRESH_INTERVAL.toNanos() && snapshot.seq() != history.committedSeq()) {
+            return null; // The database has not been in use, so the entry has missed its reloads.
+        }
+        if (overdueNanos > 0
                 && (snapshot.seq() != history.committedSeq()
                         || snapshot.effects().equals(CatalogEffects.UNKNOWN))
                 && snapshot.refreshing().compareAndSet(false, true)) {

@@ -16,6 +16,7 @@ import io.shareddb.proxy.postgresql.link.ProxyErrors;
 import io.shareddb.proxy.postgresql.sql.CatalogEffects;
 import io.shareddb.proxy.postgresql.sql.Effects;
 import io.shareddb.proxy.postgresql.sql.SqlStatement;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -181,7 +182,10 @@ final class Attempt {
             }
             case BackendMessages.PARSE_COMPLETE, BackendMessages.BIND_COMPLETE, BackendMessages.CLOSE_COMPLETE ->
                 onAcknowledged(sender.onAnswered());
-            case BackendMessages.PARAMETER_DESCRIPTION -> !oldest().hidden();
+            case BackendMessages.PARAMETER_DESCRIPTION -> {
+                Optional.ofNullable(oldest().prepared()).ifPresent(statement -> statement.fixParameterTypes(frame));
+                yield !oldest().hidden();
+            }
             case BackendMessages.ROW_DESCRIPTION, BackendMessages.NO_DATA -> oldest().endsBatch() || onDescribed(frame);
             case BackendMessages.COMMAND_COMPLETE -> onExecuted(Fields.string(frame.body(), ISO_8859_1));
             case BackendMessages.EMPTY_QUERY_RESPONSE, BackendMessages.PORTAL_SUSPENDED -> onExecuted("");

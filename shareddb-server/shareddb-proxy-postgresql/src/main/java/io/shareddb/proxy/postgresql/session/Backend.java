@@ -29,6 +29,7 @@ final class Backend {
     private StateSnapshot snapshot = StateSnapshot.INITIAL;
     private TransactionStatus status = TransactionStatus.IDLE;
     private Commits commits = Commits.UNCHECKED;
+    private boolean identified;
     private @Nullable Query query;
 
     enum Kind {
@@ -88,6 +89,15 @@ final class Backend {
             case PRIMARY -> !role.writable() || role.epoch() != openedIn.epoch();
             case PEER -> role.leader().isPresent() && !role.leader().equals(openedIn.leader());
         };
+    }
+
+    /** Returns whether the role of this connection is known to be the one of the session's first connection. */
+    boolean isIdentified() {
+        return identified;
+    }
+
+    void onIdentified() {
+        identified = true;
     }
 
     StateSnapshot snapshot() {

@@ -25,6 +25,7 @@ final class CommitGuard {
     private final Backend backend;
     private boolean inBlock;
     private boolean mayCommit;
+    private boolean readOutsideBlock;
     private boolean interrupted;
     private long confirmedBytes;
     private long waitNanos;
@@ -52,6 +53,7 @@ final class CommitGuard {
         boolean commits =
                 effects.has(Effect.COMMITS) || (!inBlock && (effects.has(Effect.WRITES) || effects.has(Effect.CALLS)));
         mayCommit |= commits && backend.kind() != Backend.Kind.STANDBY;
+        readOutsideBlock |= !inBlock && effects.has(Effect.READS) && backend.kind() != Backend.Kind.STANDBY;
         if (effects.has(Effect.EVADES_QUORUM)) {
             backend.commits(Backend.Commits.UNCHECKED);
         }
@@ -64,6 +66,11 @@ final class CommitGuard {
 
     boolean mayCommit() {
         return mayCommit;
+    }
+
+    /** Returns whether an apparent read would have committed any write in a view, an operator or a cast. */
+    boolean mayCommitUnseen() {
+        return readOutsideBlock;
     }
 
     /** Returns whether the statements so far leave a transaction block open. */

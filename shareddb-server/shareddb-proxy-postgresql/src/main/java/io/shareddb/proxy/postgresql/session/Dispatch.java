@@ -15,6 +15,7 @@ import io.shareddb.proxy.stats.ProxyCounter;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +32,8 @@ final class Dispatch implements Router.RoutingContext {
     private static final Logger log = LoggerFactory.getLogger(Dispatch.class);
     private static final Duration RETRY_DELAY = Duration.ofMillis(25);
     private static final Duration CATALOG_TIMEOUT = Duration.ofSeconds(3);
+    private static final String ROLE_ID =
+            "SELECT pg_catalog.to_regrole(pg_catalog.quote_ident(session_user::pg_catalog.text))" + "::pg_catalog.oid";
     private static final String ABORTED_TRANSACTION = "BEGIN; SELECT 'the transaction was lost in a failover'::integer";
 
     private final Session session;
@@ -187,7 +190,10 @@ final class Dispatch implements Router.RoutingContext {
     /** Returns whether an idle backend has the session's state. Otherwise starts the next query towards that. */
     private boolean synchronize(Backend backend) {
         StateSnapshot wanted = session.state().snapshot();
-        if (!wanted.equals(backend.snapshot())) {
+        if (!backend.isIdentified() && !isPeer()) {
+            backend.query(
+                    ROLE_ID, rows -> rows.ifPresentOrElse(id -> identify(backend, id), () -> retryAfter(backend)));
+        } else if (!wanted.equals(backend.snapshot())) {
             backend.query(wanted.restoreScript(), rows -> onRestored(backend, wanted, rows.isPresent()));
         } else if (session.state().inTransaction()) {
             backend.query(ABORTED_TRANSACTION, rows -> {});
@@ -195,6 +201,13 @@ final class Dispatch implements Router.RoutingContext {
             CommitGuard.checkSettings(backend);
         }
         return !backend.isQuerying();
+    }
+
+    private void identify(Backend backend, List<List<String>> roleId) {
+        if (!session.checkRoleId(roleId.get(0).get(0))) {
+            throw new FatalException(ProxyErrors.loginRefused("another role has taken the name of the session's role"));
+        }
+        backend.onIdentified();
     }
 
     private void onRestored(Backend backend, StateSnapshot wanted, boolean succeeded) {

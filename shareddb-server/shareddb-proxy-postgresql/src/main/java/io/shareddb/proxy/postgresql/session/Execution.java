@@ -217,6 +217,9 @@ final class Execution {
             retry(current, ProxyCounter.REROUTED_STATEMENTS); // The new state cannot be copied to the leader.
             return;
         }
+        if (pinned && onStandby) {
+            throw new FatalException(ProxyErrors.STATE_LOST);
+        }
         if (pinned && !wasPinned) {
             session.node().metrics().recordPin(state.pins().iterator().next().label());
         }
@@ -283,15 +286,14 @@ final class Execution {
                 && lost.backend().kind() != Backend.Kind.STANDBY) {
             throw new FatalException(farewell);
         }
+        if (executed && lost.guard().mayCommitUnseen()) {
+            throw new FatalException(ProxyErrors.LEADER_LOST);
+        }
         if (!suspect && lost.isUndoable() && batch.isRepeatable() && !session.isPeer()) {
             retry(lost, ProxyCounter.RETRIED_STATEMENTS);
             return;
         }
-        if (suspect
-                && lost.backend().kind() == Backend.Kind.PEER
-                && !lost.guard().inBlock()) {
-            throw new FatalException(ProxyErrors.LEADER_LOST); // Only the leader knows whether a view has written.
-        }
+
         if (session.isPeer() && !suspect) {
             throw new FatalException(ProxyErrors.SHUTDOWN);
         }

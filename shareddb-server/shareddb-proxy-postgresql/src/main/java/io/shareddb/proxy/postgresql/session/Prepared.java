@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.shareddb.engine.postgresql.wire.Fields;
 import io.shareddb.proxy.postgresql.link.Frame;
 import io.shareddb.proxy.postgresql.link.Link;
@@ -18,7 +19,8 @@ final class Prepared {
     private static final int COLUMN_BYTES = 18;
 
     private final SqlStatement sql;
-    private final @Nullable ByteBuf parseBody; // on the heap
+    private final int heapBytes;
+    private @Nullable ByteBuf parseBody; // on the heap
     private OptionalLong resultType = OptionalLong.empty();
 
     Prepared(Request parse) {
@@ -26,6 +28,7 @@ final class Prepared {
         // Clients rarely reuse the unnamed statement, and never close it.
         boolean kept = !"".equals(parse.preparedName()) || parse.bodyBytes() <= Link.HEAD_BYTES;
         this.parseBody = kept ? parse.body() : null;
+        this.heapBytes = OVERHEAD_BYTES + sql.heapBytes() + (kept ? parse.bodyBytes() : 0);
     }
 
     SqlStatement sql() {
@@ -39,7 +42,20 @@ final class Prepared {
     }
 
     int heapBytes() {
-        return OVERHEAD_BYTES + sql.heapBytes() + (parseBody == null ? 0 : parseBody.readableBytes());
+        return heapBytes;
+    }
+
+    /** Makes later backends use the parameter types of the first one, for which the client encodes its values. */
+    void fixParameterTypes(Frame description) {
+        if (parseBody != null
+                && resultType.isEmpty()
+                && description.isWhole()
+                && Fields.int16(description.body()) > 0) {
+            ByteBuf fields = parseBody.duplicate();
+            Fields.stringBytes(fields); // the name
+            Fields.stringBytes(fields); // the text
+            parseBody = Unpooled.copiedBuffer(parseBody.slice(0, fields.readerIndex()), description.body());
+        }
     }
 
     /** Returns whether a {@code RowDescription} or {@code NoData} has the same column types as the first one. */

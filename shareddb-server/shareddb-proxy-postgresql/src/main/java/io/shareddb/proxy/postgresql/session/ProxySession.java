@@ -210,6 +210,7 @@ public final class ProxySession {
         // The engine's idle timeout ends only the backend, because the client may be busy on the other one.
         if (backend.kind() != Backend.Kind.STANDBY
                 && !ProxyErrors.isUnavailable(error)
+                && !ProxyErrors.isConnectionLoss(error)
                 && !ProxyErrors.precedesExecution(error)) {
             throw new FatalException(error);
         }
@@ -291,7 +292,7 @@ public final class ProxySession {
         }
         boolean unknown = current != null
                 && current.mayHaveCommitted()
-                && !error.sqlState().startsWith("08")
+                && !ProxyErrors.isConnectionLoss(error)
                 && !ProxyErrors.precedesExecution(error);
         return Optional.of(
                 unknown

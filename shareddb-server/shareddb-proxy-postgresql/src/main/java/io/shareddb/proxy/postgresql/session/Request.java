@@ -85,6 +85,13 @@ public record Request(
         return name.toString(0, Math.min(name.readableBytes(), MAX_NAME_BYTES), ISO_8859_1);
     }
 
+    /** Returns this request for a session whose syntax may have changed since the engine last reported it. */
+    Request withUnknownSyntax() {
+        return sql == null || body.bytesBefore((byte) '\\') < 0
+                ? this
+                : new Request(type, bodyBytes, body, preparedName, portal, sql.asOpaque(), refusal);
+    }
+
     boolean isStreamed() {
         return body.readableBytes() < bodyBytes;
     }

@@ -126,7 +126,7 @@ final class RequestSender {
         if (request != null && mode == Mode.COPYING) {
             sendCopy(request);
         } else if (request != null && !request.belongsToCopy()) {
-            sendRequest(request);
+            sendRequest(effects.has(Effect.EVADES_QUORUM) ? request.withUnknownSyntax() : request);
         }
         return request != null;
     }
@@ -197,7 +197,8 @@ final class RequestSender {
         }
         if (name != null && request.portal() != null) {
             Prepared statement = changes.find(name);
-            session.state().onBind(request.portal(), statement == null ? SqlStatement.UNKNOWN : statement.sql());
+            SqlStatement sql = statement == null ? SqlStatement.UNKNOWN : statement.sql();
+            session.state().onBind(request.portal(), sql, resolve(sql));
         }
         forward(request, null, null);
     }

@@ -33,6 +33,7 @@ final class Session {
     private final SessionState state;
     private @Nullable Backend standby;
     private @Nullable Backend leader;
+    private @Nullable String roleId;
     private long seenSeq;
     private int writerRound = -1;
 
@@ -57,6 +58,12 @@ final class Session {
 
     Login login() {
         return principal.login();
+    }
+
+    /** Returns whether {@code id} is the OID that the session's first backend reported for its role. */
+    boolean checkRoleId(String id) {
+        roleId = roleId == null ? id : roleId;
+        return roleId.equals(id);
     }
 
     boolean isPeer() {

@@ -114,9 +114,10 @@ final class SessionState {
         }
     }
 
+    /** Handles the response to {@code DISCARD ALL}. Later statements of its pipeline may have been sent already. */
     void onDiscardAll() {
-        knowledge = Knowledge.OUTDATED;
-        deferredEffects = Effects.NONE;
+        knowledge = transactionEffects.has(Effect.HIDES_STATE) ? Knowledge.INCOMPLETE : Knowledge.OUTDATED;
+        deferredEffects = transactionEffects.has(Effect.DEFERS) ? deferredEffects : Effects.NONE;
     }
 
     /** Forgets the statements of an attempt that started with a current snapshot and has left no trace. */
@@ -182,9 +183,13 @@ final class SessionState {
         return portals.getOrDefault(name, SqlStatement.UNKNOWN);
     }
 
-    void onBind(String portal, SqlStatement statement) {
+    /** Records a portal. A named portal may be forgotten before it runs, so it also counts as a cursor. */
+    void onBind(String portal, SqlStatement statement, Effects effects) {
+        if (!portal.isEmpty()) {
+            onStatement(statement, effects.with(Effects.of(Effect.DEFERS)));
+        }
         if (portals.size() >= MAX_PORTALS) {
-            portals.clear();
+            portals.keySet().removeIf(name -> !name.isEmpty());
         }
         portals.put(portal, statement);
     }

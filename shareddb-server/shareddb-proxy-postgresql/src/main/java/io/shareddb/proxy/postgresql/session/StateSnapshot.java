@@ -33,7 +33,7 @@ record StateSnapshot(Map<String, String> settings, List<String> channels, Set<Pi
             SELECT kind, pg_catalog.encode(pg_catalog.convert_to(name, 'UTF8'), 'hex'),
                 pg_catalog.encode(pg_catalog.convert_to(value, 'UTF8'), 'hex')
             FROM (SELECT 's', name, setting FROM pg_catalog.pg_show_all_settings() WHERE source = 'session'
-                    AND name NOT IN ('transaction_isolation', 'transaction_read_only', 'transaction_deferrable')
+                    AND NOT name ~ '^transaction_(isolation|read_only|deferrable)$'
                 UNION ALL SELECT 's', name, pg_catalog.current_setting(name, true)
                     FROM pg_catalog.unnest(ARRAY[%s'session_authorization', 'role']) AS name
                 UNION ALL SELECT 'c', pg_catalog.pg_listening_channels(), '' %s) AS state(kind, name, value)
@@ -41,11 +41,13 @@ record StateSnapshot(Map<String, String> settings, List<String> channels, Set<Pi
 
     /** Returns the query whose rows {@link #of} reads. The names of custom settings contain no quotes. */
     static String query(Collection<String> customSettings) {
-        return QUERY.formatted(
+        String query = QUERY.formatted(
                 customSettings.stream().map(name -> "'" + name + "', ").collect(Collectors.joining()),
                 Arrays.stream(Pin.values())
                         .map(pin -> " UNION ALL SELECT '" + PIN + "', '" + pin + "', '' WHERE " + pin.condition())
                         .collect(Collectors.joining()));
+        // Another role could otherwise supply an operator through a schema in the session's search path.
+        return query.replace(" = ", " OPERATOR(pg_catalog.=) ").replace(" ~ ", " OPERATOR(pg_catalog.~) ");
     }
 
     static StateSnapshot of(List<List<String>> rows) {

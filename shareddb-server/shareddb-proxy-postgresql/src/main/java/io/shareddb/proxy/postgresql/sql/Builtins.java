@@ -41,7 +41,7 @@ final class Builtins {
             stddev_samp string_agg string_to_array strpos substr substring sum tan timezone to_char to_date to_hex
             to_json to_jsonb to_number to_regclass to_regtype to_timestamp to_tsquery to_tsvector translate trim trunc
             ts_headline ts_rank ts_rank_cd tsrange tstzrange unnest upper var_pop var_samp variance version
-            websearch_to_tsquery width_bucket
+            to_regrole websearch_to_tsquery width_bucket
             """);
 
     private static final Effects LEADER = Effects.of(Effect.NEEDS_LEADER);

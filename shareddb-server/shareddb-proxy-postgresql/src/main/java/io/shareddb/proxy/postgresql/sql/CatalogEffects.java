@@ -15,6 +15,8 @@ public final class CatalogEffects {
     public static final CatalogEffects UNKNOWN = new CatalogEffects(new Table(), new Table());
 
     private static final int ENTRY_BYTES = 48;
+    private static final int ANY_STATEMENT =
+            Lexer.of(StoredCode.ANY_STATEMENT, false).next().nameHash();
 
     private final Table whenRead;
     private final Table whenWritten;
@@ -29,8 +31,15 @@ public final class CatalogEffects {
         if (!statement.has(Effect.READS)) {
             return statement.effects();
         }
+        if (this == UNKNOWN) {
+            boolean callsFunction = statement.has(Effect.CALLS) && !statement.has(Effect.WRITES);
+            return statement.effects().with(callsFunction ? Effects.INHERITED : Effects.OPAQUE);
+        }
         Table table = statement.has(Effect.WRITES) ? whenWritten : whenRead;
-        return statement.effects().with(this == UNKNOWN ? Effects.OPAQUE : table.lookUp(statement.names()));
+        Effects inherited = table.lookUp(statement.names());
+        // A new default, constraint or partition may pass these effects on to another table.
+        boolean spreads = statement.has(Effect.DEFINES) && !inherited.equals(Effects.NONE);
+        return statement.effects().with(spreads ? inherited.with(Effects.of(Effect.CHANGES_CATALOG)) : inherited);
     }
 
     /** Returns an estimate of this object's size on the heap. */
@@ -46,7 +55,7 @@ public final class CatalogEffects {
             if (byName.isEmpty() || !names.isComplete()) {
                 return union;
             }
-            Effects effects = Effects.NONE;
+            Effects effects = get(ANY_STATEMENT);
             for (int i = 0; i < names.count(); i++) {
                 effects = effects.with(get(names.hash(i)));
             }
@@ -74,8 +83,12 @@ public final class CatalogEffects {
     public static final class Builder {
         private static final int MAX_BYTES = 8 << 20;
         private static final int MAX_ROUNDS = 100;
-        private static final Effects ON_SESSION =
-                Effects.of(Effect.CHANGES_STATE, Effect.RELEASES_STATE, Effect.HIDES_STATE, Effect.EVADES_QUORUM);
+        private static final Effects ON_SESSION = Effects.of(
+                Effect.CHANGES_STATE,
+                Effect.RELEASES_STATE,
+                Effect.HIDES_STATE,
+                Effect.EVADES_QUORUM,
+                Effect.CHANGES_CATALOG);
 
         private final List<Definition> definitions = new ArrayList<>();
         private long bytes;

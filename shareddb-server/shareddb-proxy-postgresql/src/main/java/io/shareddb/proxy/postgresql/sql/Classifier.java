@@ -194,7 +194,10 @@ public final class Classifier {
 
     private void onDefinition(Token verb, Token object, Token name) {
         context = Refusals.isRoleObject(object) && !name.is("mapping") ? Context.ROLES : Context.DEFINITION;
-        findings.add(verb.is("drop") ? Effects.of(Effect.WRITES, Effect.RELEASES_STATE) : WRITE);
+        findings.add(
+                verb.is("drop")
+                        ? Effects.of(Effect.WRITES, Effect.RELEASES_STATE)
+                        : WRITE.with(Effects.of(Effect.DEFINES)));
         findings.refuse(Refusals.ofDefinition(verb, object, name));
     }
 

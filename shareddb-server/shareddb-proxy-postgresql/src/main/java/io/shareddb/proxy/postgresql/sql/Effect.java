@@ -35,5 +35,7 @@ public enum Effect {
     /** The statement runs a cursor or a prepared statement. */
     RUNS_DEFERRED,
     /** The statement drops a prepared statement. */
-    DEALLOCATES
+    DEALLOCATES,
+    /** The statement creates or alters an object. */
+    DEFINES
 }

@@ -17,6 +17,10 @@ final class SettingRules {
             search_path shareddb.consistency standard_conforming_strings statement_timeout time timezone
             """);
 
+    /** Settings that skip the wait for the quorum, hide its warning, or can hide such an assignment from the lexer. */
+    private static final Set<String> SENSITIVE =
+            Builtins.words("synchronous_commit client_min_messages client_encoding names standard_conforming_strings");
+
     private SettingRules() {}
 
     /** Classifies the rest of a {@code SET} statement. */
@@ -81,7 +85,7 @@ final class SettingRules {
     private static void assign(String name, Token value, boolean local, Findings findings) {
         boolean known = PLAIN_NAME.matcher(name).matches();
         findings.refuse(Refusals.ofSetting(name, value.text()));
-        if (!known || name.equals(Refusals.SYNCHRONOUS_COMMIT) || name.equals("client_min_messages")) {
+        if (!known || SENSITIVE.contains(name)) {
             findings.add(Effect.EVADES_QUORUM);
         }
         if (!SELF_CONTAINED.contains(name)) {

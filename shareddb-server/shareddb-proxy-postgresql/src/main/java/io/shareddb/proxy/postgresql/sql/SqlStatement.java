@@ -34,6 +34,12 @@ public record SqlStatement(
         return new SqlStatement("", effects, new Names(), List.of(), List.of(), ReadHint.NONE, null);
     }
 
+    /** Returns a copy for a text that the engine may split into other tokens than the classifier did. */
+    public SqlStatement asOpaque() {
+        Effects all = effects.with(Effects.OPAQUE).with(Effects.of(Effect.COMMITS));
+        return new SqlStatement(text, all, names, customSettings, preparedNames, hint, refusal);
+    }
+
     public boolean has(Effect effect) {
         return effects.has(effect);
     }
