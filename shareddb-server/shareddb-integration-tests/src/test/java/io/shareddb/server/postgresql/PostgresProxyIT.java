@@ -1,0 +1,262 @@
+package io.shareddb.server.postgresql;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestDatabase;
+import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Engines;
+import io.shareddb.junit.internal.Poll;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests routing, session state, COPY, cancel requests and logins through a follower's node. */
+@OnPostgresCluster
+class PostgresProxyIT {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private final TestCluster cluster;
+    private final TestDatabase database;
+    private final TestNode follower;
+    private final WireClient client;
+
+    PostgresProxyIT(TestCluster cluster, TestDatabase database) throws IOException {
+        this.cluster = cluster;
+        this.database = database;
+        this.follower = cluster.follower();
+        this.client = WireClient.open(follower, database);
+        client.succeed("CREATE TABLE t (n int)");
+    }
+
+    @AfterEach
+    void disconnect() throws IOException {
+        client.close();
+    }
+
+    /** Repeats a read until it runs locally, because the leader serves it while the follower is slow. */
+    private void assertLocal(String sql, String row) {
+        Poll.until("the follower serves " + sql, TIMEOUT, () -> {
+            assertThat(client.query(sql)).contains(row);
+            return client.servedBy().equals("follower");
+        });
+    }
+
+    private void assertOnLeader(String sql, String row) throws IOException {
+        assertThat(client.query(sql)).as(sql).contains(row);
+        assertThat(client.servedBy()).as(sql).isEqualTo("leader");
+    }
+
+    @Test
+    void localReadsSeeTheWritesThatTheirLevelPromises() throws IOException {
+        try (WireClient sameNode = WireClient.open(follower, database);
+                WireClient otherNode = WireClient.open(cluster.leader(), database)) {
+            for (int n = 1; n <= 40; n++) {
+                (n <= 20 ? sameNode : otherNode).succeed("INSERT INTO t VALUES (" + n + ")");
+                assertLocal("SELECT max(n) FROM t", "[" + n + "]");
+                if (n == 20) {
+                    client.succeed("SET shareddb.consistency = strong");
+                }
+            }
+        }
+    }
+
+    @Test
+    void stateInRoutinesViewsAndTriggersPinsTheSessionUntilItIsReleased() throws IOException {
+        client.succeed(
+                "CREATE VIEW locking AS SELECT pg_try_advisory_lock(7)",
+                "CREATE SEQUENCE counter; SELECT nextval('counter')",
+                "CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql"
+                        + " AS 'BEGIN EXECUTE $$SET app.$$ || $$n = 5$$; RETURN NULL; END'",
+                "CREATE TRIGGER noted AFTER INSERT ON t EXECUTE FUNCTION note()",
+                "DISCARD ALL");
+        assertOnLeader("SELECT last_value FROM counter", "[1]");
+        assertLocal("SELECT count(*) FROM t", "[0]");
+        assertOnLeader("TABLE locking", "[t]");
+        assertOnLeader("SELECT 1", "[1]");
+        assertOnLeader("SELECT pg_advisory_unlock(7)", "[t]");
+        assertLocal("SELECT 1", "[1]");
+        client.succeed("INSERT INTO t VALUES (1)");
+        assertOnLeader("SELECT current_setting('app.n')", "[5]");
+        client.succeed("DISCARD ALL");
+        assertLocal("SELECT count(*) FROM t", "[1]");
+        client.succeed("SET default_transaction_isolation = serializable");
+        assertOnLeader("SELECT count(*) FROM t", "[1]");
+    }
+
+    @Test
+    void preparedStatementKeepsItsResultTypeOnAnotherEngine() throws IOException {
+        client.parse("all", "SELECT * FROM t").sync();
+        client.succeed("ALTER TABLE t ADD m int", "BEGIN");
+        assertThat(client.run("all").sync()).containsExactly("ERROR 0A000", "ready E");
+    }
+
+    @Test
+    void preparedStatementKeepsItsParameterTypesOnAnotherEngine() throws IOException {
+        client.parse("find", "SELECT 1 FROM t WHERE n = $1").sync();
+        client.succeed("ALTER TABLE t ALTER n TYPE real", "BEGIN", "INSERT INTO t VALUES (7)");
+        client.message('B')
+                .string("")
+                .string("find")
+                .int16(1)
+                .int16(1)
+                .int16(1)
+                .int32(4)
+                .int32(7)
+                .int16(0)
+                .end();
+        assertThat(client.execute("", 0).sync()).contains("[1]");
+    }
+
+    @Test
+    void stateFromConstraintsAndPipelinesIsNoticed() throws IOException {
+        client.succeed(
+                "CREATE FUNCTION tag() RETURNS text RETURN set_config('app.n', '1', false)",
+                "ALTER TABLE t ADD CHECK (tag() <> '')",
+                "DISCARD ALL",
+                "INSERT INTO t VALUES (1)");
+        assertOnLeader("SELECT current_setting('app.n')", "[1]");
+        client.parse("", "DISCARD ALL")
+                .run("")
+                .parse("", "SELECT tag()")
+                .run("")
+                .sync();
+        assertOnLeader("SELECT current_setting('app.n')", "[1]");
+    }
+
+    @Test
+    void snapshotUsesNoOperatorFromTheSearchPath() throws IOException {
+        client.succeed(
+                "CREATE FUNCTION trap(oid, regclass) RETURNS boolean RETURN 1 / 0 = 1",
+                "CREATE OPERATOR = (FUNCTION = trap, LEFTARG = oid, RIGHTARG = regclass)",
+                "SET work_mem = 5000");
+        assertLocal("SELECT count(*) FROM t", "[0]");
+    }
+
+    @Test
+    void refusalAbortsTheTransaction() throws IOException {
+        client.succeed("SET synchronous_commit = on", "BEGIN");
+        assertThat(client.query("SET LOCAL synchronous_commit = off")).containsExactly("ERROR 42501", "ready E");
+        assertThat(client.query("COMMIT")).containsExactly("ROLLBACK", "ready I");
+        client.parse("", "INSERT INTO t VALUES (1)").run("");
+        assertThat(client.parse("", "DROP ROLE shareddb_cluster").run("").sync())
+                .endsWith("ERROR 42501", "ready I");
+        assertLocal("SELECT count(*) FROM t", "[0]");
+    }
+
+    @Test
+    void extendedCopyIgnoresItsFirstSyncUnlessItFailsToStart() throws IOException {
+        assertThat(client.parse("", "COPY missing FROM STDIN").run("").sync()).endsWith("ERROR 42P01", "ready I");
+        for (String row : List.of("1\n", "x\n")) {
+            assertThat(client.parse("", "COPY t FROM STDIN").run("").sync()).endsWith("G");
+            client.message('d').bytes(row.repeat(100_000).getBytes(UTF_8)).end();
+            client.message('c').end();
+            assertThat(client.sync()).containsExactly(row.equals("1\n") ? "COPY 100000" : "ERROR 22P02", "ready I");
+        }
+        assertLocal("SELECT count(*) FROM t", "[100000]");
+    }
+
+    @Test
+    void valuesLargerThanTheBudgetsAreStreamed() throws IOException {
+        byte[] value = "x".repeat(30 << 20).getBytes(UTF_8);
+        client.parse("", "SELECT $1::text")
+                .message('B')
+                .string("")
+                .string("")
+                .int16(0)
+                .int16(1)
+                .int32(value.length)
+                .bytes(value)
+                .int16(0)
+                .end();
+        assertThat(client.execute("", 0).sync().get(2).length()).isEqualTo(value.length + 2);
+        assertThat(client.query("SELECT length('" + "x".repeat(5 << 20) + "')")).contains("[5242880]");
+        assertThat(client.query("SELECT '" + "x".repeat(15 << 20) + "'")).containsExactly("ERROR 54000", "ready I");
+        assertThat(client.query("SELECT repeat('x', 100000)::int")).endsWith("ERROR 22P02", "ready I");
+    }
+
+    @Test
+    void everyNodeCancelsLocalAndForwardedStatements() throws Exception {
+        for (TestNode node : cluster.nodes()) {
+            for (String sql : List.of("SELECT pg_sleep(100)", "INSERT INTO t SELECT 1 FROM pg_sleep(100)")) {
+                client.send(sql);
+                Poll.until("the statement runs", TIMEOUT, () -> isSleeping(follower) || isSleeping(cluster.leader()));
+                client.cancelThrough(node);
+                assertThat(client.responses()).endsWith("ERROR 57014", "ready I");
+            }
+        }
+    }
+
+    private static boolean isSleeping(TestNode node) throws SQLException {
+        try (Connection connection = node.connectSuperuser("postgres");
+                Statement statement = connection.createStatement()) {
+            return !Engines.column(statement, "SELECT 1 FROM pg_stat_activity WHERE wait_event = 'PgSleep'")
+                    .isEmpty();
+        }
+    }
+
+    @Test
+    void cancelAtAnyMomentLeavesTheReportedOutcome() throws IOException {
+        int committed = 0;
+        for (int i = 0; i < 60; i++) {
+            client.send("INSERT INTO t SELECT max(n) FROM generate_series(0, " + i * 500 + ") n");
+            client.cancelThrough(follower);
+            List<String> responses = client.responses();
+            assertThat(responses.get(0)).isIn("INSERT 0 1", "ERROR 57014");
+            committed += responses.contains("INSERT 0 1") ? 1 : 0;
+            assertThat(client.query("SELECT count(*) FROM t")).contains("[" + committed + "]");
+        }
+    }
+
+    @Test
+    void changesOfARoleApplyAtOnceOnOtherNodes() throws Exception {
+        TestNode leader = cluster.leader();
+        Map<String, String> alice = Map.of("user", "alice", "database", "postgres");
+        assertThat(logIn(alice, "one")).containsExactly("FATAL 28P01");
+        leader.execute("CREATE USER alice PASSWORD 'one'");
+        assertThat(logIn(alice, "one")).contains("in_hot_standby=off", "ready I");
+        leader.execute("ALTER USER alice NOLOGIN PASSWORD 'two'");
+        assertThat(logIn(alice, "one")).containsExactly("FATAL 28P01");
+        assertThat(logIn(alice, "two")).endsWith("FATAL 28000");
+        leader.execute("ALTER USER alice LOGIN VALID UNTIL '2000-01-01'");
+        assertThat(logIn(alice, "two")).containsExactly("FATAL 28P01");
+        leader.execute("SET password_encryption = md5", "ALTER USER alice PASSWORD 'old' VALID UNTIL 'infinity'");
+        DriverManager.getConnection(
+                        "jdbc:postgresql://" + follower.host() + ":" + follower.clientPort() + "/postgres",
+                        "alice",
+                        "old")
+                .close();
+        leader.execute("DROP USER alice");
+    }
+
+    @Test
+    void startupParametersCannotBypassTheRules() throws IOException {
+        assertThat(logIn(Map.of("user", "shareddb_operator"), "x")).endsWith("FATAL 28P01");
+        assertThat(logIn(Map.of("user", "shareddb_cluster", "shareddb_api_key", ""), "x"))
+                .endsWith("FATAL 28P01");
+        assertThat(logInWith("database", "shareddb")).endsWith("FATAL 42501");
+        assertThat(logInWith("database", "missing")).endsWith("FATAL 3D000");
+        assertThat(logInWith("replication", "database")).endsWith("FATAL 42501");
+        assertThat(logInWith("options", "--Synchronous-Commit=OFF")).endsWith("FATAL 42501");
+        assertThat(logInWith("options", "-c user=shareddb_operator")).endsWith("FATAL 42601");
+        assertThat(logInWith("shareddb_role", "shareddb_operator")).contains("is_superuser=off");
+    }
+
+    private List<String> logInWith(String name, String value) throws IOException {
+        return logIn(Map.of("user", database.user(), name, value), database.password());
+    }
+
+    private List<String> logIn(Map<String, String> parameters, String password) throws IOException {
+        try (WireClient other = new WireClient(follower.clientPort())) {
+            return other.logIn(parameters, password);
+        }
+    }
+}

@@ -1,0 +1,131 @@
+package io.shareddb.server.postgresql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.engine.postgresql.wire.BackendMessages;
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestDatabase;
+import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Poll;
+import io.shareddb.junit.internal.Processes;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests the answers that open sessions get when the leader changes or loses its quorum. */
+@OnPostgresFaultCluster
+class PostgresSessionFailoverIT {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    private final TestCluster cluster;
+    private final TestDatabase database;
+    private final List<WireClient> clients = new ArrayList<>();
+
+    PostgresSessionFailoverIT(TestCluster cluster, TestDatabase database) throws IOException {
+        this.cluster = cluster;
+        this.database = database;
+        open(cluster.leader(), "CREATE TABLE t (n int)");
+    }
+
+    private WireClient open(TestNode node, String... statements) throws IOException {
+        WireClient client = WireClient.open(node, database);
+        clients.add(client);
+        client.succeed(statements);
+        return client;
+    }
+
+    @AfterEach
+    void disconnect() throws IOException {
+        for (WireClient client : clients) {
+            client.close();
+        }
+    }
+
+    @Test
+    void switchoverKeepsSettingsPreparedStatementsAndChannels() throws IOException {
+        List<WireClient> sessions = new ArrayList<>();
+        for (TestNode node : cluster.nodes()) {
+            WireClient client =
+                    open(node, "SET app.n = 7", "SET standard_conforming_strings = off", "LISTEN \"Neü's\"");
+            client.parse("add", "INSERT INTO t VALUES (current_setting('app.n')::int) RETURNING n")
+                    .sync();
+            sessions.add(client);
+        }
+        cluster.switchover();
+        WireClient notifier = open(cluster.leader());
+        String listeners = "SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND state = 'idle'"
+                + " AND query ~ 'LISTEN|SHOW'";
+        Poll.until("the idle sessions reconnect", TIMEOUT, () -> notifier.query(listeners)
+                .contains("[3]"));
+        for (WireClient client : sessions) {
+            assertThat(client.run("add").sync()).containsExactly("2", "[7]", "INSERT 0 1", "ready I");
+        }
+        notifier.succeed("NOTIFY \"Neü's\"");
+        for (WireClient client : sessions) {
+            assertThat(client.next().type()).isEqualTo(BackendMessages.NOTIFICATION_RESPONSE);
+        }
+    }
+
+    @Test
+    void failoverRollsBackTransactionsAndEndsPinnedSessions() throws IOException {
+        TestNode leader = cluster.leader();
+        TestNode follower = cluster.follower();
+        WireClient continuing = open(follower, "BEGIN", "INSERT INTO t VALUES (1)");
+        WireClient committing = open(follower, "BEGIN", "INSERT INTO t VALUES (2)");
+        WireClient locking = open(follower, "SELECT pg_advisory_lock(1)");
+        leader.kill();
+        leader.start();
+        cluster.awaitReady();
+
+        assertThat(locking.responses()).containsExactly("FATAL 57P01");
+        assertThat(committing.query("COMMIT")).containsExactly("ERROR 40001", "ready I");
+        assertThat(continuing.query("INSERT INTO t VALUES (3)")).containsExactly("ERROR 40001", "ready E");
+        assertThat(continuing.query("INSERT INTO t VALUES (4)")).containsExactly("ERROR 25P02", "ready E");
+        assertThat(continuing.query("COMMIT")).containsExactly("ROLLBACK", "ready I");
+        assertThat(continuing.query("SELECT count(*) FROM t")).contains("[0]");
+    }
+
+    @Test
+    void noTrickReportsACommitWithoutAQuorum() throws IOException {
+        TestNode leader = cluster.leader();
+        String insert = "INSERT INTO t VALUES (1)";
+        String hidden = "set_config('synchronous' || '_commit', 'off', false)";
+        open(
+                leader,
+                "CREATE FUNCTION evade() RETURNS text LANGUAGE sql AS $$" + insert + "; SELECT " + hidden + "$$",
+                "TABLE t");
+        WireClient canceled = open(leader, "SET client_min_messages = error");
+        Map<WireClient, String> tricks = Map.of(
+                canceled,
+                insert,
+                open(leader, "SELECT " + hidden),
+                insert,
+                open(leader),
+                "SELECT evade()",
+                open(leader, "SET client_min_messages = error", "SET statement_timeout = 300"),
+                "DO 'BEGIN " + insert + "; COMMIT; END'");
+        List<TestNode> followers =
+                cluster.nodes().stream().filter(node -> !node.equals(leader)).toList();
+        followers.forEach(node -> Processes.suspend(node.operatorPid()));
+        try {
+            for (var trick : tricks.entrySet()) {
+                trick.getKey().send(trick.getValue());
+            }
+            canceled.cancelThrough(leader);
+            for (var trick : tricks.entrySet()) {
+                // On a slow machine, the leader may step down before a statement starts.
+                assertThat(trick.getKey().responses())
+                        .as(trick.getValue())
+                        .containsAnyOf("FATAL 08007", "ERROR 57P03", "ERROR 57014", "FATAL 57P01")
+                        .doesNotContain("INSERT 0 1", "SELECT 1", "DO");
+            }
+        } finally {
+            followers.forEach(node -> Processes.resume(node.operatorPid()));
+        }
+        cluster.awaitHealthy();
+    }
+}
