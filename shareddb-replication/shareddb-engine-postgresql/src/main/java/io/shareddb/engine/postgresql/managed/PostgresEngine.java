@@ -217,17 +217,20 @@ final class PostgresEngine implements Engine {
     @Override
     public EngineState state() {
         // The query also shows that the server responds.
-        boolean paused = server().filter(
+        String recovery = server().filter(
                         running -> !hasHandedOver() && running.postmaster().isReady())
-                .filter(running -> running.value(
-                                "SELECT CASE WHEN pg_is_in_recovery() THEN pg_get_wal_replay_pause_state() END")
-                        .equals("paused"))
-                .isPresent();
+                .map(running -> running.value(
+                        "SELECT CASE WHEN pg_is_in_recovery() THEN pg_get_wal_replay_pause_state() ELSE 'ended' END"))
+                .orElse("");
         if (phase != Phase.STANDBY) {
             return new EngineState(committed.end(), Optional.empty(), false, Optional.empty(), hasHandedOver());
         }
+        if (recovery.equals("ended")) { // The engine writes its own WAL, which counts as an errant transaction.
+            return new EngineState(
+                    replayed(), Optional.of(replayed()), false, Optional.of("the engine was promoted by hand"), false);
+        }
         dropUnusedSlot();
-        Optional<String> error = paused
+        Optional<String> error = recovery.equals("paused")
                 ? Optional.of("the engine must restart, because the leader's engine has higher limits")
                 : relayStopReason();
         return new EngineState(replayed(), Optional.empty(), error.isEmpty(), error, true);
