@@ -8,7 +8,8 @@ import java.util.TreeMap;
 
 /**
  * Reads the comparable content of a PostgreSQL database. Unlogged tables are left out because only the leader has their
- * rows, and sequences because the WAL reserves their values in advance. Stateless.
+ * rows, and sequences because the WAL reserves their values in advance. A standby does not list its prepared
+ * transactions. Stateless.
  */
 public final class PostgresContent {
     /** Selects the names of the databases to compare. A session on a template would block {@code CREATE DATABASE}. */
@@ -26,7 +27,6 @@ public final class PostgresContent {
             "memberships", "pg_auth_members",
             "schemas", "pg_namespace",
             "large objects", "pg_largeobject",
-            "prepared transactions", "(SELECT gid, database FROM pg_prepared_xacts)",
             "relations", "(SELECT oid, relname, relowner, relacl FROM pg_class WHERE oid" + IS_USER_OID + ")",
             "columns", "(SELECT * FROM pg_attribute WHERE attrelid" + IS_USER_OID + ")",
             "constraints", "(SELECT * FROM pg_constraint WHERE oid" + IS_USER_OID + ")",
