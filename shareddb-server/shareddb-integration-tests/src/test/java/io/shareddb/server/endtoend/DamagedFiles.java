@@ -32,7 +32,7 @@ public final class DamagedFiles {
     }
 
     /** Returns the log segments, oldest first. */
-    static List<Path> segments(NodeLayout layout) throws IOException {
+    public static List<Path> segments(NodeLayout layout) throws IOException {
         try (Stream<Path> files = Files.list(layout.log())) {
             return files.filter(file -> file.toString().endsWith(".segment"))
                     .sorted()

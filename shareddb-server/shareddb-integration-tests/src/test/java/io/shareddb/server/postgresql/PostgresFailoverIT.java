@@ -1,0 +1,96 @@
+package io.shareddb.server.postgresql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestDatabase;
+import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Engines;
+import io.shareddb.junit.internal.Processes;
+import io.shareddb.server.endtoend.RowWriters;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.postgresql.PGConnection;
+import org.postgresql.copy.CopyIn;
+
+/** Tests that commits keep their reported outcome when processes are killed. */
+@OnPostgresFaultCluster
+class PostgresFailoverIT {
+    private final TestCluster cluster;
+    private final Notes notes;
+
+    PostgresFailoverIT(TestCluster cluster, TestDatabase database) throws SQLException {
+        this.cluster = cluster;
+        this.notes = Notes.create(cluster, database.name());
+    }
+
+    @Test
+    void killOfAFollowerAndThenOfTheLeaderLosesNoWrite() throws Exception {
+        try (RowWriters writers = notes.startWriters()) {
+            for (TestNode node : List.of(cluster.follower(), cluster.leader())) {
+                node.kill();
+                writers.awaitAcknowledged(100, Notes.TIMEOUT);
+                node.start();
+                cluster.awaitReady();
+                writers.awaitAcknowledged(100, Notes.TIMEOUT);
+            }
+            writers.stopAndVerify();
+        }
+    }
+
+    @Test
+    void killOfAllNodesLosesNoWrite() throws Exception {
+        try (RowWriters writers = notes.startWriters()) {
+            cluster.nodes().forEach(node -> Processes.suspend(node.operatorPid()));
+            cluster.nodes().forEach(TestNode::kill);
+            cluster.startNodes();
+            writers.awaitAcknowledged(100, Notes.TIMEOUT);
+            writers.stopAndVerify();
+        }
+    }
+
+    @Test
+    void bulkLoadIsRolledBackWhenTheLeaderIsKilled() throws Exception {
+        TestNode leader = cluster.leader();
+        TestNode follower = cluster.follower();
+        byte[] rows = ("x".repeat(500) + "\n").repeat(200).getBytes(StandardCharsets.US_ASCII);
+        try (Connection connection = follower.connect(notes.database());
+                Connection engine = follower.connectEngine(notes.database());
+                Statement statement = engine.createStatement()) {
+            CopyIn copy = connection.unwrap(PGConnection.class).getCopyAPI().copyIn("COPY notes (note) FROM STDIN");
+            while (Engines.column(statement, "SELECT 1 WHERE pg_relation_size('notes') > 8e6")
+                    .isEmpty()) {
+                copy.writeToCopy(rows, 0, rows.length); // Continues until the follower has replayed a part of the load.
+            }
+            leader.kill();
+            assertThatThrownBy(copy::endCopy).isInstanceOf(SQLException.class);
+            connection.abort(Runnable::run); // The driver cannot close a connection that it lost during a COPY.
+        }
+        notes.add(cluster.leader(), "after");
+        leader.start();
+
+        notes.assertEverywhere("after");
+        assertThat(Amcheck.findCorruption(cluster)).isEmpty();
+    }
+
+    @Test
+    void preparedTransactionsAreResolvedOnTheNextLeader() throws Exception {
+        TestNode leader = cluster.leader();
+        TestNode follower = cluster.follower();
+        notes.execute(follower, "BEGIN", Notes.insert("kept"), "PREPARE TRANSACTION 'kept'");
+        notes.execute(follower, "BEGIN", Notes.insert("dropped"), "PREPARE TRANSACTION 'dropped'");
+
+        leader.kill();
+        cluster.awaitReady();
+        leader.start();
+        notes.assertEverywhere();
+
+        notes.execute(leader, "COMMIT PREPARED 'kept'", "ROLLBACK PREPARED 'dropped'");
+        notes.assertEverywhere("kept");
+    }
+}

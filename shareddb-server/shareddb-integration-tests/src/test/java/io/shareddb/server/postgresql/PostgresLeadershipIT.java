@@ -1,0 +1,75 @@
+package io.shareddb.server.postgresql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestDatabase;
+import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Poll;
+import io.shareddb.junit.internal.Processes;
+import io.shareddb.server.endtoend.RowWriters;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.Test;
+
+/** Tests switchovers and the wait for a quorum, on a cluster that holds no unplanned election. */
+@OnPostgresCluster
+class PostgresLeadershipIT {
+    private final TestCluster cluster;
+    private final Notes notes;
+
+    PostgresLeadershipIT(TestCluster cluster, TestDatabase database) throws SQLException {
+        this.cluster = cluster;
+        this.notes = Notes.create(cluster, database.name());
+    }
+
+    @Test
+    void switchoverUnderLoadNeedsNoRewindOrReseed() throws Exception {
+        try (RowWriters writers = notes.startWriters()) {
+            for (int i = 0; i < cluster.nodes().size(); i++) {
+                TestNode leader = cluster.leader();
+                Repairs before = Repairs.of(leader);
+                Poll.until("another node leads", Notes.TIMEOUT, () -> {
+                    leader.send("POST", "/v1/cluster/switchover", "{}");
+                    return cluster.leader() != leader;
+                });
+                cluster.awaitReady();
+                writers.awaitAcknowledged(100, Notes.TIMEOUT);
+                assertThat(Repairs.of(leader).since(before)).isEqualTo(Repairs.NONE);
+            }
+            writers.stopAndVerify();
+        }
+    }
+
+    @Test
+    void commitWithoutAQuorumIsInvisibleAndReportedAsUnknown() throws Exception {
+        TestNode leader = cluster.leader();
+        List<Long> followers = cluster.nodes().stream()
+                .filter(node -> node != leader)
+                .map(TestNode::operatorPid)
+                .toList();
+        notes.add(leader, "before");
+        try (Connection writer = leader.connect(notes.database(), "&socketTimeout=120");
+                Connection engine = leader.connectEngine(notes.database())) {
+            followers.forEach(Processes::suspend);
+            Future<Integer> insert = notes.addUnacknowledged(leader, writer, "waiting");
+
+            assertThat(Notes.read(engine)).containsExactly("before");
+            assertThat(notes.read(leader, "eventual")).containsExactly("before");
+            assertThatThrownBy(insert::get).cause().isInstanceOfSatisfying(SQLException.class, e -> assertThat(
+                            e.getSQLState())
+                    .isEqualTo("08007"));
+        } finally {
+            followers.forEach(Processes::resume);
+        }
+    }
+
+    @Test
+    void engineOnATwinTimelineNeverServes() throws Exception {
+        assertThat(new Divergences(notes).startFollowerOnTwinTimeline().reseeds())
+                .isPositive();
+    }
+}

@@ -1,0 +1,116 @@
+package io.shareddb.server.postgresql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestDatabase;
+import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.FileTrees;
+import io.shareddb.junit.internal.Poll;
+import io.shareddb.server.endtoend.DamagedFiles;
+import io.shareddb.server.endtoend.Launcher;
+import io.shareddb.server.endtoend.RowWriters;
+import io.shareddb.testing.ExpectedLog;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Tests the cases in which a node copies another node's files. The embedded PostgreSQL has no {@code pg_rewind}. */
+@OnPostgresFaultCluster
+class PostgresReseedIT {
+    /** Writes 2 MB of WAL that cannot be compressed, and that leaves no data for later reseeds to copy. */
+    private static final String WRITE_WAL = "SELECT txid_current(), pg_logical_emit_message(true, 'padding',"
+            + " string_agg(sha512(random()::text::bytea), '')) FROM generate_series(1, 32768)";
+
+    private final TestCluster cluster;
+    private final Notes notes;
+
+    PostgresReseedIT(TestCluster cluster, TestDatabase database) throws SQLException {
+        this.cluster = cluster;
+        this.notes = Notes.create(cluster, database.name());
+    }
+
+    @Test
+    void killedLeaderNeverServesItsUnacknowledgedCommit() throws Exception {
+        assertThat(new Divergences(notes).killLeaderWithTail().reseeds()).isPositive();
+    }
+
+    @Test
+    void deposedLeaderNeverServesItsUnacknowledgedCommit() throws Exception {
+        assertThat(new Divergences(notes).resumeLeaderWithTail().reseeds()).isPositive();
+    }
+
+    @Test
+    void runningFollowerThatIsPromotedByHandIsReseeded() throws Exception {
+        TestNode follower = cluster.follower();
+        Repairs before = Repairs.of(follower);
+        try (Connection connection = follower.connectSuperuser("");
+                Statement statement = connection.createStatement()) {
+            statement.execute("SELECT pg_promote(wait => false)");
+        }
+
+        Poll.until(
+                "the follower is reseeded",
+                Notes.TIMEOUT,
+                () -> Repairs.of(follower).since(before).reseeds() > 0);
+        notes.add(cluster.leader(), "after");
+        notes.assertEverywhere("after");
+    }
+
+    @Test
+    void followerWithADeletedDataDirectoryIsReseeded() throws Exception {
+        try (RowWriters writers = notes.startWriters()) {
+            TestNode follower = cluster.follower();
+            follower.kill();
+            FileTrees.delete(follower.layout().data());
+            follower.start();
+            cluster.awaitReady();
+            writers.stopAndVerify();
+        }
+    }
+
+    @Test
+    void followerBehindTheLogRetentionIsReseeded() throws Exception {
+        TestNode follower = cluster.follower();
+        Repairs before = Repairs.of(follower);
+        follower.stop();
+        TestNode leader = cluster.leader();
+        notes.add(leader, "missed");
+        List<Path> segments = DamagedFiles.segments(leader.layout());
+        Poll.until("the leader has deleted the segments that the follower needs", Notes.TIMEOUT, () -> {
+            notes.execute(leader, WRITE_WAL);
+            return segments.stream().noneMatch(Files::exists);
+        });
+
+        follower.start();
+
+        notes.assertEverywhere("missed");
+        assertThat(Repairs.of(follower).since(before).reseeds()).isPositive();
+    }
+
+    @Test
+    @ExpectedLog("was removed from the cluster")
+    void nodeJoinsAndIsRemovedWhileClientsWrite() throws Exception {
+        try (RowWriters writers = notes.startWriters()) {
+            notes.add(cluster.leader(), "before");
+            TestNode added = cluster.addNode().start();
+            cluster.awaitReady();
+            notes.add(added, "joined");
+            cluster.awaitApplied();
+            try (Connection engine = added.connectEngine(notes.database())) {
+                assertThat(Notes.read(engine)).containsExactly("before", "joined");
+            }
+
+            Launcher.Outcome removal = Launcher.run(cluster.leader(), "node", "remove", "--yes", added.name());
+            assertThat(removal.exitCode()).as(removal.output()).isZero();
+            Poll.until("the removed node stops serving", Notes.TIMEOUT, () -> !added.isReady());
+            added.stop();
+            writers.awaitAcknowledged(100, Notes.TIMEOUT);
+            writers.stopAndVerify();
+        }
+    }
+}

@@ -1,0 +1,114 @@
+package io.shareddb.server.postgresql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.junit.NodeMode;
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.FileTrees;
+import io.shareddb.junit.internal.Processes;
+import io.shareddb.node.config.Setting;
+import io.shareddb.server.endtoend.Launcher;
+import io.shareddb.server.endtoend.RowWriters;
+import io.shareddb.testing.Tags;
+import java.nio.file.Path;
+import java.sql.Connection;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests clusters that need their own nodes: an installed engine, a single node, a witness and a lost quorum. */
+@Tag(Tags.POSTGRESQL)
+class PostgresTopologyIT {
+    private static final String DATABASE = "postgres";
+
+    private static TestCluster.Builder builder() {
+        return TestCluster.builder()
+                .mode(NodeMode.PROCESS)
+                .set(Setting.ENGINE_FAMILY, "postgresql")
+                .set(Setting.LEADER_TIMEOUT, "3s")
+                .set(Setting.CLIENT_TLS, "off");
+    }
+
+    @Test
+    void installedEngineRewindsAFormerLeaderButReseedsATwinTimeline() throws Exception {
+        Path server = PostgresPrograms.find(PostgresPrograms.OLDEST, "postgres");
+        try (TestCluster cluster =
+                builder().set(Setting.ENGINE_BINARY, server.toString()).start()) {
+            Notes notes = Notes.create(cluster, DATABASE);
+            assertThat(new Divergences(notes).killLeaderWithTail()).isEqualTo(new Repairs(1, 0));
+
+            notes.execute(cluster.leader(), "DELETE FROM notes");
+            assertThat(new Divergences(notes).startFollowerOnTwinTimeline()).isEqualTo(new Repairs(0, 1));
+            assertThat(Amcheck.findCorruption(cluster)).isEmpty();
+        }
+    }
+
+    /** The node has no donor, so it must resolve the WAL beyond its log by itself. */
+    @Test
+    void singleNodeLosesNoWriteWhenKilled() throws Exception {
+        try (TestCluster cluster = builder().nodes(1).start();
+                RowWriters writers = Notes.create(cluster, DATABASE).startWriters()) {
+            TestNode node = cluster.node(0);
+            node.killEngine();
+            writers.awaitAcknowledged(100, Notes.TIMEOUT);
+
+            try (Connection engine = node.connectSuperuser(DATABASE)) {
+                Processes.suspend(node.operatorPid());
+                var unused = new Notes(cluster, DATABASE).addUnacknowledged(node, engine, "tail");
+                node.kill();
+            }
+            node.start();
+            writers.awaitAcknowledged(100, Notes.TIMEOUT);
+            writers.stopAndVerify();
+        }
+    }
+
+    @Test
+    void witnessSuppliesTheCommitsOfALostLeader() throws Exception {
+        try (TestCluster cluster = builder().build()) {
+            TestNode witness = cluster.node(2).set(Setting.NODE_KIND, "witness");
+            cluster.startNodes();
+            cluster.awaitHealthy();
+            Notes notes = Notes.create(cluster, DATABASE);
+            TestNode leader = cluster.leader();
+            TestNode follower = cluster.node(1 - leader.index());
+
+            follower.kill();
+            notes.add(witness, "missed by the follower");
+            leader.kill();
+            follower.start();
+            cluster.awaitReady();
+            notes.add(witness, "missed by the leader");
+            leader.start();
+
+            notes.assertEverywhere("missed by the follower", "missed by the leader");
+            assertThat(witness.layout().data()).doesNotExist();
+        }
+    }
+
+    @Test
+    void survivorRecoversFromQuorumLossAndSeedsNewNodes() throws Exception {
+        try (TestCluster cluster = builder().start()) {
+            Notes notes = Notes.create(cluster, DATABASE);
+            TestNode survivor = cluster.follower();
+            notes.add(survivor, "before");
+            cluster.awaitApplied();
+            for (TestNode node : cluster.nodes()) {
+                node.kill();
+                if (node != survivor) {
+                    FileTrees.delete(node.layout().directory());
+                }
+            }
+
+            Launcher.Outcome recovery =
+                    Launcher.run(cluster.directory(), survivor.environment(), "cluster", "recover", "--yes");
+            assertThat(recovery.exitCode()).as(recovery.output()).isZero();
+            survivor.start();
+            cluster.awaitHealthy();
+            notes.add(survivor, "alone");
+            cluster.startNodes();
+
+            notes.assertEverywhere("before", "alone");
+        }
+    }
+}
