@@ -101,7 +101,9 @@ public record Programs(Path directory, EngineVersion version) {
         command.add(directory.resolve(program).toString());
         command.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
-        builder.environment().keySet().removeIf(name -> name.matches("PG.*|LC_.*|LANG.*|.*(SECRET|PASS|KEY|TOKEN).*"));
+        // NSS_WRAPPER_PASSWD is no secret. It gives the user of a container the name that initdb requires.
+        String withheld = "PG.*|LC_.*|LANG.*|(?!NSS_WRAPPER_).*(SECRET|PASS|KEY|TOKEN).*";
+        builder.environment().keySet().removeIf(name -> name.matches(withheld));
         return builder;
     }
 
