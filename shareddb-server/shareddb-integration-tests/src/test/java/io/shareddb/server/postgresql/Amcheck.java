@@ -1,6 +1,7 @@
 package io.shareddb.server.postgresql;
 
 import io.shareddb.engine.postgresql.server.PostgresServer;
+import io.shareddb.engine.postgresql.server.Sql;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
@@ -21,7 +22,7 @@ public final class Amcheck {
     /** Checks all databases on all nodes of a healthy cluster, and returns the output of each failed check. */
     public static List<String> findCorruption(TestCluster cluster)
             throws IOException, SQLException, InterruptedException {
-        List<String> databases = installExtension(cluster.leader());
+        List<String> databases = prepare(cluster.leader());
         cluster.awaitApplied();
         List<String> findings = new ArrayList<>();
         for (TestNode node : cluster.nodes()) {
@@ -42,11 +43,15 @@ public final class Amcheck {
         return findings;
     }
 
-    private static List<String> installExtension(TestNode leader) throws SQLException {
+    private static List<String> prepare(TestNode leader) throws SQLException {
         List<String> databases;
         try (Connection connection = leader.connectSuperuser("");
                 Statement statement = connection.createStatement()) {
             databases = Engines.column(statement, PostgresContent.DATABASES);
+            // A crash leaves transactions without an abort record. A standby takes them for running, and reports their
+            // row versions as broken update chains, until a checkpoint logs which transactions really run.
+            statement.execute("CHECKPOINT");
+            Sql.commitBarrier(connection);
         }
         for (String database : databases) {
             try (Connection connection = leader.connectSuperuser(database);
