@@ -16,9 +16,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -154,6 +156,7 @@ final class Network implements AutoCloseable {
         private final Channel source;
         private final Channel target;
         private final Direction direction;
+        private final Queue<Runnable> delayed = new ArrayDeque<>();
         private long lastDueNanos = System.nanoTime();
 
         Pipe(Channel source, Channel target, Direction direction) {
@@ -193,10 +196,11 @@ final class Network implements AutoCloseable {
             long now = System.nanoTime();
             long dueNanos = Math.max(lastDueNanos, now + TimeUnit.MILLISECONDS.toNanos(direction.delayMillis));
             lastDueNanos = dueNanos;
-            if (dueNanos <= now) {
+            if (dueNanos <= now && delayed.isEmpty()) {
                 task.run();
             } else {
-                source.eventLoop().schedule(task, dueNanos - now, TimeUnit.NANOSECONDS);
+                delayed.add(task); // Timers with the same deadline may fire in any order.
+                source.eventLoop().schedule(() -> delayed.remove().run(), dueNanos - now, TimeUnit.NANOSECONDS);
             }
         }
 
