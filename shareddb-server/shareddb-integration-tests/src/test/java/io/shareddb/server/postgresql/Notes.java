@@ -45,7 +45,7 @@ record Notes(TestCluster cluster, String database) {
         }
     }
 
-    /** Starts an insert on {@code connection}, and returns once its commit waits for the quorum in the leader's engine. */
+    /** Starts an insert, and returns once its commit waits for the quorum in the leader's engine. */
     Future<Integer> addUnacknowledged(TestNode leader, Connection connection, String note) throws SQLException {
         FutureTask<Integer> insert =
                 new FutureTask<>(() -> connection.createStatement().executeUpdate(insert(note)));

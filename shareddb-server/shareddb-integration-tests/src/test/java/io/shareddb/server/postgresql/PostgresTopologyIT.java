@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.shareddb.junit.NodeMode;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.FileTrees;
+import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Processes;
 import io.shareddb.node.config.Setting;
 import io.shareddb.server.endtoend.Launcher;
@@ -13,6 +15,8 @@ import io.shareddb.server.endtoend.RowWriters;
 import io.shareddb.testing.Tags;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -35,11 +39,25 @@ class PostgresTopologyIT {
         try (TestCluster cluster =
                 builder().set(Setting.ENGINE_BINARY, server.toString()).start()) {
             Notes notes = Notes.create(cluster, DATABASE);
+            // These pages would keep a spread checkpoint busy for minutes after the promotion.
+            notes.execute(
+                    cluster.leader(), "CREATE TABLE wide WITH (fillfactor = 10) AS SELECT generate_series(1, 50000)");
+            awaitCheckpointOnOwnTimeline(cluster.switchover());
             assertThat(new Divergences(notes).killLeaderWithTail()).isEqualTo(new Repairs(1, 0));
 
             notes.execute(cluster.leader(), "DELETE FROM notes");
             assertThat(new Divergences(notes).startFollowerOnTwinTimeline()).isEqualTo(new Repairs(0, 1));
             assertThat(Amcheck.findCorruption(cluster)).isEmpty();
+        }
+    }
+
+    private static void awaitCheckpointOnOwnTimeline(TestNode leader) throws SQLException {
+        String query = "SELECT 1 FROM pg_control_checkpoint()"
+                + " WHERE timeline_id = ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int";
+        try (Connection connection = leader.connectSuperuser(DATABASE);
+                Statement statement = connection.createStatement()) {
+            Poll.until("the first checkpoint has finished", Notes.TIMEOUT, () -> !Engines.column(statement, query)
+                    .isEmpty());
         }
     }
 

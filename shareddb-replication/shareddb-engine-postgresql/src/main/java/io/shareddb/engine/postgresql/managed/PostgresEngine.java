@@ -313,11 +313,16 @@ final class PostgresEngine implements Engine {
 
     @Override
     public void prepareToClose() {
+        checkpoint();
+    }
+
+    /** Requests an immediate checkpoint, and waits a few seconds for it. A slower checkpoint continues. */
+    void checkpoint() {
         try (Connection connection = running().connection()) {
             connection.setNetworkTimeout(Runnable::run, (int) LEADER_READ_TIMEOUT.toMillis());
             Sql.execute(connection, "CHECKPOINT");
         } catch (SQLException | EngineException e) {
-            log.info("the checkpoint before the switchover did not finish: {}", FailureText.of(e));
+            log.info("stopped waiting for a checkpoint: {}", FailureText.of(e));
         }
     }
 
