@@ -55,8 +55,10 @@ final class RoleViewBuilder {
                 && promotion != null
                 && !stopped
                 && (!promotion.isDone() || transfer.isHoldingClients());
-        boolean shutDown =
-                transfer.isClosedForWrites() && context.physicalReplica().isPresent();
+        // A physical replica has no process before it has data, and shuts down for a switchover.
+        boolean shutDown = context.physicalReplica().isPresent()
+                && (transfer.isClosedForWrites()
+                        || !context.dependencies().engine().isAlive());
         NodeState state = stopped ? NodeState.STOPPED : state(inputs, isLeader && serving);
         String reason = reason(inputs, state, promotion);
         long epoch = promotion != null && isLeader
