@@ -331,9 +331,14 @@ final class FollowerState {
         }
     }
 
+    /** Returns whether a reseed could never finish, because neither a node nor the log can supply the files. */
+    private boolean isLastPhysicalCopy() {
+        return context.physicalReplica().isPresent() && !reseeding.hasSource();
+    }
+
     private boolean handleAhead(Reconciliation.Ahead aheadResult, EngineState state) {
         // Repeated failures mean that the engine's extra transactions do not continue the log or cannot be read.
-        if (failedPromotions >= context.settings().failureThreshold()) {
+        if (failedPromotions >= context.settings().failureThreshold() && !isLastPhysicalCopy()) {
             reseeding.request(aheadResult.description() + " and cannot be appended to it");
             return true;
         }

@@ -140,11 +140,16 @@ final class Reseeding {
     boolean requestIfCorrupt(boolean isLeader) {
         Optional<String> corruption = context.supervisor().corruptionReason();
         boolean confirmed = corruption.isPresent() && commitHorizon.isSettled(isLeader);
-        if (!confirmed || !(context.dependencies().snapshotInstaller().hasDonor() || canReplay(true))) {
+        if (!confirmed || !hasSource()) {
             return false;
         }
         request(corruption.get());
         return true;
+    }
+
+    /** Returns whether another node or the log can supply all data. */
+    boolean hasSource() {
+        return context.dependencies().snapshotInstaller().hasDonor() || canReplay(true);
     }
 
     /**
