@@ -120,7 +120,7 @@ public final class PostgresProvider implements EngineProvider {
                         List.of(),
                         FolderCopy.totalBytes(data) / 1_000_000 + " MB, last checkpoint at "
                                 + WalPosition.formatLsn(
-                                        ControlFile.read(data).checkpoint().lsn()));
+                                        ControlFile.read(data).redo().lsn()));
             });
         }
     }

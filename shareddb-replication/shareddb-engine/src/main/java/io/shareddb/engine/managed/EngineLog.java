@@ -1,5 +1,6 @@
 package io.shareddb.engine.managed;
 
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -48,6 +49,17 @@ public final class EngineLog {
                     + String.join("\n", selected.subList(Math.max(0, selected.size() - TAIL_LINES), selected.size()));
         } catch (IOException e) {
             return "its log " + file + " cannot be read: " + e.getMessage();
+        }
+    }
+
+    /** Rotates the log of a running engine, which must have opened it for appending. Concurrent lines may be lost. */
+    public static void rotateOpen(Path file) throws IOException {
+        if (file.toFile().length() > MAX_BYTES) {
+            try (RandomAccessFile log = new RandomAccessFile(file.toFile(), "rw");
+                    FileOutputStream previous = new FileOutputStream(file + ".1")) {
+                log.getChannel().transferTo(log.length() - MAX_BYTES, MAX_BYTES, previous.getChannel());
+                log.setLength(0);
+            }
         }
     }
 }

@@ -38,7 +38,7 @@ public final class PostgresRestores implements RestoreEngine {
     private static final List<String> CHANGES = List.of("Replace all databases and roles");
     private static final List<String> WARNINGS = List.of(
             "Roles and their passwords also return to the earlier state. API tokens, secrets and the audit log are kept.",
-            "Every engine restarts, which ends the open transactions.");
+            "Every engine restarts, which ends the open transactions and empties unlogged tables.");
     private static final Duration LEADER_TIMEOUT = Duration.ofMinutes(30);
 
     private final Cluster cluster;
@@ -104,8 +104,7 @@ public final class PostgresRestores implements RestoreEngine {
     private static void copyMetadata(PostgresServer live, Postmaster image) throws IOException, SQLException {
         try (Connection from = live.operatorConnection();
                 Connection to = image.connect(PostgresServer.METADATA_DATABASE)) {
-            Sql.execute(
-                    to, "DROP ROLE IF EXISTS " + ScratchServer.READER_ROLE, "SET ROLE " + PostgresServer.METADATA_ROLE);
+            Sql.execute(to, "SET ROLE " + PostgresServer.METADATA_ROLE);
             PostgresMetadata.createTables(to);
             from.setAutoCommit(false);
             from.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);

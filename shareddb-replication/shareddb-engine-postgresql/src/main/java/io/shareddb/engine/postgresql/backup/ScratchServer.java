@@ -17,6 +17,7 @@ import io.shareddb.engine.postgresql.replication.BaseBackup;
 import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.postgresql.server.Sql;
 import io.shareddb.engine.postgresql.tar.ProgressInput;
+import io.shareddb.engine.postgresql.wal.ControlFile;
 import io.shareddb.engine.postgresql.wal.DataImage;
 import io.shareddb.engine.postgresql.wal.Timeline;
 import io.shareddb.engine.postgresql.wal.TimelineHistory;
@@ -61,13 +62,19 @@ import org.slf4j.LoggerFactory;
  * @see <a href="https://www.postgresql.org/docs/current/continuous-archiving.html">Point-in-time recovery</a>
  */
 public final class ScratchServer implements ScratchInstance {
-    static final String READER_ROLE = "shareddb_reader";
 
     private static final Logger log = LoggerFactory.getLogger(ScratchServer.class);
+    private static final String READER_ROLE = "shareddb_reader";
     private static final String BRANCH_ROLE = "shareddb_branch";
-    private static final String ORDINARY_ROLES = """
-            SELECT rolname FROM pg_roles r WHERE rolname !~ '^(pg|shareddb)_'
+    private static final String READER_GRANTS = """
+            SELECT format('GRANT CONNECT ON DATABASE %I TO %I', datname, ?::text) FROM pg_database
+            WHERE datallowconn AND datname <> 'shareddb'""";
+
+    /** A branch's account inherits from every role that cannot become a superuser. */
+    private static final String BRANCH_GRANTS = """
+            SELECT format('GRANT %I TO %I', rolname, ?::text) FROM pg_roles r WHERE rolname !~ '^(pg|shareddb)_'
             AND NOT EXISTS (SELECT FROM pg_roles s WHERE s.rolsuper AND pg_has_role(r.oid, s.oid, 'member'))""";
+
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration STOP_TIMEOUT = Duration.ofMinutes(1);
     private static final int REPORT_INTERVAL_MILLIS = 50;
@@ -122,11 +129,14 @@ public final class ScratchServer implements ScratchInstance {
                                     : " (expected: a backup that Shared DB has written; load SQL dumps with psql or pg_restore)"),
                     e);
         }
-        Postmaster trial =
-                launch(settings.with("recovery_target", "immediate").with("recovery_target_action", "shutdown"));
-        if (await(trial.whenExited().toCompletableFuture(), taskContext, "Recovering the backup") != 0) {
-            throw new IOException("the engine cannot recover the backup; " + EngineLog.tail(home.log()));
-        }
+        // A standby writes no WAL, so a later replay can continue from the end of the backup.
+        Postmaster trial = launch("standby.signal", settings);
+        trial.await(() -> {
+            taskContext.report("Recovering the backup");
+            return !Files.exists(data().resolve("backup_label"))
+                    && !ControlFile.read(data()).recoversBackup();
+        });
+        trial.stop(STOP_TIMEOUT);
         return Optional.empty();
     }
 
@@ -198,8 +208,9 @@ public final class ScratchServer implements ScratchInstance {
         try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             freePort = probe.getLocalPort();
         }
-        Postmaster server =
-                launch(settings.withPort(freePort).with("recovery_target_timeline", String.valueOf(timeline)));
+        Postmaster server = launch(
+                "recovery.signal",
+                settings.withPort(freePort).with("recovery_target_timeline", String.valueOf(timeline)));
         server.await(() -> {
             taskContext.report("Replaying the WAL");
             return server.isReady();
@@ -211,11 +222,11 @@ public final class ScratchServer implements ScratchInstance {
         port = freePort;
     }
 
-    private synchronized Postmaster launch(ServerSettings serverSettings) throws IOException {
+    private synchronized Postmaster launch(String signalFile, ServerSettings serverSettings) throws IOException {
         requireOpen();
         Files.deleteIfExists(home.data().resolve("standby.signal"));
         Files.deleteIfExists(home.data().resolve("postgresql.auto.conf"));
-        Files.write(home.data().resolve("recovery.signal"), new byte[0]);
+        Files.write(home.data().resolve(signalFile), new byte[0]);
         Postmaster started = new Postmaster(home, home.data(), serverSettings);
         process = started;
         return started;
@@ -244,10 +255,22 @@ public final class ScratchServer implements ScratchInstance {
                 server().socket(), home.data(), percent -> taskContext.report("Copying the data files"))) {
             copy.position = backup.copyTo(copy.data());
             copy.recover(Math.max(timeline.number(), copy.position.timeline().number()), taskContext);
+            copy.dropReader();
             return copy;
         } catch (IOException | RuntimeException e) {
             copy.close();
             throw e;
+        }
+    }
+
+    private void dropReader() throws IOException {
+        try (Connection connection = server().connect("template1")) {
+            if (!Sql.column(connection, "SELECT 1 FROM pg_roles WHERE rolname = ?", READER_ROLE)
+                    .isEmpty()) {
+                Sql.execute(connection, "DROP OWNED BY " + READER_ROLE, "DROP ROLE " + READER_ROLE);
+            }
+        } catch (SQLException e) {
+            throw new IOException(e.getMessage(), e);
         }
     }
 
@@ -267,28 +290,28 @@ public final class ScratchServer implements ScratchInstance {
 
     @Override
     public Credentials openForReading() {
-        return createLogin(READER_ROLE, "ALTER ROLE " + READER_ROLE + " SET default_transaction_read_only = on");
+        return createLogin(
+                READER_ROLE, READER_GRANTS, "ALTER ROLE " + READER_ROLE + " SET default_transaction_read_only = on");
     }
 
     @Override
     public Credentials openAsBranch() {
         return createLogin(
                 BRANCH_ROLE,
+                BRANCH_GRANTS,
                 "ALTER ROLE " + BRANCH_ROLE + " CREATEDB",
                 "GRANT pg_write_all_data TO " + BRANCH_ROLE,
                 "DROP DATABASE " + PostgresServer.METADATA_DATABASE);
     }
 
-    /** Creates a role that inherits the privileges of the ordinary roles, and then runs {@code statements}. */
-    private Credentials createLogin(String role, String... statements) {
+    /** Creates a role that can read all data. {@code grantsQuery} generates further statements for that role. */
+    private Credentials createLogin(String role, String grantsQuery, String... statements) {
         String password = UUID.randomUUID().toString();
         try (Connection connection = server().connect("template1")) {
             Sql.execute(
                     connection,
                     "CREATE ROLE " + role + " LOGIN BYPASSRLS IN ROLE pg_read_all_data PASSWORD '" + password + "'");
-            for (String ordinary : Sql.column(connection, ORDINARY_ROLES)) {
-                Sql.execute(connection, "GRANT " + Sql.quote(ordinary) + " TO " + role);
-            }
+            Sql.execute(connection, Sql.column(connection, grantsQuery, role).toArray(String[]::new));
             Sql.execute(connection, statements);
             return new Credentials(role, password);
         } catch (SQLException e) {

@@ -105,6 +105,7 @@ public final class ManagedPostgres implements EngineProcess, DataDirectory, Post
             PostgresEngine started = new PostgresEngine(home, settings, Objects.requireNonNull(context));
             engine = started;
             try {
+                staging.finishInstall();
                 Folders.delete(staging.path());
                 home.createSockets();
                 boolean empty = !Files.exists(home.data());

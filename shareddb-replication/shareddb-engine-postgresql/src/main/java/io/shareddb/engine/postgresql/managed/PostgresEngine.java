@@ -6,6 +6,7 @@ import io.shareddb.engine.EngineInfo;
 import io.shareddb.engine.EngineState;
 import io.shareddb.engine.RelayAddress;
 import io.shareddb.engine.managed.EngineFiles;
+import io.shareddb.engine.managed.EngineLog;
 import io.shareddb.engine.managed.EngineResources;
 import io.shareddb.engine.managed.LastGoodOptions;
 import io.shareddb.engine.postgresql.process.Postmaster;
@@ -216,6 +217,7 @@ final class PostgresEngine implements Engine {
 
     @Override
     public EngineState state() {
+        maintain();
         // The query also shows that the server responds.
         String recovery = server().filter(
                         running -> !hasHandedOver() && running.postmaster().isReady())
@@ -229,7 +231,6 @@ final class PostgresEngine implements Engine {
             return new EngineState(
                     replayed(), Optional.of(replayed()), false, Optional.of("the engine was promoted by hand"), false);
         }
-        dropUnusedSlot();
         Optional<String> error = recovery.equals("paused")
                 ? Optional.of("the engine must restart, because the leader's engine has higher limits")
                 : relayStopReason();
@@ -258,6 +259,16 @@ final class PostgresEngine implements Engine {
                     () -> committed.compare(wal, WalPosition.of(from)));
             running.relay().follow();
         });
+    }
+
+    /** Bounds the engine's use of the disk. Runs with each poll of the state. */
+    private void maintain() {
+        try {
+            EngineLog.rotateOpen(home.log());
+            dropUnusedSlot();
+        } catch (IOException | EngineException e) {
+            log.debug("cannot clean up after the engine yet: {}", FailureText.of(e));
+        }
     }
 
     /** Drops the slot of a former leadership once the engine follows, because the slot would retain all WAL. */

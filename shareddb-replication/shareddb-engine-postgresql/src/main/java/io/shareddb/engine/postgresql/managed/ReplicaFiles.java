@@ -117,7 +117,7 @@ final class ReplicaFiles implements PhysicalReplica {
         if (!engine.get().stop(STOP_TIMEOUT)) {
             throw new IOException("the engine did not shut down cleanly");
         }
-        Folders.replace(staging.path(), home.data());
+
         WalPosition position = new Rewind(home, committed).run(staging.path(), leader);
         log.info("engine rewound: position={} after={}ms", position, (System.nanoTime() - startNanos) / 1_000_000);
     }

@@ -10,6 +10,7 @@ import io.shareddb.engine.postgresql.wal.WalPiece;
 import io.shareddb.engine.postgresql.wal.WalPosition;
 import io.shareddb.engine.snapshot.PhysicalReplica;
 import io.shareddb.log.archive.TransactionCursor;
+import io.shareddb.log.io.Folders;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,10 +34,10 @@ record Rewind(ServerHome home, CommittedWal committed) {
     /** Names the tunnel's socket. No engine has this port. */
     private static final int TUNNEL_PORT = 2;
 
-    /** Rewinds the files of a server that was shut down cleanly, and returns their new position. */
+    /** Moves the files of the stopped engine to {@code data}, rewinds them, and returns their new position. */
     WalPosition run(Path data, PhysicalReplica.Tunnel leader) throws IOException {
         WalDirectory wal = new WalDirectory(data);
-        WalPosition diverged = wal.findEnd();
+        WalPosition diverged = new WalDirectory(home.data()).findEnd();
         WalPosition fork = committed
                 .forkOf(diverged)
                 .orElseThrow(() -> new IOException("the history was never on timeline " + diverged.timeline()));
@@ -72,6 +73,7 @@ record Rewind(ServerHome home, CommittedWal committed) {
             try (Connection connection = source.getConnection()) {
                 Sql.execute(connection, "CHECKPOINT"); // PostgreSQL 15 reports its former timeline until then.
             }
+            Folders.replace(data, home.data()); // The files are kept until the leader has answered.
             home.programs()
                     .run(
                             PROGRAM,

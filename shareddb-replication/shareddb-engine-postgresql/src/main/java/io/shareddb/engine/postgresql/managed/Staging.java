@@ -23,6 +23,18 @@ record Staging(ServerHome home) {
     /** Syncs the files, and replaces the data directory with them. The engine must be stopped. */
     void install() throws IOException {
         Folders.forceRecursively(path());
-        Folders.replace(home.data(), path());
+        Folders.replace(complete(), path());
+        finishInstall();
+    }
+
+    /** Completes an {@link #install} that a crash has interrupted after the old files were given up. */
+    void finishInstall() throws IOException {
+        if (Files.exists(complete())) {
+            Folders.replace(home.data(), complete());
+        }
+    }
+
+    private Path complete() {
+        return home.directory().resolve("incoming.complete");
     }
 }

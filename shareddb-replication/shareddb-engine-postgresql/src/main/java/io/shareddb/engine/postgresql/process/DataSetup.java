@@ -7,6 +7,7 @@ import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.postgresql.server.Sql;
 import io.shareddb.engine.postgresql.wal.ControlFile;
 import io.shareddb.log.io.DurableFiles;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -39,6 +40,15 @@ public record DataSetup(ServerHome home, ServerSettings settings, Credentials ac
             INSERT INTO pg_init_privs SELECT oid, tableoid, 0, 'i', proacl FROM pg_proc p
             WHERE oid IN ('pg_cancel_backend'::regproc, 'pg_terminate_backend'::regproc)
               AND NOT EXISTS (SELECT FROM pg_init_privs WHERE objoid = p.oid AND classoid = p.tableoid)""";
+
+    /**
+     * In PostgreSQL 15, {@code CREATEROLE} lets an account grant itself any role that is not a superuser. These roles
+     * give access to the node's files or secrets, so marking them as superusers puts them out of its reach.
+     */
+    private static final String PROTECT_ROLES = """
+            UPDATE pg_authid SET rolsuper = true
+            WHERE rolname IN ('pg_execute_server_program', 'pg_read_server_files', 'pg_write_server_files', '%s')
+            """.formatted(PostgresServer.METADATA_ROLE);
 
     /** Returns whether a data directory has been set up. */
     public static boolean isDone(Path data) {
@@ -76,8 +86,22 @@ public record DataSetup(ServerHome home, ServerSettings settings, Credentials ac
         boolean recovers =
                 Files.exists(data.resolve("standby.signal")) || Files.exists(data.resolve("recovery.signal"));
         require(isDone(data) || !recovers, data, "it belongs to a standby. Promote that server first");
+        require(
+                isDone(data) || !hasUnloggedRows(data),
+                data,
+                "a standby would empty its unlogged tables. Run ALTER TABLE ... SET LOGGED or TRUNCATE on each of them");
         try (Stream<Path> tablespaces = Files.list(data.resolve("pg_tblspc"))) {
             require(tablespaces.findAny().isEmpty(), data, "it has tablespaces. Move their objects and drop them");
+        }
+    }
+
+    /** Looks for a table with data and an initialization fork. That fork is empty for tables, but not for indexes. */
+    private static boolean hasUnloggedRows(Path data) throws IOException {
+        try (Stream<Path> forks = Files.find(
+                data.resolve("base"),
+                2,
+                (file, attributes) -> file.toString().endsWith("_init") && attributes.size() == 0)) {
+            return forks.anyMatch(fork -> new File(fork.toString().replaceFirst("_init$", "")).length() > 0);
         }
     }
 
@@ -134,6 +158,9 @@ public record DataSetup(ServerHome home, ServerSettings settings, Credentials ac
                 revokeSignals(server, connection);
                 createAccount(connection);
                 createInternalObjects(connection);
+                if (home.programs().version().major() == 15) {
+                    Sql.execute(connection, PROTECT_ROLES);
+                }
             }
             if (!server.stop(STOP_TIMEOUT)) {
                 throw new IOException("the engine did not shut down cleanly; " + EngineLog.tail(home.log()));

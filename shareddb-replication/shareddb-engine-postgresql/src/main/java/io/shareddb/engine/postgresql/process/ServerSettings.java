@@ -9,6 +9,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The settings of a server. They go on the command line, which overrides {@code ALTER SYSTEM}. The server ignores the
@@ -17,6 +19,8 @@ import java.util.regex.Pattern;
  * @param values the settings by name
  */
 public record ServerSettings(Map<String, String> values) {
+    private static final Logger log = LoggerFactory.getLogger(ServerSettings.class);
+
     /** The settings on which the operator's access, replication or durability depends. */
     private static final Pattern RESERVED = Pattern.compile(
             "port|listen-addresses|unix-socket-.*|data-directory|(config|hba|ident|external-pid)-file|ssl.*|shared-buffers"
@@ -32,7 +36,6 @@ public record ServerSettings(Map<String, String> values) {
             Map.entry("log_timezone", "UTC"),
             Map.entry("default_text_search_config", "pg_catalog.english"),
             Map.entry("log_checkpoints", "off"),
-            Map.entry("log_min_messages", "log"), // Clients get their errors, which would let the log grow quickly.
             Map.entry("log_min_error_statement", "panic"), // A statement may contain a password.
             Map.entry("max_standby_streaming_delay", "2s"), // One long read must not delay all other readers.
             Map.entry("max_standby_archive_delay", "2s"),
@@ -101,6 +104,9 @@ public record ServerSettings(Map<String, String> values) {
             String own = values.getOrDefault(name, "0");
             if (own.matches("\\d{1,9}") && Integer.parseInt(own) < limit) {
                 raised.put(name, limit.toString());
+                if (values.containsKey(name)) {
+                    log.warn("the engine uses {}={} instead of {}, because its last primary did", name, limit, own);
+                }
             }
         });
         return new ServerSettings(raised);

@@ -14,7 +14,9 @@ import java.util.Map;
  * The offsets are the same in PostgreSQL 15 to 18 on 64-bit machines.
  *
  * @param systemId the identifier that {@code initdb} chose, unsigned
- * @param checkpoint the start of the last checkpoint record
+ * @param checkpointLsn the start of the last checkpoint record
+ * @param redo the point at which recovery from the last checkpoint starts
+ * @param recoversBackup whether the recovery of a base backup has begun but not reached the backup's end
  * @param minRecoveryPoint the end of the WAL that a standby needs to be consistent; zeros on a primary
  * @param limits the settings of the last primary that a hot standby must at least match, by name
  * @param hasDefaultWalSizes whether WAL pages have 8 KiB and segments 16 MiB
@@ -22,15 +24,19 @@ import java.util.Map;
  */
 public record ControlFile(
         long systemId,
-        Location checkpoint,
+        long checkpointLsn,
+        Location redo,
+        boolean recoversBackup,
         Location minRecoveryPoint,
         Map<String, Integer> limits,
         boolean hasDefaultWalSizes) {
     private static final int FILE_BYTES = 8192;
     private static final int CHECKPOINT_OFFSET = 32;
+    private static final int REDO_OFFSET = 40;
     private static final int CHECKPOINT_TIMELINE_OFFSET = 48;
     private static final int MIN_RECOVERY_OFFSET = 136;
     private static final int MIN_RECOVERY_TIMELINE_OFFSET = 144;
+    private static final int BACKUP_START_OFFSET = 152;
     private static final int LIMITS_OFFSET = 180;
     private static final int WAL_PAGE_SIZE_OFFSET = 224;
     private static final int WAL_SEGMENT_SIZE_OFFSET = 228;
@@ -44,7 +50,7 @@ public record ControlFile(
     /** A point in the WAL as PostgreSQL names it, without a timeline's tag. */
     public record Location(int timeline, long lsn) {}
 
-    /** Reads the control file of a data directory whose server is stopped. */
+    /** Reads the control file of a data directory. */
     public static ControlFile read(Path data) throws IOException {
         Path file = data.resolve("global/pg_control");
         if (Files.size(file) != FILE_BYTES) {
@@ -57,7 +63,9 @@ public record ControlFile(
         }
         return new ControlFile(
                 in.getLong(0),
-                new Location(in.getInt(CHECKPOINT_TIMELINE_OFFSET), in.getLong(CHECKPOINT_OFFSET)),
+                in.getLong(CHECKPOINT_OFFSET),
+                new Location(in.getInt(CHECKPOINT_TIMELINE_OFFSET), in.getLong(REDO_OFFSET)),
+                in.getLong(BACKUP_START_OFFSET) != 0,
                 new Location(in.getInt(MIN_RECOVERY_TIMELINE_OFFSET), in.getLong(MIN_RECOVERY_OFFSET)),
                 Map.copyOf(limits),
                 in.getInt(WAL_PAGE_SIZE_OFFSET) == WalParser.PAGE_BYTES

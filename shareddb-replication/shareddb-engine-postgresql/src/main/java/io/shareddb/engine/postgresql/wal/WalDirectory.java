@@ -22,8 +22,7 @@ public final class WalDirectory {
     private static final int READ_BYTES = 128 << 10;
     private static final Pattern WAL_FILE =
             Pattern.compile("(\\p{XDigit}{8})(?:(\\p{XDigit}{8})(\\p{XDigit}{8})|\\.history)");
-    private static final Pattern BACKUP_START =
-            Pattern.compile("\\(file (\\p{XDigit}{8})\\p{XDigit}{16}\\)\nCHECKPOINT LOCATION: (\\S+)");
+    private static final Pattern BACKUP_START = Pattern.compile("START WAL LOCATION: (\\S+) \\(file (\\p{XDigit}{8})");
 
     private final Path data;
     private final Path directory;
@@ -67,9 +66,9 @@ public final class WalDirectory {
      */
     public WalPosition findEnd() throws IOException {
         ControlFile control = ControlFile.read(data);
-        ControlFile.Location checkpoint = backupCheckpoint().orElse(control.checkpoint());
-        int timeline = checkpoint.timeline();
-        long end = scan(timeline, checkpoint.lsn());
+        ControlFile.Location redo = backupStart().orElse(control.redo());
+        int timeline = redo.timeline();
+        long end = scan(timeline, redo.lsn());
         while (true) {
             WalPosition fork = history(timeline + 1).fork();
             long childEnd = fork.timeline().number() == timeline ? scan(timeline + 1, fork.lsn()) : fork.lsn();
@@ -83,7 +82,7 @@ public final class WalDirectory {
             end = childEnd;
         }
         long required =
-                Math.max(checkpoint.lsn() + 1, control.minRecoveryPoint().lsn());
+                Math.max(control.checkpointLsn() + 1, control.minRecoveryPoint().lsn());
         if (end < required) {
             throw new IOException("the WAL in " + directory + " ends at " + WalPosition.formatLsn(end) + " (expected: "
                     + WalPosition.formatLsn(required) + " or later)");
@@ -92,18 +91,18 @@ public final class WalDirectory {
         return tag(timeline).positionAt(end);
     }
 
-    /** Returns the checkpoint from which a base backup or a rewound directory recovers. */
-    private Optional<ControlFile.Location> backupCheckpoint() throws IOException {
+    /** Returns the point from which a base backup or a rewound directory recovers. */
+    private Optional<ControlFile.Location> backupStart() throws IOException {
         Path file = data.resolve("backup_label");
         if (!Files.exists(file)) {
             return Optional.empty();
         }
         Matcher label = BACKUP_START.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
         if (!label.find()) {
-            throw new IOException(file + " names no checkpoint");
+            throw new IOException(file + " names no start");
         }
         return Optional.of(
-                new ControlFile.Location(Integer.parseInt(label.group(1), 16), WalPosition.parseLsn(label.group(2))));
+                new ControlFile.Location(Integer.parseInt(label.group(2), 16), WalPosition.parseLsn(label.group(1))));
     }
 
     /** Returns the end of the valid records that follow the record boundary {@code fromLsn}. */
