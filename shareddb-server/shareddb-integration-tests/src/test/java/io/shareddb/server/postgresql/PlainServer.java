@@ -1,0 +1,63 @@
+package io.shareddb.server.postgresql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.engine.EngineVersion;
+import io.shareddb.engine.postgresql.process.Postmaster;
+import io.shareddb.engine.postgresql.process.Programs;
+import io.shareddb.engine.postgresql.process.ServerHome;
+import io.shareddb.engine.postgresql.process.ServerSettings;
+import io.shareddb.engine.postgresql.server.UnixSocketFactory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/** A PostgreSQL server that runs without an operator. Its superuser is {@code dba}. */
+final class PlainServer implements AutoCloseable {
+    private final Postmaster postmaster;
+
+    /** Starts a server on {@code directory/data}, and first initializes that directory if it is missing. */
+    PlainServer(int major, Path directory) throws IOException {
+        ServerHome home = new ServerHome(programs(major), directory);
+        if (!Files.exists(home.data())) {
+            Programs.claim(Files.createDirectories(home.data()));
+            home.programs().run("initdb", List.of("--no-sync", "--username=dba", "--pgdata=" + home.data()), "");
+        }
+        home.createSockets();
+        postmaster = new Postmaster(
+                home,
+                home.data(),
+                new ServerSettings(Map.of(
+                        "port",
+                        "5432",
+                        "listen_addresses",
+                        "",
+                        "fsync",
+                        "off",
+                        "max_prepared_transactions",
+                        "150",
+                        "wal_keep_size",
+                        "1GB")));
+        postmaster.await(postmaster::isReady);
+    }
+
+    static Programs programs(int major) {
+        return new Programs(
+                PostgresPrograms.find(major, "postgres").resolveSibling(""), EngineVersion.parse(major + ".0"));
+    }
+
+    Connection connect(String user) throws SQLException {
+        return UnixSocketFactory.operatorDataSource(postmaster.socket(), "postgres")
+                .getConnection(user, "");
+    }
+
+    @Override
+    public void close() {
+        assertThat(postmaster.stop(Duration.ofMinutes(1))).isTrue();
+    }
+}
