@@ -32,14 +32,13 @@ public final class RoleStatus {
         AppliedSeq.Progress progress = role.progress();
         Optional<EngineSummary> summary = role.engineInfo()
                 .map(info -> new EngineSummary(info.product(), info.version(), engine.pid(), info.port()));
-        boolean hasData = progress.seq() > 0 || engine.family().servesEmptyHistory();
         NodeStatus status = new NodeStatus(
                 view.state(),
                 view.reason(),
                 view.epoch(),
                 view.leader().orElse(null),
                 view.writable(),
-                view.readable() && hasData && staleReadPolicy.refusesReads().isEmpty(),
+                view.readable() && staleReadPolicy.refusesReads().isEmpty(),
                 archive.committed().seq(),
                 progress.seq(),
                 progress.lagSeconds(),

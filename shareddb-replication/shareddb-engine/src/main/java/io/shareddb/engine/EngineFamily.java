@@ -21,11 +21,6 @@ public interface EngineFamily extends PositionCodec {
      */
     boolean continues(EngineState state, EnginePosition end, long epoch);
 
-    /** Returns whether an engine can serve clients before it has applied the first transaction of the history. */
-    default boolean servesEmptyHistory() {
-        return true;
-    }
-
     /** Describes a transaction in one line for messages, without any user data. May read the log's files. */
     String describe(TransactionRecord transaction);
 }

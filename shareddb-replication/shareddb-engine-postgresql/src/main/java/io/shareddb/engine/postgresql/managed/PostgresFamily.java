@@ -21,11 +21,6 @@ public final class PostgresFamily implements EngineFamily {
     }
 
     @Override
-    public boolean servesEmptyHistory() {
-        return false; // The first transaction contains the data directory.
-    }
-
-    @Override
     public String product() {
         return Programs.PRODUCT;
     }
