@@ -233,7 +233,7 @@ public final class SnapshotInstaller {
          */
         InputStream open(Member donor, SnapshotFormat format) throws IOException;
 
-        /** Creates the Unix domain socket {@code socket}, and forwards its connections to the engine of {@code donor}. */
+        /** Creates the Unix domain socket {@code socket}, which leads to the engine of {@code donor}. */
         default Closeable tunnel(Member donor, Path socket) throws IOException {
             throw new IOException("this node cannot connect to other engines");
         }

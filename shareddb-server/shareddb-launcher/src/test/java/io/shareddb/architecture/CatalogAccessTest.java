@@ -19,7 +19,8 @@ class CatalogAccessTest {
     private static final Pattern SCHEMA_QUERY = Pattern.compile(
             "(?i)information_schema\\.(?!processlist|innodb_|user_privileges|plugins|collations)(?:\\w|\" \\+)"
                     + "|\"SHOW CREATE (?!USER)"
-                    + "|(?:FROM|JOIN) (?:pg_catalog\\.)?pg_(?:class|attribute|index|constraint|proc|trigger|tables)\\b");
+                    + "|(?:FROM|JOIN) (?:pg_catalog\\.)?"
+                    + "pg_(?:class|attribute|index|constraint|proc|trigger|tables)\\b");
 
     private static final Set<String> EXEMPT_FILES = Set.of(
             // These build conditions that the engine evaluates within a client's DDL statement.
@@ -29,8 +30,11 @@ class CatalogAccessTest {
             "MySqlSnapshotSource.java",
             // Streams the bodies of all programs, which may not fit into memory.
             "ProgramCatalog.java",
-            // Compares engines after a test, and must not share a bug with the code under test.
-            "MySqlContent.java");
+            // Changes the privileges of two built-in functions.
+            "DataSetup.java",
+            // Compare engines after a test, and must not share a bug with the code under test.
+            "MySqlContent.java",
+            "PostgresContent.java");
 
     @Test
     void onlyTheCatalogReadsSchemaObjects() throws IOException {

@@ -37,7 +37,7 @@ public final class PostgresRestores implements RestoreEngine {
                     + " the data from it with pg_dump.";
     private static final List<String> CHANGES = List.of("Replace all databases and roles");
     private static final List<String> WARNINGS = List.of(
-            "Roles and their passwords also return to the earlier state. API tokens, secrets and the audit log are kept.",
+            "Roles and passwords also return to the earlier state. API tokens, secrets and the audit log are kept.",
             "Every engine restarts, which ends the open transactions and empties unlogged tables.");
     private static final Duration LEADER_TIMEOUT = Duration.ofMinutes(30);
 

@@ -123,10 +123,7 @@ public final class ScratchServer implements ScratchInstance {
         } catch (IOException | IllegalArgumentException | EngineException e) {
             in.rethrowFailure();
             throw new DumpException(
-                    FailureText.of(e)
-                            + (trusted
-                                    ? ""
-                                    : " (expected: a backup that Shared DB has written; load SQL dumps with psql or pg_restore)"),
+                    FailureText.of(e) + (trusted ? "" : " (expected: a backup of Shared DB; load SQL dumps with psql)"),
                     e);
         }
         // A standby writes no WAL, so a later replay can continue from the end of the backup.

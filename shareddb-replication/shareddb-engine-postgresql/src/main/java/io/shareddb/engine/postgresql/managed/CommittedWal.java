@@ -47,7 +47,7 @@ record CommittedWal(LogArchive archive) {
         }
     }
 
-    /** Returns the point at which the history left the timeline of {@code position}, if it ever was on that timeline. */
+    /** Returns the point at which the history left the timeline of {@code position}, if it was ever on it. */
     Optional<WalPosition> forkOf(WalPosition position) {
         long seq = archive.resolve(position).nextSeq() - 1;
         return Optional.of(WalPosition.of(archive.positionAt(seq)))
@@ -55,7 +55,7 @@ record CommittedWal(LogArchive archive) {
     }
 
     /**
-     * Compares the last bytes of an engine's WAL with the log. Positions alone cannot reveal that a standby's files were
+     * Compares the last bytes of an engine's WAL with the log. Positions cannot reveal that a standby's files were
      * started as a primary without a promotion, because that server stays on the same timeline.
      *
      * @throws DivergedException if the bytes differ

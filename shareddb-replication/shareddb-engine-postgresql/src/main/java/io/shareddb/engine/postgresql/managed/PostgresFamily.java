@@ -35,7 +35,7 @@ public final class PostgresFamily implements EngineFamily {
         return WalPosition.parse(text);
     }
 
-    /** Compares only the positions. The promotion also verifies that the engine's timeline descends from {@code end}. */
+    /** Compares only positions. The promotion also verifies that the engine's timeline descends from {@code end}. */
     @Override
     public boolean continues(EngineState state, EnginePosition end, long epoch) {
         return state.applied().contains(WalPosition.of(end));

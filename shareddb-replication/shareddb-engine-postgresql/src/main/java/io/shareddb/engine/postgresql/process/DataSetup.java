@@ -89,7 +89,7 @@ public record DataSetup(ServerHome home, ServerSettings settings, Credentials ac
         require(
                 isDone(data) || !hasUnloggedRows(data),
                 data,
-                "a standby would empty its unlogged tables. Run ALTER TABLE ... SET LOGGED or TRUNCATE on each of them");
+                "a standby would empty its unlogged tables. Run ALTER TABLE ... SET LOGGED or TRUNCATE on them");
         try (Stream<Path> tablespaces = Files.list(data.resolve("pg_tblspc"))) {
             require(tablespaces.findAny().isEmpty(), data, "it has tablespaces. Move their objects and drop them");
         }

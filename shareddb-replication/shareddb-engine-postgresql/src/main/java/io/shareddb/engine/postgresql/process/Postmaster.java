@@ -23,7 +23,7 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A running server: the postmaster and its child processes. Thread-safe. Methods that wait may not run on an event loop. */
+/** A running server: the postmaster and its child processes. Thread-safe. Methods may block. */
 public final class Postmaster {
     private static final Logger log = LoggerFactory.getLogger(Postmaster.class);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(5);

@@ -89,7 +89,7 @@ public record Programs(Path directory, EngineVersion version) {
         }
     }
 
-    /** Prepares a command that ignores PostgreSQL's environment variables and cannot read the operator's secrets there. */
+    /** Prepares a command whose environment lacks PostgreSQL's variables and the operator's secrets. */
     ProcessBuilder command(String program, List<String> arguments) {
         List<String> command = new ArrayList<>();
         if (Files.isExecutable(SETSID)) {

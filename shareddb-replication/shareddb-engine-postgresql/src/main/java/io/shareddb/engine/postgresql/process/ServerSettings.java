@@ -22,11 +22,11 @@ public record ServerSettings(Map<String, String> values) {
     private static final Logger log = LoggerFactory.getLogger(ServerSettings.class);
 
     /** The settings on which the operator's access, replication or durability depends. */
-    private static final Pattern RESERVED = Pattern.compile(
-            "port|listen-addresses|unix-socket-.*|data-directory|(config|hba|ident|external-pid)-file|ssl.*|shared-buffers"
-                    + "|fsync|full-page-writes|synchronous-.*|wal-level|wal-log-hints|wal-(sender|receiver|retrieve)-.*|primary-.*"
-                    + "|hot-standby.*|recovery-(?!prefetch|init).*|restore-command|archive-.*|restart-after-crash|max-wal-senders"
-                    + "|max-replication-slots|max-slot-wal-keep-size|superuser-reserved-connections|password-encryption");
+    private static final Pattern RESERVED = Pattern.compile("port|listen-addresses|unix-socket-.*|data-directory|ssl.*"
+            + "|(config|hba|ident|external-pid)-file|shared-buffers|fsync|full-page-writes|synchronous-.*"
+            + "|wal-level|wal-log-hints|wal-(sender|receiver|retrieve)-.*|primary-.*|hot-standby.*"
+            + "|recovery-(?!prefetch|init).*|restore-command|archive-.*|restart-after-crash|max-wal-senders"
+            + "|max-replication-slots|max-slot-wal-keep-size|superuser-reserved-connections" + "|password-encryption");
 
     private static final Map<String, String> DEFAULTS = Map.ofEntries(
             Map.entry("max_connections", "300"),

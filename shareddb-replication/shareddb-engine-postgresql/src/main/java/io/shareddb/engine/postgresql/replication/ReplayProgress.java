@@ -42,7 +42,7 @@ public final class ReplayProgress {
         return waiter;
     }
 
-    /** Returns whether {@link #hasReplayed} holds within {@code timeout}. Returns false at once if the standby does not follow. */
+    /** Returns whether {@link #hasReplayed} holds within {@code timeout}. Waits only while the standby follows. */
     public boolean await(WalPosition target, Duration timeout) throws InterruptedException {
         CompletableFuture<Void> waiter = whenReplayed(target);
         try {

@@ -36,8 +36,8 @@ public interface PostgresServer {
     Path socket();
 
     /**
-     * Borrows a pooled connection of {@link #OPERATOR_ROLE} to {@link #METADATA_DATABASE}, for short statements. Blocks.
-     * The caller closes the connection.
+     * Borrows a pooled connection of {@link #OPERATOR_ROLE} to {@link #METADATA_DATABASE}, for short statements.
+     * Blocks. The caller closes the connection.
      */
     Connection operatorConnection() throws SQLException;
 

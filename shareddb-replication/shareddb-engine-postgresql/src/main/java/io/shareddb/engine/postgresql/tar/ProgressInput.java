@@ -35,7 +35,7 @@ public final class ProgressInput extends BulkInputStream {
         }
     }
 
-    /** Throws the exception of the stream or of the listener, if there was one. Neither concerns the stream's content. */
+    /** Throws the exception of the stream or of the listener, if there was one. Neither concerns the content. */
     public void rethrowFailure() throws IOException {
         if (failure != null) {
             throw failure;
