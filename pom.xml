@@ -208,13 +208,12 @@
         <groupId>org.postgresql</groupId>
         <artifactId>postgresql</artifactId>
         <version>${pgjdbc.version}</version>
-        <exclusions>
-          <exclusion>
-            <!-- Only annotations, which are not needed at run time. -->
-            <groupId>org.checkerframework</groupId>
-            <artifactId>checker-qual</artifactId>
-          </exclusion>
-        </exclusions>
+      </dependency>
+      <dependency>
+        <!-- The compiler warns without the annotations in the PostgreSQL driver's classes. -->
+        <groupId>org.checkerframework</groupId>
+        <artifactId>checker-qual</artifactId>
+        <version>3.55.1</version>
       </dependency>
       <dependency>
         <groupId>io.zonky.test.postgres</groupId>

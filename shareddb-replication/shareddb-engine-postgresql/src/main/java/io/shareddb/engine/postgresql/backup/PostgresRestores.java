@@ -20,6 +20,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -96,7 +97,7 @@ public final class PostgresRestores implements RestoreEngine {
                 cluster.fence().setApplying(false);
             }
         } catch (IOException | SQLException | EngineException e) {
-            throw new RestoreException(outcome.get(), e);
+            throw new RestoreException(Objects.requireNonNull(outcome.get()), e);
         }
     }
 

@@ -34,6 +34,7 @@ public final class ReplayProgress {
     }
 
     /** Returns a future that completes once {@link #hasReplayed} holds, and fails if the standby does not follow. */
+    @SuppressWarnings("CollectionUndefinedEquality") // Each waiter is its own key.
     public CompletableFuture<Void> whenReplayed(WalPosition target) {
         CompletableFuture<Void> waiter = new CompletableFuture<>();
         waiters.put(waiter, target);
