@@ -1,5 +1,6 @@
 package io.shareddb.cluster.role;
 
+import io.shareddb.cluster.role.loop.BackOff;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.cluster.role.loop.RoleInputs;
 import io.shareddb.cluster.role.tuning.GroupCommitTuner;
@@ -39,6 +40,7 @@ final class LeaderState {
     private final Reseeding reseeding;
     private final DurabilityPolicy durability;
     private final GroupCommitTuner groupCommit;
+    private final BackOff promotionBackOff;
     private @Nullable Promotion promotion;
     private long openTimeoutStartNanos;
     private long lastSeenCommitIndex;
@@ -58,6 +60,7 @@ final class LeaderState {
         this.reseeding = reseeding;
         this.durability = durability;
         this.groupCommit = new GroupCommitTuner(context.executor());
+        this.promotionBackOff = context.newBackOff();
     }
 
     /** Returns the current promotion, whether complete or not, or null if none was started. */
@@ -107,6 +110,10 @@ final class LeaderState {
                 context.wakeAfter(RECHECK_DELAY);
                 return false;
             }
+        }
+        if (!promotionBackOff.isDue(context.wake())) {
+            transfer.stepDown(inputs, "the last promotion failed");
+            return false;
         }
         if (transfer.isTransferring()) {
             return false;
@@ -177,6 +184,7 @@ final class LeaderState {
         transfer.onPromoted();
         lastFailure = null;
         openTimeouts = 0;
+        promotionBackOff.reset();
         groupCommit.reset();
         durability.reset();
         leadingSinceNanos = context.nanoTime();
@@ -295,6 +303,10 @@ final class LeaderState {
         context.statusReason().set(reason);
         if (inputs.leadingTerm() == former.term()) {
             follower.recordFailedPromotion();
+            if (!former.isDone() && context.physicalReplica().isPresent()) {
+                log.warn("{}: the promotion failed: {}", context.selfId(), reason);
+                promotionBackOff.recordFailure(); // Such an engine restarts quickly, and each attempt opens an epoch.
+            }
         }
         boolean engineLed = follower.isReconciled() && former.stoppedFollowing();
         if (engineLed) {
