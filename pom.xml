@@ -9,7 +9,7 @@
   <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Shared DB</name>
-  <description>Several MySQL or MariaDB engines as one database behind a MySQL endpoint on every node</description>
+  <description>Several MariaDB, MySQL or PostgreSQL engines as one database with an endpoint on every node</description>
   <licenses>
     <license>
       <name>Apache-2.0</name>
