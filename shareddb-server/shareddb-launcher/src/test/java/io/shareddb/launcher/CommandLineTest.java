@@ -56,7 +56,7 @@ class CommandLineTest {
                         .map(CommandLine::getCommandName)
                         .toList());
         assertThat(run().out())
-                .contains("MariaDB or MySQL", "Manage the cluster:")
+                .contains("MariaDB, MySQL or PostgreSQL", "Manage the cluster:")
                 .doesNotContain("prepare");
     }
 
