@@ -1,7 +1,7 @@
 package io.shareddb.cluster.role;
 
-import io.shareddb.cluster.role.loop.BackOff;
 import io.shareddb.cluster.peer.PeerStatus;
+import io.shareddb.cluster.role.loop.BackOff;
 import io.shareddb.cluster.role.loop.RoleInputs;
 import io.shareddb.cluster.role.tuning.GroupCommitTuner;
 import io.shareddb.engine.Engine;
