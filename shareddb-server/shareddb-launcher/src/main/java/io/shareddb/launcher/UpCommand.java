@@ -143,6 +143,7 @@ final class UpCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         Terminal terminal = Terminal.of(spec);
         long startNanos = System.nanoTime();
+        LoggingSetup.apply(new LoggingConfig(Optional.empty(), "ERROR", false));
         Path clusterDirectory = directory.toAbsolutePath().normalize();
         Preflight.checkWritable(clusterDirectory);
         PidFile lock = lockDirectory(clusterDirectory);
@@ -171,7 +172,6 @@ final class UpCommand implements Callable<Integer> {
      */
     private void checkEngine(EngineConfig config, Terminal terminal) {
         if (config.binary().isEmpty() && config.external().isEmpty()) {
-            LoggingSetup.apply(new LoggingConfig(Optional.empty(), "ERROR", false));
             EngineInstallation engine = distribution.defaultEngine(config);
             if (!engine.server().startsWith(config.cache().toAbsolutePath())) {
                 terminal.print("Using the installed " + engine.kind().describe() + " at " + engine.server());
