@@ -51,7 +51,7 @@ class PostgresBackupIT {
         assertRows("1", "2", "3", "4");
         assertThat(run("token", "list")).contains("created-after-the-target");
 
-        JsonNode branch = new ObjectMapper().readTree(run("branch", "create", "--json"));
+        JsonNode branch = new ObjectMapper().readTree(run("branch", "create", "--output", "json"));
         String url = "jdbc:postgresql://127.0.0.1:" + branch.findValue("port") + "/" + database;
         try (Connection connection = DriverManager.getConnection(
                 url,
