@@ -9,7 +9,9 @@ import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.Processes;
 import io.shareddb.server.endtoend.RowWriters;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -58,6 +60,7 @@ class PostgresFailoverIT {
     void bulkLoadIsRolledBackWhenTheLeaderIsKilled() throws Exception {
         TestNode leader = cluster.leader();
         TestNode follower = cluster.follower();
+        long invalidRecordsBefore = countInvalidRecords(follower);
         byte[] rows = ("x".repeat(500) + "\n").repeat(200).getBytes(StandardCharsets.US_ASCII);
         try (Connection connection = follower.connect(notes.database());
                 Connection engine = follower.connectEngine(notes.database());
@@ -67,6 +70,7 @@ class PostgresFailoverIT {
                     .isEmpty()) {
                 copy.writeToCopy(rows, 0, rows.length); // Continues until the follower has replayed a part of the load.
             }
+            assertThat(countInvalidRecords(follower)).isEqualTo(invalidRecordsBefore);
             leader.kill();
             assertThatThrownBy(copy::endCopy).isInstanceOf(SQLException.class);
             connection.abort(Runnable::run); // The driver cannot close a connection that it lost during a COPY.
@@ -92,5 +96,12 @@ class PostgresFailoverIT {
 
         notes.execute(leader, "COMMIT PREPARED 'kept'", "ROLLBACK PREPARED 'dropped'");
         notes.assertEverywhere("kept");
+    }
+
+    /** A standby logs this message if its relay has split a record within a page. */
+    private static long countInvalidRecords(TestNode node) throws IOException {
+        return Files.readAllLines(node.layout().engineLog(), StandardCharsets.ISO_8859_1).stream()
+                .filter(line -> line.contains("incorrect resource manager data checksum"))
+                .count();
     }
 }

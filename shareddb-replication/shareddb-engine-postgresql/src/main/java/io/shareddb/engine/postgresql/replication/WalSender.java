@@ -32,7 +32,7 @@ final class WalSender implements Runnable {
     private final TimelineHistory history;
     private final Consumer<String> onFailure;
     private final Pacer pacer = new Pacer(BURST_BATCHES, System.nanoTime());
-    private final ByteBuffer unsent = ByteBuffer.allocate(BUFFER_BYTES);
+    private final ByteBuffer unsent = ByteBuffer.allocate(BUFFER_BYTES + WalParser.PAGE_BYTES);
     private long nextLsn;
 
     /** Creates a sender that starts at {@code startLsn}, which is always the start of a segment. */
@@ -131,18 +131,24 @@ final class WalSender implements Runnable {
                     + WalPosition.formatLsn(nextLsn) + ")");
         }
         if (length > unsent.remaining()) {
-            flush();
+            // A standby assumes that a message ends after a record or a page. Otherwise it finds an invalid record and
+            // restarts its receiver, possibly forever.
+            sendFirst(unsent.position() - (int) (nextLsn % WalParser.PAGE_BYTES));
         }
         unsent.put(bytes, 0, length);
         nextLsn += length;
     }
 
+    /** Sends all buffered WAL, which must end after a record. */
     private void flush() throws IOException {
-        int length = unsent.position();
+        sendFirst(unsent.position());
+    }
+
+    private void sendFirst(int length) throws IOException {
+        long startLsn = nextLsn - unsent.position();
         if (length > 0) {
-            send(out ->
-                    StreamMessages.walData(out, nextLsn - length, Unpooled.wrappedBuffer(unsent.array(), 0, length)));
-            unsent.clear();
+            send(out -> StreamMessages.walData(out, startLsn, Unpooled.wrappedBuffer(unsent.array(), 0, length)));
+            unsent.flip().position(length).compact();
         }
     }
 

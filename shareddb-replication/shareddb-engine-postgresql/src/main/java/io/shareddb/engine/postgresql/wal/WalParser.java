@@ -24,7 +24,7 @@ public final class WalParser {
     /** The size of a segment file. The family supports only PostgreSQL's default. */
     public static final int SEGMENT_BYTES = 16 << 20;
 
-    static final int PAGE_BYTES = 8192;
+    public static final int PAGE_BYTES = 8192;
 
     private static final int SHORT_PAGE_HEADER_BYTES = 24;
     private static final int LONG_PAGE_HEADER_BYTES = 40;
