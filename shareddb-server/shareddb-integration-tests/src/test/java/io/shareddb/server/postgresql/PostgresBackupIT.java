@@ -51,13 +51,15 @@ class PostgresBackupIT {
         assertRows("1", "2", "3", "4");
         assertThat(run("token", "list")).contains("created-after-the-target");
 
-        JsonNode branch = new ObjectMapper().readTree(run("branch", "create", "--output", "json"));
+        String created = run("branch", "create", "--output", "json"); // The output starts with the progress.
+        JsonNode branch = new ObjectMapper().readTree(created.substring(created.indexOf('{')));
         String url = "jdbc:postgresql://127.0.0.1:" + branch.findValue("port") + "/" + database;
         try (Connection connection = DriverManager.getConnection(
                 url,
                 branch.findValue("user").asText(),
                 branch.findValue("password").asText())) {
-            assertThat(Sql.column(connection, "DELETE FROM t RETURNING n")).containsExactly("1", "2", "3", "4");
+            assertThat(Sql.column(connection, "DELETE FROM t RETURNING n"))
+                    .containsExactlyInAnyOrder("1", "2", "3", "4");
         }
 
         run("cluster", "restore", "--at", latest, "--yes", "--wait");
