@@ -205,7 +205,7 @@ class ReplicationIT {
             writers.stop();
             cluster.assertEnginesEqual();
             for (TestNode node : cluster.nodes()) {
-                try (Connection connection = node.connectEngine();
+                try (Connection connection = node.connectEngine("lending");
                         Statement statement = connection.createStatement()) {
                     writers.assertOutcomesMatch(connection);
                     assertThat(Engines.column(statement, "SELECT COUNT(*) FROM lending.book"))
