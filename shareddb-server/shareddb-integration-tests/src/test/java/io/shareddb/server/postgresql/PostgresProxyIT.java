@@ -142,6 +142,20 @@ class PostgresProxyIT {
     }
 
     @Test
+    void statementsAfterAFailedBeginDoNotCommit() throws IOException {
+        for (TestNode node : List.of(follower, cluster.leader())) {
+            try (WireClient session = WireClient.open(node, database)) {
+                session.send("BEGIN /* shareddb: min_seq=999999999999 */"); // Waits as if there were no leader.
+                session.send("INSERT INTO t VALUES (1)");
+                session.cancelThrough(node);
+                assertThat(session.responses()).containsAnyOf("ERROR 57014", "ERROR 57P03");
+                assertThat(session.responses()).containsExactly("ERROR 25P02", "ready E");
+                assertThat(session.query("COMMIT")).containsExactly("ROLLBACK", "ready I");
+            }
+        }
+    }
+
+    @Test
     void refusalAbortsTheTransaction() throws IOException {
         client.succeed("SET synchronous_commit = on", "BEGIN");
         assertThat(client.query("SET LOCAL synchronous_commit = off")).containsExactly("ERROR 42501", "ready E");

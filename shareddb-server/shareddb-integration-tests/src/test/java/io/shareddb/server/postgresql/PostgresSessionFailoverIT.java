@@ -76,12 +76,15 @@ class PostgresSessionFailoverIT {
         TestNode follower = cluster.follower();
         WireClient continuing = open(follower, "BEGIN", "INSERT INTO t VALUES (1)");
         WireClient committing = open(follower, "BEGIN", "INSERT INTO t VALUES (2)");
+        WireClient defining = open(follower, "BEGIN");
         WireClient locking = open(follower, "SELECT pg_advisory_lock(1)");
         leader.kill();
         leader.start();
         cluster.awaitReady();
 
         assertThat(locking.responses()).containsExactly("FATAL 57P01");
+        assertThat(defining.query("CREATE PROCEDURE p() BEGIN ATOMIC SELECT 1; END"))
+                .containsExactly("ERROR 40001", "ready E");
         assertThat(committing.query("COMMIT")).containsExactly("ERROR 40001", "ready I");
         assertThat(continuing.query("INSERT INTO t VALUES (3)")).containsExactly("ERROR 40001", "ready E");
         assertThat(continuing.query("INSERT INTO t VALUES (4)")).containsExactly("ERROR 25P02", "ready E");

@@ -126,6 +126,13 @@ final class Batch {
         return effects.has(effect);
     }
 
+    /** Returns whether a gathered request executes a statement, instead of only preparing it. */
+    boolean executes() {
+        return gathered.stream()
+                .map(Request::type)
+                .anyMatch(type -> type == FrontendMessages.QUERY || type == FrontendMessages.EXECUTE);
+    }
+
     void requireLeader() {
         effects = effects.with(Effects.of(Effect.NEEDS_LEADER));
     }

@@ -153,9 +153,22 @@ final class Execution {
         if (leader != null && state.inTransaction()) {
             session.detach(leader); // An error aborts the transaction.
         }
-        boolean endsBlock =
-                !batch.statements().isEmpty() && batch.statements().get(0).has(Effect.ENDS);
-        fail(error, state.inTransaction() && !endsBlock);
+        fail(error, isInBlockAfterFailure());
+    }
+
+    /**
+     * Returns whether the client means its next statements to be part of a transaction. A script or a pipeline
+     * continues after a failed {@code BEGIN}, and its statements must not commit one by one.
+     */
+    private boolean isInBlockAfterFailure() {
+        if (!batch.executes() || batch.statements().isEmpty()) {
+            return state.inTransaction();
+        }
+        if (!state.inTransaction()) {
+            return batch.has(Effect.BEGINS) && !batch.has(Effect.ENDS);
+        }
+        SqlStatement first = batch.statements().get(0);
+        return !first.has(Effect.ENDS) || first.has(Effect.WRITES); // END also closes the body of a routine.
     }
 
     private void fail(ErrorResponse error, boolean inBlock) {
