@@ -156,6 +156,28 @@ class PostgresProxyIT {
     }
 
     @Test
+    void consistencyLevelAppliesToTheRestOfItsBatch() throws IOException {
+        try (WireClient otherNode = WireClient.open(cluster.leader(), database)) {
+            for (int n = 1; n <= 40; n++) {
+                client.succeed("SET shareddb.consistency = eventual");
+                otherNode.succeed("INSERT INTO t VALUES (" + n + ")");
+                assertThat(client.query("SET shareddb.consistency = strong; SELECT max(n) FROM t"))
+                        .contains("[" + n + "]");
+            }
+        }
+    }
+
+    @Test
+    void pinnedSessionCanChangeTheSettingsOfTheProxy() throws IOException {
+        for (String pin : List.of("SELECT pg_advisory_lock(7)", "SELECT setseed(0)")) {
+            assertLocal("SELECT 1", "[1]");
+            client.succeed("SET shareddb.report_origin = off", pin, "SET shareddb.report_origin = on");
+            assertOnLeader("SELECT 1", "[1]");
+            client.succeed("DISCARD ALL");
+        }
+    }
+
+    @Test
     void refusalAbortsTheTransaction() throws IOException {
         client.succeed("SET synchronous_commit = on", "BEGIN");
         assertThat(client.query("SET LOCAL synchronous_commit = off")).containsExactly("ERROR 42501", "ready E");

@@ -48,7 +48,8 @@ final class ReadGate {
         this.reads = !session.state().inTransaction()
                 && !batch.has(Effect.WRITES)
                 && (batch.has(Effect.READS) || batch.has(Effect.BEGINS));
-        Consistency strictest = Consistency.EVENTUAL;
+        // The proxy learns a new level only after the batch, whose reads must already satisfy it.
+        Consistency strictest = batch.has(Effect.RAISES_CONSISTENCY) ? Consistency.STRONG : Consistency.EVENTUAL;
         for (SqlStatement statement : reads ? batch.statements() : List.<SqlStatement>of()) {
             Consistency level = statement.hint().consistency().orElseGet(this::sessionConsistency);
             strictest = level.compareTo(strictest) > 0 ? level : strictest;

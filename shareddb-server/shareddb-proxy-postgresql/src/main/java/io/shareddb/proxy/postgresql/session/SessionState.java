@@ -125,8 +125,14 @@ final class SessionState {
         knowledge = Knowledge.CURRENT;
     }
 
-    /** Returns whether a new snapshot is worth its cost. A pinned session needs one only if it may become free. */
+    /**
+     * Returns whether a new snapshot is worth its cost. A pinned session needs one only if it may become free, or for
+     * the proxy's own settings.
+     */
     boolean needsSnapshot() {
+        if (transactionEffects.has(Effect.CONFIGURES_PROXY)) {
+            return true;
+        }
         boolean releases = transactionEffects.has(Effect.RELEASES_STATE);
         return snapshot.pins().isEmpty()
                 ? knowledge == Knowledge.OUTDATED && (releases || transactionEffects.has(Effect.CHANGES_STATE))
@@ -147,7 +153,7 @@ final class SessionState {
         if (growth <= 0 || memory.canRetain(growth)) {
             memory.retain(growth);
             snapshot = next;
-            knowledge = Knowledge.CURRENT;
+            knowledge = knowledge == Knowledge.INCOMPLETE ? Knowledge.INCOMPLETE : Knowledge.CURRENT;
         }
     }
 

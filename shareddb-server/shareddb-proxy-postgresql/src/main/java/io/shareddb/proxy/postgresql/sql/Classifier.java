@@ -126,7 +126,7 @@ public final class Classifier {
             }
             case "reset" -> {
                 context = Context.SETTING;
-                findings.add(Effect.CHANGES_STATE, Effect.EVADES_QUORUM);
+                findings.add(Effect.CHANGES_STATE, Effect.EVADES_QUORUM, Effect.CONFIGURES_PROXY);
             }
             default -> {
                 findings.add(Effect.NEEDS_LEADER);

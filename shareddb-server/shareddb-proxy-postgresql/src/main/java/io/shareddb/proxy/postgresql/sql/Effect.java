@@ -37,5 +37,9 @@ public enum Effect {
     /** The statement drops a prepared statement. */
     DEALLOCATES,
     /** The statement creates or alters an object. */
-    DEFINES
+    DEFINES,
+    /** The statement may change a setting named {@code shareddb.*}, which the proxy itself reads. */
+    CONFIGURES_PROXY,
+    /** The statement may assign a stricter consistency level. */
+    RAISES_CONSISTENCY
 }

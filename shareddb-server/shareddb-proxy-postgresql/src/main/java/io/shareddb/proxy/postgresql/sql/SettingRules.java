@@ -88,6 +88,12 @@ final class SettingRules {
         if (!known || SENSITIVE.contains(name)) {
             findings.add(Effect.EVADES_QUORUM);
         }
+        if (name.startsWith("shareddb.")) {
+            findings.add(Effect.CONFIGURES_PROXY);
+        }
+        if (name.equals(Refusals.CONSISTENCY) && !value.text().equals("eventual")) {
+            findings.add(Effect.RAISES_CONSISTENCY);
+        }
         if (!SELF_CONTAINED.contains(name)) {
             findings.add(Effect.READS);
         }
