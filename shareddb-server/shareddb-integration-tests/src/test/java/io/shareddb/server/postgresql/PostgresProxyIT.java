@@ -178,6 +178,13 @@ class PostgresProxyIT {
     }
 
     @Test
+    void consistencyLevelCanBeShownBeforeItIsSet() throws IOException {
+        assertThat(client.query("SHOW shareddb.consistency")).contains("[default]");
+        client.succeed("SET shareddb.consistency = strong");
+        assertThat(client.query("SHOW shareddb.consistency")).contains("[strong]");
+    }
+
+    @Test
     void refusalAbortsTheTransaction() throws IOException {
         client.succeed("SET synchronous_commit = on", "BEGIN");
         assertThat(client.query("SET LOCAL synchronous_commit = off")).containsExactly("ERROR 42501", "ready E");

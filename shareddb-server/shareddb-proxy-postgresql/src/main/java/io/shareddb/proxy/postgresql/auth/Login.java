@@ -116,6 +116,8 @@ public record Login(String user, String database, Map<String, String> settings, 
     public Map<String, String> forEngine() {
         Map<String, String> parameters = new LinkedHashMap<>(settings);
         parameters.putIfAbsent(Refusals.SYNCHRONOUS_COMMIT, "on"); // Overrides the defaults of roles and databases.
+        // SHOW fails for a custom setting without a value. The node's level can change while the session lasts.
+        parameters.putIfAbsent(Refusals.CONSISTENCY, "default");
         parameters.put("user", user);
         parameters.put("database", database);
         return parameters;
