@@ -3,11 +3,13 @@ package io.shareddb.server.postgresql;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.shareddb.cluster.peer.AccountClient.PasswordRequest;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestDatabase;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.Poll;
+import io.shareddb.node.layout.PasswordInbox;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -185,6 +187,49 @@ class PostgresProxyIT {
     }
 
     @Test
+    void stateFromOperatorsAndForgottenPortalsIsNoticed() throws IOException {
+        client.succeed("BEGIN");
+        client.parse("", "SELECT set_config('app.n', '1', false)").bind("first", "");
+        client.parse("", "SELECT 1");
+        for (int i = 0; i < 20; i++) {
+            client.bind("other" + i, "");
+        }
+        client.execute("first", 0).sync();
+        client.succeed("COMMIT");
+        assertLocal("SELECT current_setting('app.n')", "[1]");
+        client.succeed(
+                "CREATE FUNCTION tag(n text) RETURNS text RETURN set_config('app.n', n, false)",
+                "CREATE OPERATOR ### (FUNCTION = tag, RIGHTARG = text)",
+                "DISCARD ALL",
+                "SELECT ### '2'::text");
+        assertOnLeader("SHOW app.n", "[2]");
+    }
+
+    @Test
+    void sessionDoesNotContinueAsAnotherRoleOfTheSameName() throws IOException {
+        client.succeed("CREATE USER bob PASSWORD 'one'");
+        assertLocal("SELECT count(*) FROM t", "[0]");
+        try (WireClient bob = new WireClient(follower.clientPort())) {
+            assertThat(bob.logIn(Map.of("user", "bob", "database", "postgres"), "one"))
+                    .endsWith("ready I");
+            client.succeed("ALTER USER bob RENAME TO former_bob", "CREATE USER bob PASSWORD 'two'");
+            assertThat(bob.query("BEGIN")).containsExactly("FATAL 28000");
+        }
+        client.succeed("DROP USER bob, former_bob");
+    }
+
+    @Test
+    void readThatIsLostOnTheLeaderIsNotRepeated() throws Exception {
+        client.send("SELECT pg_sleep(100) FROM pg_stat_database");
+        Poll.until("the statement runs", TIMEOUT, () -> isSleeping(cluster.leader()));
+        try (Connection connection = cluster.leader().connectSuperuser("postgres");
+                Statement statement = connection.createStatement()) {
+            statement.execute("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE wait_event = 'PgSleep'");
+        }
+        assertThat(client.responses()).endsWith("FATAL 08006");
+    }
+
+    @Test
     void refusalAbortsTheTransaction() throws IOException {
         client.succeed("SET synchronous_commit = on", "BEGIN");
         assertThat(client.query("SET LOCAL synchronous_commit = off")).containsExactly("ERROR 42501", "ready E");
@@ -278,6 +323,17 @@ class PostgresProxyIT {
                         "old")
                 .close();
         leader.execute("DROP USER alice");
+    }
+
+    @Test
+    void passwordResetFindsARoleWithAnAtSign() throws IOException {
+        client.succeed("CREATE USER \"ada@example.org\"");
+        PasswordInbox inbox = new PasswordInbox(follower.layout());
+        inbox.submit(new PasswordRequest("ada", "example.org", "new"));
+        Poll.until("the node responds", TIMEOUT, () -> inbox.pollResponse().isPresent());
+        assertThat(logIn(Map.of("user", "ada@example.org", "database", "postgres"), "new"))
+                .endsWith("ready I");
+        client.succeed("DROP USER \"ada@example.org\"");
     }
 
     @Test
