@@ -3,6 +3,7 @@ package io.shareddb.proxy.postgresql.sql;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.shareddb.proxy.core.ReadHint;
 import java.util.Set;
 import java.util.stream.IntStream;
 
@@ -72,18 +73,19 @@ public final class Classifier {
     /** Classifies the bytes of {@code sql} from {@code start} up to {@code end}. The result does not retain them. */
     public static SqlStatement classify(byte[] sql, int start, int end, Syntax syntax) {
         Findings findings = new Findings();
-        new Classifier(new Lexer(sql, start, end, syntax.backslashEscapes()), findings, 0).scan();
+        Lexer lexer = new Lexer(sql, start, end, syntax.backslashEscapes());
+        new Classifier(lexer, findings, 0).scan();
         if (!syntax.asciiSafe() && IntStream.range(start, end - 1).anyMatch(i -> sql[i] < 0 && sql[i + 1] >= '@')) {
             findings.add(Effects.OPAQUE.with(Effects.of(Effect.COMMITS)));
         }
-        return findings.toStatement(new String(sql, start, Math.min(end - start, MAX_TEXT_BYTES), UTF_8));
+        return findings.toStatement(new String(sql, start, Math.min(end - start, MAX_TEXT_BYTES), UTF_8), lexer.hint());
     }
 
     /** Classifies the body of a routine in SQL or PL/pgSQL. */
     static SqlStatement classifyBody(String body) {
         Findings findings = new Findings();
         new Classifier(Lexer.of(body, false), findings, 1).scanBody();
-        return findings.toStatement("");
+        return findings.toStatement("", ReadHint.NONE);
     }
 
     private void scanBody() {

@@ -58,8 +58,7 @@ final class Findings {
         }
     }
 
-    SqlStatement toStatement(String text) {
-        ReadHint hint = text.contains("/*") ? ReadHint.of(text) : ReadHint.NONE;
+    SqlStatement toStatement(String text, ReadHint hint) {
         return new SqlStatement(text, effects, names, customSettings, preparedNames, hint, refusal);
     }
 }

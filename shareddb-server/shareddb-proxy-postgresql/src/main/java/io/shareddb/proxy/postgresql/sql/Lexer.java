@@ -3,6 +3,7 @@ package io.shareddb.proxy.postgresql.sql;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.shareddb.proxy.core.ReadHint;
 import java.nio.charset.Charset;
 import java.util.Arrays;
 import java.util.function.IntPredicate;
@@ -14,11 +15,13 @@ import java.util.function.IntPredicate;
  */
 final class Lexer {
     private static final int MAX_TOKEN_TEXT = 128;
+    private static final int MAX_HINT_BYTES = 200;
 
     private final byte[] sql;
     private final int end;
     private final boolean backslashEscapes;
     private int position;
+    private ReadHint hint = ReadHint.NONE;
 
     /**
      * Creates a lexer for a range of {@code sql}.
@@ -50,6 +53,11 @@ final class Lexer {
     /** Returns the start of the content of {@code token} in its original case. */
     String original(Token token, Charset charset) {
         return new String(sql, token.start(), Math.min(token.end() - token.start(), MAX_TOKEN_TEXT), charset);
+    }
+
+    /** Returns the first hint in the comments that have been skipped. */
+    ReadHint hint() {
+        return hint;
     }
 
     Token next() {
@@ -150,12 +158,16 @@ final class Lexer {
     }
 
     private void skipBlockComment() {
+        int start = position;
         int depth = 0;
         do {
             int change = isNext('/', '*') ? 1 : isNext('*', '/') ? -1 : 0;
             depth += change;
             position += change == 0 ? 1 : 2;
         } while (depth > 0 && position < end);
+        if (hint.equals(ReadHint.NONE) && position - start <= MAX_HINT_BYTES) {
+            hint = ReadHint.of(new String(sql, start, position - start, ISO_8859_1));
+        }
     }
 
     private void skipWhile(IntPredicate test) {

@@ -95,6 +95,12 @@ class ClassifierTest {
     }
 
     @Test
+    void hintCountsInAnyCommentButNotInAString() {
+        String sql = "SELECT '/* shareddb: min_seq=1 */' /* a */" + ", 1".repeat(1_000) + " /* shareddb: min_seq=2 */";
+        assertThat(classify(sql).hint().minSeq()).isEqualTo(2);
+    }
+
+    @Test
     void digestHasNoValues() {
         assertThat(Digest.of("INSERT  INTO \"T\" /* a */ VALUES (1,-2, 'a'), ($1, $2, $$b$$);", false))
                 .isEqualTo("INSERT INTO \"T\" VALUES (?, ...)");
