@@ -13,6 +13,8 @@ public final class ProxyErrors {
             "40001",
             "the connection to the engine was lost, for example in a failover; the transaction was rolled "
                     + "back, try again");
+    public static final ErrorResponse ABORTED = ErrorResponse.error(
+            "25P02", "current transaction is aborted, commands ignored until end of transaction block");
     public static final ErrorResponse OUTCOME_UNKNOWN = ErrorResponse.error(
             "08007",
             "the leader was lost during a commit, so its outcome is unknown; check whether the change exists"

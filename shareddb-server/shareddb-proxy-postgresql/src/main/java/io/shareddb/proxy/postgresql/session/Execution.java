@@ -130,6 +130,11 @@ final class Execution {
             failUnsent(failure);
             return;
         }
+        if (session.isAbortedWithoutBackend() && batch.executes() && !batch.has(Effect.ENDS)) {
+            dispatch.stop();
+            fail(ProxyErrors.ABORTED, true); // The answer is certain, so the batch need not wait for a leader.
+            return;
+        }
         Backend backend = dispatch.advance();
         if (backend != null) {
             dispatch.stop();

@@ -113,6 +113,13 @@ final class Session {
         return state.snapshot().settings().getOrDefault(name, login().settings().getOrDefault(name, ""));
     }
 
+    /** Returns whether the client is in an aborted transaction that no backend has. */
+    boolean isAbortedWithoutBackend() {
+        return state.status() == TransactionStatus.FAILED
+                && (standby == null || standby.status() == TransactionStatus.IDLE)
+                && (leader == null || leader.status() == TransactionStatus.IDLE);
+    }
+
     boolean mayHoldLocks() {
         return state.inTransaction()
                 || state.isPinned()
