@@ -34,7 +34,8 @@ export default function Login({ next }) {
           onInput=${(event) => setPassword(event.target.value)} />
       ${state.error && html`<${ErrorMessage} error=${state.error} />`}
       <button class="button primary" disabled=${state.busy}><span>Log in</span></button>
-      <small>After <code>./shareddb up</code>, the password of ${engine.defaultUser} is in <code>shareddb-data/password</code>.</small>
+      <small>After <code>./shareddb up</code>, the password of ${engine.defaultUser} is in the cluster's directory,
+          by default in <code>shareddb-data/password</code>.</small>
     </form>
   </main>`;
 }
