@@ -89,7 +89,7 @@ final class ResetPasswordCommand implements Callable<Integer> {
         Terminal terminal = Terminal.of(spec);
         terminal.print(
                 response.created()
-                        ? "Created the account " + user + " with all privileges."
+                        ? "Created the account " + user + " as an administrator."
                         : "Changed the password of " + user + ".");
         if (specified.isEmpty()) {
             terminal.print("Password: " + newPassword);
