@@ -28,6 +28,9 @@ public final class Restores {
     /** A rough rate for estimating the duration of a restore, measured with {@code bench/backup.py}. */
     private static final double ROWS_PER_SECOND = 25_000;
 
+    /** An assumed rate at which a restore copies data files, sends them through the log and installs them. */
+    private static final double FILE_BYTES_PER_SECOND = 20e6;
+
     /** Limits the size of an operation's result, which every status report between nodes includes. */
     private static final int MAX_LISTED = 200;
 
@@ -213,7 +216,8 @@ public final class Restores {
             RestorePoint point, RestorePreview changes, Preview.Builder initialChecks, long startNanos)
             throws InterruptedException {
         double seconds = (System.nanoTime() - startNanos) / 1e9
-                + changes.tables().stream().mapToLong(TableChange::rows).sum() / ROWS_PER_SECOND;
+                + changes.tables().stream().mapToLong(TableChange::rows).sum() / ROWS_PER_SECOND
+                + changes.fileBytes() / FILE_BYTES_PER_SECOND;
         Preview checks = completeChecks(changes, initialChecks);
         Long laterTransactions = point.seq().isPresent()
                 ? Long.valueOf(host.archive().committed().seq() - point.seq().getAsLong())

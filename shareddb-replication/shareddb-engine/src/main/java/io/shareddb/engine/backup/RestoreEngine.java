@@ -105,13 +105,15 @@ public interface RestoreEngine {
      *     for it. During any other restore, the proxy rejects client writes.
      * @param obstacles the problems that prevent the restore, as sentences for the user
      * @param warnings the problems that do not prevent it
+     * @param fileBytes the size of the data files that the restore copies to every node, or 0 if it executes SQL
      */
     record RestorePreview(
             List<TableChange> tables,
             List<String> definitions,
             boolean onlyRows,
             List<String> obstacles,
-            List<String> warnings) {}
+            List<String> warnings,
+            long fileBytes) {}
 
     /**
      * The changes that a restore has made.

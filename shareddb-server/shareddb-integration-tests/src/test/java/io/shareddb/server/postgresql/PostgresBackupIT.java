@@ -46,6 +46,10 @@ class PostgresBackupIT {
 
         assertThat(run("query", "--at", target, "--database", database, "SELECT 'sum=' || sum(n) FROM t"))
                 .contains("sum=6");
+        assertThat(run("cluster", "restore", "--at", target, "--dry-run"))
+                .as("the estimate for at least 30 MB of files")
+                .contains("will take about")
+                .doesNotContain("about 1.0s");
         run("cluster", "restore", "--at", target, "--yes", "--wait");
         execute("INSERT INTO t VALUES (4)");
         assertRows("1", "2", "3", "4");

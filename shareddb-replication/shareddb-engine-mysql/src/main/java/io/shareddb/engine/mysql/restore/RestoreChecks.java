@@ -80,7 +80,7 @@ record RestoreChecks(List<String> obstacles, List<String> warnings) {
     }
 
     RestorePreview toPreview(List<TableChange> tables, List<String> definitions, boolean onlyRows) {
-        return new RestorePreview(tables, definitions, onlyRows, obstacles, warnings);
+        return new RestorePreview(tables, definitions, onlyRows, obstacles, warnings, 0);
     }
 
     void throwIfBlocked() {

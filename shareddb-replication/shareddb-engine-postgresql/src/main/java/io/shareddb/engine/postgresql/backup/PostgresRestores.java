@@ -52,9 +52,10 @@ public final class PostgresRestores implements RestoreEngine {
     public Plan planRestore(ScratchInstance source, List<String> only, boolean exact, TaskContext taskContext) {
         return new Plan() {
             @Override
-            public RestorePreview preview() {
-                return new RestorePreview(
-                        List.of(), CHANGES, false, only.isEmpty() ? List.of() : List.of(ONLY_EVERYTHING), WARNINGS);
+            public RestorePreview preview() throws IOException {
+                List<String> obstacles = only.isEmpty() ? List.of() : List.of(ONLY_EVERYTHING);
+                long bytes = databaseBytes((ScratchServer) source);
+                return new RestorePreview(List.of(), CHANGES, false, obstacles, WARNINGS, bytes);
             }
 
             @Override
@@ -67,6 +68,14 @@ public final class PostgresRestores implements RestoreEngine {
                 return new RestoreResult(seq - 1, seq, List.of(), CHANGES);
             }
         };
+    }
+
+    private static long databaseBytes(ScratchServer source) throws IOException {
+        try (Connection connection = source.server().connect(PostgresServer.METADATA_DATABASE)) {
+            return Long.parseLong(Sql.value(connection, "SELECT sum(pg_database_size(oid)) FROM pg_database"));
+        } catch (SQLException e) {
+            throw new IOException("cannot read the size of the databases: " + e.getMessage(), e);
+        }
     }
 
     /** Appends the image, and returns its sequence number. */
