@@ -32,7 +32,7 @@ final class PostgresChaos implements ChaosFamily {
 
     @Override
     public List<Workload> workloads(History history, TestCluster cluster, String database) {
-        return List.of(new CancelledInserts(history));
+        return List.of(new CancelledInserts(history), new BulkLoads(history));
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.shareddb.server.chaos;
 
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -13,6 +15,19 @@ final class ReportedOutcomes {
 
     private final Set<String> committed = Collections.synchronizedSet(new HashSet<>());
     private final Set<String> rolledBack = Collections.synchronizedSet(new HashSet<>());
+
+    /** Runs a write in autocommit mode and records its outcome. Returns whether the connection is still usable. */
+    boolean execute(String name, PreparedStatement write, History.Attempt attempt) {
+        try {
+            write.executeUpdate();
+            attempt.committed();
+            recordCommit(name);
+            return true;
+        } catch (SQLException e) {
+            recordOutcome(name, attempt.failed(e, true));
+            return !Outcome.isConnectionLost(e);
+        }
+    }
 
     void recordCommit(String name) {
         committed.add(name);

@@ -39,16 +39,7 @@ final class UniqueInserts implements Workload {
         return () -> {
             String name = client + "." + nextNumber.incrementAndGet();
             insert.setString(1, name);
-            History.Attempt attempt = history.begin(name(), node, name);
-            try {
-                insert.executeUpdate();
-                attempt.committed();
-                outcomes.recordCommit(name);
-                return true;
-            } catch (SQLException e) {
-                outcomes.recordOutcome(name, attempt.failed(e, true));
-                return !Outcome.isConnectionLost(e);
-            }
+            return outcomes.execute(name, insert, history.begin(name(), node, name));
         };
     }
 
