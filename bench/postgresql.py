@@ -43,8 +43,8 @@ def median_and_range(values):
 
 
 class Throughput:
-    def __init__(self, testbed, systems, options):
-        self._systems, self._options = systems, options
+    def __init__(self, testbed, systems, targets, options):
+        self._systems, self._targets, self._options = systems, targets, options
         self._cases = list(itertools.product(options.workloads, options.clients))
         self._samples = collections.defaultdict(list)  # one per round, by case and target
         script = testbed.directory / "insert.sql"
@@ -52,9 +52,9 @@ class Throughput:
         self._scripts = {"tpcb": "--builtin=tpcb-like", "insert": f"--file={script}"}
 
     def run(self):
-        targets = self._options.targets
+        targets = self._targets
         self._warm_up([target for target in targets if TARGETS[target] == "Shared DB"])
-        for target in {TARGETS[target]: target for target in targets}.values():
+        for target in targets:
             self._load(target)  # All systems start the rounds with the same data.
         for number, case in itertools.product(range(self._options.rounds), self._cases):
             first = number % len(targets)
@@ -107,7 +107,7 @@ class Throughput:
                       {group: (after[group] - before[group]) * 1e6 / transactions for group in after})
 
     def _print_rates(self):
-        targets = self._options.targets
+        targets = self._targets
         pairs = [(ours, other) for other in ("native", "patroni") for ours in ("leader", "follower")
                  if ours in targets and other in targets]
         rows = []
@@ -127,6 +127,13 @@ class Throughput:
             rows.append([*case, target, sum(micros.values()), *(micros.get(group, "") for group in groups)])
         print_table("CPU time per transaction in µs, including logins and catching up: median",
                     ["Workload", "Clients", "Target", "Total", *groups], rows)
+
+
+def compare_throughput(testbed, systems, options):
+    """Measures the leader before the follower, because a read shortens a follower's batches for a whole minute."""
+    others = [target for target in options.targets if TARGETS[target] != "Shared DB"]
+    for ours in [[node] for node in ("leader", "follower") if node in options.targets] or [[]]:
+        Throughput(testbed, systems, others + ours, options).run()
 
 
 class Writer(threading.Thread):
@@ -229,8 +236,8 @@ def parse_options():
     option("--clients", [1, 16], "the numbers of connections", nargs="+", type=int)
     option("--protocol", "simple", "pgbench's query mode", choices=["simple", "extended", "prepared"])
     option("--scale", 16, "pgbench's scale factor", type=int)
-    option("--warm-up", 60, "the seconds of load on Shared DB before the first round", type=int)
-    option("--rounds", 3, "the runs of pgbench for each target and case", type=int)
+    option("--warm-up", 120, "the seconds of load on a node of Shared DB before its first round", type=int)
+    option("--rounds", 5, "the runs of pgbench for each target and case", type=int)
     option("--seconds", 3, "the duration of one run", type=int)
     option("--faults", 2, "the number of kills, and of switchovers, for each system", type=int)
     parser.add_argument("--directory", help="a new directory in which the data and the logs are kept")
@@ -242,7 +249,7 @@ def main():
     with Testbed(options.directory) as testbed:
         systems = start_systems(testbed, options)
         if "throughput" in options.parts:
-            Throughput(testbed, systems, options).run()
+            compare_throughput(testbed, systems, options)
         if "failover" in options.parts:
             compare_failover(testbed, systems, options.faults)
 
