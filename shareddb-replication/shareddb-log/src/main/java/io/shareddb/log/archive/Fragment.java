@@ -22,8 +22,8 @@ public record Fragment(
      */
     public static final int MAX_BYTES = 256 << 10;
 
-    /** Compressing less than this saves little space and would add latency to small commits. */
-    private static final int COMPRESSION_THRESHOLD_BYTES = 16 << 10;
+    /** One disk page. Compressing less than this saves no write, and would add latency to small commits. */
+    private static final int COMPRESSION_THRESHOLD_BYTES = 4 << 10;
 
     /**
      * Creates an uncompressed fragment.
