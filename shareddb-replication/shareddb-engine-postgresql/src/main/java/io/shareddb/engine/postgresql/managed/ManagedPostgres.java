@@ -127,7 +127,10 @@ public final class ManagedPostgres implements EngineProcess, DataDirectory, Post
             if (!DataSetup.isDone(home.data())) {
                 setup.adopt(home.data());
             }
-            return new WalDirectory(home.data()).findEnd();
+            WalDirectory wal = new WalDirectory(home.data());
+            WalPosition end = wal.findEnd();
+            wal.eraseIncompleteRecord(end);
+            return end;
         } catch (IOException | IllegalArgumentException e) {
             throw new BrokenEngineException("cannot use " + home.data() + ": " + FailureText.of(e), e);
         }

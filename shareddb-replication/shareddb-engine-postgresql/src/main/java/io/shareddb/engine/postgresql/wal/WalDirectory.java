@@ -91,6 +91,22 @@ public final class WalDirectory {
         return tag(timeline).positionAt(end);
     }
 
+    /**
+     * Erases the start of an incomplete record at the {@code end} that {@link #findEnd} has returned. A standby would
+     * otherwise wait for the rest of that record, which a timeline that forks at {@code end} never supplies.
+     */
+    public void eraseIncompleteRecord(WalPosition end) throws IOException {
+        int timeline = end.timeline().number();
+        byte[] restOfPage = read(timeline, end.lsn(), (int) (WalParser.PAGE_BYTES - end.lsn() % WalParser.PAGE_BYTES));
+        byte[] zeros = new byte[restOfPage.length];
+        if (!Arrays.equals(restOfPage, zeros)) {
+            try (RandomAccessFile file = openSegment(timeline, end.lsn())) {
+                file.seek(end.lsn() % WalParser.SEGMENT_BYTES);
+                file.write(zeros);
+            }
+        }
+    }
+
     /** Returns the point from which a base backup or a rewound directory recovers. */
     private Optional<ControlFile.Location> backupStart() throws IOException {
         Path file = data.resolve("backup_label");
