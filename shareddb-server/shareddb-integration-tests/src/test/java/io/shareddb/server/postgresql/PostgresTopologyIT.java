@@ -9,9 +9,11 @@ import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.FileTrees;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Processes;
+import io.shareddb.log.io.Folders;
 import io.shareddb.node.config.Setting;
 import io.shareddb.server.endtoend.Launcher;
 import io.shareddb.server.endtoend.RowWriters;
+import io.shareddb.testing.ExpectedLog;
 import io.shareddb.testing.Tags;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -78,6 +80,52 @@ class PostgresTopologyIT {
             node.start();
             writers.awaitAcknowledged(100, Notes.TIMEOUT);
             writers.stopAndVerify();
+        }
+    }
+
+    /** A standby pauses its replay at the record that raises a limit. One follower finds it in its own WAL. */
+    @Test
+    @ExpectedLog("has higher limits")
+    void followersAdoptTheHigherLimitsOfANewLeader() throws Exception {
+        try (TestCluster cluster = builder().start()) {
+            Notes notes = Notes.create(cluster, DATABASE);
+            int leader = cluster.leader().index();
+            TestNode raised = cluster.node((leader + 1) % 3);
+            TestNode stopped = cluster.node((leader + 2) % 3);
+            raised.stop();
+            raised.set(Setting.ENGINE_OPTIONS, "--max_connections=310").start();
+            cluster.awaitHealthy();
+            stopped.stop();
+            assertThat(cluster.switchover()).isSameAs(raised);
+            notes.add(raised, "raised");
+            Path wal = stopped.layout().data().resolve("pg_wal");
+            FileTrees.delete(wal);
+            Folders.copy(raised.layout().data().resolve("pg_wal"), wal);
+            Repairs before = Repairs.of(stopped);
+            stopped.start();
+
+            notes.assertEverywhere("raised");
+            assertThat(Repairs.of(stopped).since(before)).isEqualTo(Repairs.NONE);
+        }
+    }
+
+    @Test
+    void singleNodeRestoresADatabaseThatExceedsTheLogRetention() throws Exception {
+        try (TestCluster cluster =
+                builder().nodes(1).set(Setting.HISTORY_RETENTION_SIZE, "16MB").start()) {
+            Notes notes = Notes.create(cluster, DATABASE);
+            TestNode node = cluster.node(0);
+            notes.execute(
+                    node,
+                    "CREATE TABLE noise AS SELECT string_agg(sha512(n::text::bytea), '')"
+                            + " FROM generate_series(1, 400000) n",
+                    Notes.insert("kept"));
+            Launcher.run(node, "backup", "create", "--name", "large", "--wait");
+            notes.add(node, "undone");
+            Launcher.Outcome restore = Launcher.run(node, "cluster", "restore", "--at", "large", "--yes", "--wait");
+
+            assertThat(restore.exitCode()).as(restore.output()).isZero();
+            notes.assertEverywhere("kept");
         }
     }
 

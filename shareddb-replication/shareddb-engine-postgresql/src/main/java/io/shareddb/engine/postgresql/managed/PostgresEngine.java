@@ -231,9 +231,8 @@ final class PostgresEngine implements Engine {
             return new EngineState(
                     replayed(), Optional.of(replayed()), false, Optional.of("the engine was promoted by hand"), false);
         }
-        Optional<String> error = recovery.equals("paused")
-                ? Optional.of("the engine must restart, because the leader's engine has higher limits")
-                : relayStopReason();
+        Optional<String> error =
+                recovery.equals("paused") ? Optional.of(RunningServer.HIGHER_LIMITS) : relayStopReason();
         return new EngineState(replayed(), Optional.empty(), error.isEmpty(), error, true);
     }
 

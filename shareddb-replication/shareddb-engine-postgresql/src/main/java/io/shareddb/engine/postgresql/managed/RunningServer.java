@@ -12,14 +12,17 @@ import io.shareddb.engine.postgresql.replication.WalRelay;
 import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.postgresql.server.Sql;
 import io.shareddb.engine.postgresql.server.UnixSocketFactory;
+import io.shareddb.engine.postgresql.wal.ControlFile;
 import io.shareddb.engine.postgresql.wal.WalPosition;
 import io.shareddb.engine.spi.EngineReplication;
 import io.shareddb.log.io.DaemonThreads;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Map;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /**
@@ -30,9 +33,13 @@ final class RunningServer {
     /** Names the relay's socket. No engine has this port. */
     static final int RELAY_PORT = 1;
 
+    static final String HIGHER_LIMITS = "the engine must restart, because the leader's engine has higher limits";
+
     private static final int POOL_SIZE = 6;
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(3);
 
+    private final Path data;
+    private final Map<String, Integer> limitsAtStart;
     private final WalRelay relay;
     private final Postmaster postmaster;
     private final HikariDataSource pool = new HikariDataSource();
@@ -46,6 +53,8 @@ final class RunningServer {
     /** Starts a server whose WAL ends at {@code position}, without waiting for it. */
     RunningServer(ServerHome home, ServerSettings settings, EngineReplication.Context context, WalPosition position)
             throws IOException {
+        data = home.data();
+        limitsAtStart = ControlFile.read(data).limits();
         Files.write(home.data().resolve("standby.signal"), new byte[0]);
         relay = new WalRelay(
                 context.nodeName(),
@@ -87,7 +96,10 @@ final class RunningServer {
      * A standby may refuse connections until it gets more WAL, if a transaction with many subtransactions was open.
      */
     void awaitRecovery() throws IOException {
-        postmaster.await(relay::wasContacted);
+        postmaster.await(() -> relay.wasContacted() || isPausedByLimits());
+        if (!relay.wasContacted()) {
+            throw new EngineException(HIGHER_LIMITS);
+        }
         long deadlineNanos = System.nanoTime() + READY_TIMEOUT.toNanos();
         postmaster.await(() -> postmaster.isReady() || System.nanoTime() - deadlineNanos > 0);
         if (postmaster.isReady()) {
@@ -97,6 +109,13 @@ final class RunningServer {
                         + " (expected: the end of its WAL, " + relay.progress().position() + ")");
             }
         }
+    }
+
+    /** Returns whether the replay has paused at a record that raises a limit. The next start uses the new limit. */
+    private boolean isPausedByLimits() throws IOException {
+        return !ControlFile.read(data).limits().equals(limitsAtStart)
+                && postmaster.isReady()
+                && value("SELECT pg_get_wal_replay_pause_state()").equals("paused");
     }
 
     WalRelay relay() {
