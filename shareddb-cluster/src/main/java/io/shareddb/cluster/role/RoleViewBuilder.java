@@ -103,8 +103,10 @@ final class RoleViewBuilder {
             return inputs.draining() ? NodeState.DRAINING : stalled ? NodeState.STALLED : NodeState.FOLLOWING;
         }
         int failureThreshold = context.settings().failureThreshold();
-        boolean failed =
-                context.supervisor().failureCount() >= failureThreshold || follower.failureCount() >= failureThreshold;
+        // The count outlasts a successful start, until the engine follows.
+        boolean engineFails = context.supervisor().failureCount() >= failureThreshold
+                && !context.supervisor().failureReason().isEmpty();
+        boolean failed = engineFails || follower.failureCount() >= failureThreshold;
         return failed ? NodeState.FAILED : NodeState.STARTING;
     }
 

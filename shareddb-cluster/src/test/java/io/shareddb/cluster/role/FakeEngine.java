@@ -12,6 +12,7 @@ import io.shareddb.engine.IncompleteSnapshotException;
 import io.shareddb.engine.RelayAddress;
 import io.shareddb.engine.role.CaptureSession;
 import io.shareddb.engine.role.CaptureSessionFactory;
+import io.shareddb.engine.snapshot.PhysicalReplica;
 import io.shareddb.engine.snapshot.SnapshotLoader;
 import io.shareddb.engine.snapshot.SnapshotSource;
 import io.shareddb.log.position.EnginePosition;
@@ -46,6 +47,7 @@ final class FakeEngine implements EngineProcess, DataDirectory, Engine, CaptureS
     boolean managed = true;
     boolean partlyLoaded;
     boolean sessionsLost;
+    Optional<PhysicalReplica> replica = Optional.empty();
 
     // Volatile state.
     boolean unresponsive;
@@ -126,6 +128,11 @@ final class FakeEngine implements EngineProcess, DataDirectory, Engine, CaptureS
     @Override
     public Optional<DataDirectory> data() {
         return managed ? Optional.of(this) : Optional.empty();
+    }
+
+    @Override
+    public Optional<PhysicalReplica> physicalReplica() {
+        return replica;
     }
 
     @Override

@@ -1,0 +1,125 @@
+package io.shareddb.cluster.role;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.role.NodeState;
+import io.shareddb.engine.role.RoleView;
+import io.shareddb.engine.snapshot.PhysicalReplica;
+import io.shareddb.engine.snapshot.SnapshotProgress;
+import io.shareddb.engine.snapshot.SnapshotSource;
+import io.shareddb.log.position.EnginePosition;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/** Tests the role's decisions that are specific to a {@link PhysicalReplica}. */
+class PhysicalReplicaRoleTest {
+    private static final String IMAGE = "0-105-1";
+
+    private final RoleFixture node = new RoleFixture();
+
+    PhysicalReplicaRoleTest() {
+        node.engine.replica = Optional.of(new FakeReplica());
+        node.log.barrierSucceeds = true;
+        node.archive.commit(IMAGE);
+        node.archive.openEpoch(5, RoleFixture.LOCAL_ID.value());
+        node.engine.applied = IMAGE;
+    }
+
+    @Test
+    void lastCopySurvivesFailedPromotionsUntilADonorAppears() {
+        node.archive.dropBelow(2);
+        node.engine.originated = Optional.of("0-105-2");
+        node.engine.opensEpochImmediately = false;
+        node.start();
+        node.elect(6);
+        node.executor.advance(Duration.ofMinutes(5));
+
+        assertThat(promotionCount()).isGreaterThan(RoleSettings.defaults().failureThreshold());
+        assertThat(node.views).extracting(RoleView::state).doesNotContain(NodeState.RESEEDING);
+
+        node.addDonor(1);
+        node.executor.advance(RoleFixture.LONG_TIMEOUT);
+        assertThat(node.views).extracting(RoleView::state).contains(NodeState.RESEEDING);
+    }
+
+    @Test
+    void failedPromotionsBackOff() {
+        node.engine.opensEpochImmediately = false;
+        node.start();
+        node.elect(6);
+        for (int i = 0; i < 100; i++) {
+            node.executor.advance(Duration.ofMillis(100));
+            node.engine.epochOpened.completeExceptionally(new EngineException("initdb failed"));
+        }
+        assertThat(promotionCount()).isBetween(3, 7);
+
+        node.engine.opensEpochImmediately = true;
+        node.awaitLeading();
+    }
+
+    @Test
+    void installAfterFailedStartsIsNotReportedAsAFailure() {
+        node.engine.broken = true;
+        node.start();
+        node.depose(6);
+        node.awaitFollowing();
+
+        assertThat(node.engine.calls).containsSubsequence("wipe", "install");
+        assertThat(node.views)
+                .filteredOn(view -> view.state() == NodeState.FAILED)
+                .isNotEmpty()
+                .allMatch(view -> view.reason().startsWith("the engine failed to start"));
+    }
+
+    private int promotionCount() {
+        return Collections.frequency(node.engine.calls, "openEpoch");
+    }
+
+    /** Files that only the first transaction can replace. */
+    private final class FakeReplica implements PhysicalReplica {
+        @Override
+        public boolean isImage(long seq) {
+            return seq == 1;
+        }
+
+        @Override
+        public void stageImage(long seq) {}
+
+        @Override
+        public void install() {
+            node.engine.calls.add("install");
+            node.engine.applied = IMAGE;
+        }
+
+        @Override
+        public boolean canRewind(EnginePosition position) {
+            return false;
+        }
+
+        @Override
+        public void stageRewound(Tunnel leader) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Path tunnelTarget() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public SnapshotSource source() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public EnginePosition receive(InputStream in, Consumer<SnapshotProgress> progress) {
+            throw new UnsupportedOperationException();
+        }
+    }
+}
