@@ -188,8 +188,7 @@ public record DataSetup(ServerHome home, ServerSettings settings, Credentials ac
     /** Creates the clients' account. An existing account keeps its privileges, and its password if that uses SCRAM. */
     private void createAccount(Connection connection) throws SQLException {
         String user = Sql.quote(account.user());
-        createRole(
-                connection, account.user(), "CREATEDB CREATEROLE IN ROLE pg_monitor, pg_signal_backend, pg_checkpoint");
+        createRole(connection, account.user(), PostgresServer.ACCOUNT_OPTIONS);
         if (Sql.column(
                         connection,
                         "SELECT 1 FROM pg_authid WHERE rolname = ? AND rolpassword LIKE 'SCRAM-%'",

@@ -30,8 +30,7 @@ public final class RolePasswords {
             Jdbc.execute(
                     connection,
                     created
-                            ? "CREATE ROLE " + role + login
-                                    + " CREATEDB CREATEROLE IN ROLE pg_monitor, pg_signal_backend"
+                            ? "CREATE ROLE " + role + login + " " + PostgresServer.ACCOUNT_OPTIONS
                             : "ALTER ROLE " + role + login);
             return created;
         } catch (SQLException e) {
