@@ -77,6 +77,7 @@ class PostgresSessionFailoverIT {
         WireClient continuing = open(follower, "BEGIN", "INSERT INTO t VALUES (1)");
         WireClient committing = open(follower, "BEGIN", "INSERT INTO t VALUES (2)");
         WireClient defining = open(follower, "BEGIN");
+        WireClient cleaning = open(follower, "BEGIN", "INSERT INTO t VALUES (5)");
         WireClient locking = open(follower, "SELECT pg_advisory_lock(1)");
         leader.kill();
         leader.start();
@@ -85,6 +86,10 @@ class PostgresSessionFailoverIT {
         assertThat(locking.responses()).containsExactly("FATAL 57P01");
         assertThat(defining.query("CREATE PROCEDURE p() BEGIN ATOMIC SELECT 1; END"))
                 .containsExactly("ERROR 40001", "ready E");
+        cleaning.message('C').int8('S').string("used").end();
+        assertThat(cleaning.sync()).containsExactly("ERROR 40001", "ready E");
+        assertThat(cleaning.query("DEALLOCATE used")).containsExactly("ERROR 40001", "ready E");
+        assertThat(cleaning.query("COMMIT")).containsExactly("ERROR 40001", "ready I");
         assertThat(committing.query("COMMIT")).containsExactly("ERROR 40001", "ready I");
         assertThat(continuing.query("INSERT INTO t VALUES (3)")).containsExactly("ERROR 40001", "ready E");
         assertThat(continuing.query("INSERT INTO t VALUES (4)")).containsExactly("ERROR 25P02", "ready E");

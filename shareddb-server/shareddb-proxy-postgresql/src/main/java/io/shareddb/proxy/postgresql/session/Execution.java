@@ -268,6 +268,10 @@ final class Execution {
 
     private void sendReady(TransactionStatus status, long commitWaitNanos) {
         status.write(session.client().output());
+        // Drivers ignore the errors of their own cleanup, and would take the answer to COMMIT for a success.
+        if (status != TransactionStatus.FAILED || (batch.executes() && !batch.has(Effect.RELEASES_STATE))) {
+            state.onRollbackReported();
+        }
         state.onReady(status);
         recorder.onBatchEnded(commitWaitNanos);
         batch.release();

@@ -71,11 +71,14 @@ final class SessionState {
             transactionStartNanos = System.nanoTime();
         }
         status = next;
+    }
+
+    void onRollbackReported() {
         rollbackUnreported = false;
     }
 
     void onTransactionLost() {
-        rollbackUnreported = status == TransactionStatus.IN_TRANSACTION;
+        rollbackUnreported |= status == TransactionStatus.IN_TRANSACTION;
     }
 
     /** Returns whether the client still believes in a transaction that was lost with its connection. */
