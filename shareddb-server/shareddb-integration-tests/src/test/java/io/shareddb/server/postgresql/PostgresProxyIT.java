@@ -158,6 +158,17 @@ class PostgresProxyIT {
     }
 
     @Test
+    void refusedTextThatBeginsATransactionLeavesItAborted() throws IOException {
+        String refused = "BEGIN; SET LOCAL synchronous_commit = off";
+        for (String sql : List.of(refused, "SET work_mem = 4096; " + refused, refused + "; END WORK AND CHAIN")) {
+            assertThat(client.query(sql)).as(sql).containsExactly("ERROR 42501", "ready E");
+            assertThat(client.query("INSERT INTO t VALUES (1)")).containsExactly("ERROR 25P02", "ready E");
+            client.succeed("ROLLBACK");
+        }
+        assertThat(client.query(refused + "; COMMIT AND NO CHAIN")).containsExactly("ERROR 42501", "ready I");
+    }
+
+    @Test
     void consistencyLevelAppliesToTheRestOfItsBatch() throws IOException {
         try (WireClient otherNode = WireClient.open(cluster.leader(), database)) {
             for (int n = 1; n <= 40; n++) {

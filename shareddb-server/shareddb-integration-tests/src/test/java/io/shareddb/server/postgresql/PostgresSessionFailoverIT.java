@@ -78,6 +78,7 @@ class PostgresSessionFailoverIT {
         WireClient committing = open(follower, "BEGIN", "INSERT INTO t VALUES (2)");
         WireClient defining = open(follower, "BEGIN");
         WireClient cleaning = open(follower, "BEGIN", "INSERT INTO t VALUES (5)");
+        WireClient chaining = open(follower, "BEGIN");
         WireClient locking = open(follower, "SELECT pg_advisory_lock(1)");
         leader.kill();
         leader.start();
@@ -90,6 +91,7 @@ class PostgresSessionFailoverIT {
         assertThat(cleaning.sync()).containsExactly("ERROR 40001", "ready E");
         assertThat(cleaning.query("DEALLOCATE used")).containsExactly("ERROR 40001", "ready E");
         assertThat(cleaning.query("COMMIT")).containsExactly("ERROR 40001", "ready I");
+        assertThat(chaining.query("COMMIT; BEGIN")).containsExactly("ERROR 40001", "ready E");
         assertThat(committing.query("COMMIT")).containsExactly("ERROR 40001", "ready I");
         assertThat(continuing.query("INSERT INTO t VALUES (3)")).containsExactly("ERROR 40001", "ready E");
         assertThat(continuing.query("INSERT INTO t VALUES (4)")).containsExactly("ERROR 25P02", "ready E");

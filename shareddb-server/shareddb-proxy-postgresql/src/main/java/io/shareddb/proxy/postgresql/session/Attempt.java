@@ -187,7 +187,8 @@ final class Attempt {
                 yield !oldest().hidden();
             }
             case BackendMessages.ROW_DESCRIPTION, BackendMessages.NO_DATA -> oldest().endsBatch() || onDescribed(frame);
-            case BackendMessages.COMMAND_COMPLETE -> onExecuted(Fields.string(frame.body(), ISO_8859_1));
+            case BackendMessages.COMMAND_COMPLETE ->
+                !oldest().hidden() && onExecuted(Fields.string(frame.body(), ISO_8859_1));
             case BackendMessages.EMPTY_QUERY_RESPONSE, BackendMessages.PORTAL_SUSPENDED -> onExecuted("");
             case BackendMessages.ERROR_RESPONSE -> onError(frame.error());
             case BackendMessages.NOTICE_RESPONSE -> onNotice(frame.error());

@@ -29,6 +29,7 @@ final class Batch {
     private boolean complete;
     private boolean ended;
     private boolean extended;
+    private boolean executes;
 
     Batch(Session session, RequestReader reader) {
         this.session = session;
@@ -50,6 +51,7 @@ final class Batch {
             addStatementOf(request);
             gathered.add(request);
             extended |= !request.endsBatch();
+            executes |= request.type() == FrontendMessages.QUERY || request.type() == FrontendMessages.EXECUTE;
             flushed |= request.type() == FrontendMessages.FLUSH;
             complete = request.endsBatch();
             repeatable = keep(request);
@@ -128,9 +130,16 @@ final class Batch {
 
     /** Returns whether a gathered request executes a statement, instead of only preparing it. */
     boolean executes() {
-        return gathered.stream()
-                .map(Request::type)
-                .anyMatch(type -> type == FrontendMessages.QUERY || type == FrontendMessages.EXECUTE);
+        return executes;
+    }
+
+    /** Returns whether the gathered statements open a transaction block and do not end it. */
+    boolean leavesBlockOpen() {
+        boolean open = false;
+        for (SqlStatement statement : statements) {
+            open = statement.has(Effect.LEAVES_BLOCK_OPEN) || (open && !statement.has(Effect.ENDS));
+        }
+        return open && executes;
     }
 
     void requireLeader() {

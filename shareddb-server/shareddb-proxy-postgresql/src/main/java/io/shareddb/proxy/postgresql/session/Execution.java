@@ -166,11 +166,11 @@ final class Execution {
      * continues after a failed {@code BEGIN}, and its statements must not commit one by one.
      */
     private boolean isInBlockAfterFailure() {
-        if (!batch.executes() || batch.statements().isEmpty()) {
-            return state.inTransaction();
+        if (batch.leavesBlockOpen()) {
+            return true;
         }
-        if (!state.inTransaction()) {
-            return batch.has(Effect.BEGINS) && !batch.has(Effect.ENDS);
+        if (!state.inTransaction() || !batch.executes() || batch.statements().isEmpty()) {
+            return state.inTransaction();
         }
         SqlStatement first = batch.statements().get(0);
         return !first.has(Effect.ENDS) || first.has(Effect.WRITES); // END also closes the body of a routine.
@@ -324,7 +324,7 @@ final class Execution {
         }
         lost.keep();
         session.count(ProxyCounter.ROLLBACKS);
-        fail(ProxyErrors.ROLLED_BACK, lost.guard().inBlock());
+        fail(ProxyErrors.ROLLED_BACK, lost.guard().inBlock() || batch.leavesBlockOpen());
     }
 
     private void recordCrash(Attempt lost) {

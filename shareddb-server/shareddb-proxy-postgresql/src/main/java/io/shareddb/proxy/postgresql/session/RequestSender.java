@@ -298,7 +298,9 @@ final class RequestSender {
 
     private void refuse(Request request, ErrorResponse error) {
         if (request.endsBatch()) {
-            FrontendMessages.query(link.output(), REFUSED);
+            // A syntax error would also drop the text's BEGIN, and the next statements would commit one by one.
+            boolean begins = !guard.inBlock() && batch.leavesBlockOpen();
+            FrontendMessages.query(link.output(), begins ? "BEGIN; SELECT " + REFUSED : REFUSED);
         } else {
             MessageWriter.begin(link.output(), FrontendMessages.PARSE)
                     .string(REFUSED)

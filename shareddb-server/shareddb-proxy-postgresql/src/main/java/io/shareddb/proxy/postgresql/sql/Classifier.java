@@ -27,6 +27,7 @@ public final class Classifier {
     private Token previous = Token.END;
     private Token beforePrevious = Token.END;
     private boolean executesStrings;
+    private boolean blockOpen;
 
     /** The kind of the current statement, as far as it changes the meaning of later tokens. */
     private enum Context {
@@ -116,6 +117,9 @@ public final class Classifier {
             beforePrevious = previous;
             previous = token;
         }
+        if (blockOpen && nesting == 0) {
+            findings.add(Effect.LEAVES_BLOCK_OPEN);
+        }
     }
 
     private void onVerb(Token verb) {
@@ -140,8 +144,11 @@ public final class Classifier {
     private void onLeaderVerb(Token verb) {
         Lexer rest = lexer.fork();
         switch (verb.text()) {
-            case "begin", "start" -> findings.add(previous.isEnd() ? Effects.of(Effect.BEGINS) : Effects.NONE);
-            case "commit", "end" -> findings.add(Effect.ENDS, Effect.COMMITS);
+            case "begin", "start" -> {
+                blockOpen = true;
+                findings.add(previous.isEnd() ? Effects.of(Effect.BEGINS) : Effects.NONE);
+            }
+            case "commit", "end" -> onBlockEnd(Effect.ENDS, Effect.COMMITS);
             case "rollback", "abort" -> onRollback(rest.next(), rest.next());
             case "show", "explain", "savepoint", "release", "lock", "checkpoint" -> {}
             case "notify" -> findings.add(Effect.CALLS);
@@ -168,11 +175,21 @@ public final class Classifier {
         }
     }
 
+    private void onBlockEnd(Effect... effects) {
+        findings.add(effects);
+        Lexer rest = lexer.fork();
+        Token next = rest.next();
+        if (next.is("work") || next.is("transaction")) {
+            next = rest.next();
+        }
+        blockOpen = next.is("and") && rest.next().is("chain");
+    }
+
     private void onRollback(Token second, Token third) {
         if (second.is("prepared")) {
             findings.add(Effect.COMMITS);
         } else if (!second.is("to") && !third.is("to")) {
-            findings.add(Effect.ENDS);
+            onBlockEnd(Effect.ENDS);
         }
     }
 
@@ -181,7 +198,7 @@ public final class Classifier {
             findings.add(Effect.DEALLOCATES, Effect.RELEASES_STATE);
             addPreparedName(second.is("prepare") ? third : second);
         } else if (second.is("transaction") && third.kind() == Token.Kind.STRING) {
-            findings.add(Effect.ENDS, Effect.COMMITS);
+            onBlockEnd(Effect.ENDS, Effect.COMMITS);
         } else {
             findings.add(Effect.DEFERS, Effect.CHANGES_STATE);
             addPreparedName(second);

@@ -41,5 +41,7 @@ public enum Effect {
     /** The statement may change a setting named {@code shareddb.*}, which the proxy itself reads. */
     CONFIGURES_PROXY,
     /** The statement may assign a stricter consistency level. */
-    RAISES_CONSISTENCY
+    RAISES_CONSISTENCY,
+    /** The text opens a transaction block, at any position, and does not end it. */
+    LEAVES_BLOCK_OPEN
 }
