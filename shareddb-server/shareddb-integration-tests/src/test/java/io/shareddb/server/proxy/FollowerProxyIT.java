@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.sql.CallableStatement;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -907,6 +908,29 @@ class FollowerProxyIT {
         }
         assertThat(leaderEngine.queryValue("SELECT GROUP_CONCAT(a) FROM test.t"))
                 .isEqualTo("kept");
+    }
+
+    @Test
+    void preparingAStatementDoesNotHideALostTransaction() throws Exception {
+        long epoch = 1;
+        for (TestProxy node : List.of(follower, leader)) {
+            try (Connection connection = node.connect("&useServerPrepStmts=true")) {
+                loseTransaction(connection, ++epoch);
+                try (PreparedStatement insert = connection.prepareStatement("INSERT INTO t (a) VALUES ('half')")) {
+                    assertThatThrownBy(insert::executeUpdate).hasFieldOrPropertyWithValue("errorCode", 1213);
+                }
+            }
+        }
+    }
+
+    private void loseTransaction(Connection connection, long nextEpoch) throws Exception {
+        connection.setAutoCommit(false);
+        try (Statement statement = connection.createStatement()) {
+            statement.executeUpdate("INSERT INTO t (a) VALUES ('lost')");
+        }
+        leader.cluster.loseLeader(true);
+        TestProxy.eventually(() -> leaderEngine.clientCount() == 0);
+        leader.cluster.becomeLeader(nextEpoch);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.shareddb.proxy.mysql.execution;
 
+import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.proxy.core.FailurePolicy;
 import io.shareddb.proxy.core.FailurePolicy.Outcome;
 import io.shareddb.proxy.core.PoisonQueryGuard;
@@ -65,7 +66,7 @@ final class ConnectionLossHandler {
             session.client().refuseAndClose(ProxyErrors.insertIdLost());
             return true;
         }
-        if (!state.lost().transactionLost() || request instanceof Request.Login) {
+        if (!state.lost().transactionLost() || request instanceof Request.Login || isPrepare(request)) {
             return false;
         }
         state.lost().transactionLossReported();
@@ -75,6 +76,20 @@ final class ConnectionLossHandler {
         metrics.increment(ProxyCounter.ROLLBACKS);
         active.fail(ProxyErrors.rolledBack());
         return true;
+    }
+
+    /**
+     * Returns whether the request only prepares a statement. Its error cannot report a lost transaction, because
+     * Connector/J hides it and sends the statement as text.
+     */
+    private static boolean isPrepare(Request request) {
+        return request instanceof ClientCommand command && command.command() == CommandCode.STMT_PREPARE;
+    }
+
+    private void onRollbackReported(Request failed) {
+        if (!isPrepare(failed)) {
+            session.state().lost().transactionLossReported();
+        }
     }
 
     /** Handles a backend that was lost or must be closed now. */
@@ -122,7 +137,7 @@ final class ConnectionLossHandler {
         refused.backend().close();
         if (refused.request().large()) { // Most of the command is no longer buffered, so it cannot be retried.
             metrics.increment(ProxyCounter.ROLLBACKS);
-            session.state().lost().transactionLossReported();
+            onRollbackReported(refused.request());
             active.fail(ProxyErrors.rolledBack());
             return false;
         }
@@ -199,7 +214,7 @@ final class ConnectionLossHandler {
                 }
             }
             case ROLLED_BACK -> {
-                session.state().lost().transactionLossReported();
+                onRollbackReported(response.request());
                 metrics.increment(ProxyCounter.ROLLBACKS);
                 if (canSendError) {
                     session.client().write(ProxyErrors.rolledBack(), sequenceId);
