@@ -923,6 +923,18 @@ class FollowerProxyIT {
         }
     }
 
+    @Test
+    void pingDoesNotHideALostTransaction() throws Exception {
+        try (Connection connection = DriverManager.getConnection(
+                "jdbc:mariadb://127.0.0.1:" + leader.port() + "/test?allowPublicKeyRetrieval=true",
+                ProxyEngine.CLIENT.user(),
+                ProxyEngine.CLIENT.password())) {
+            loseTransaction(connection, 2);
+            assertThat(connection.isValid(10)).isTrue();
+            assertThatThrownBy(connection::commit).hasFieldOrPropertyWithValue("errorCode", 1213);
+        }
+    }
+
     private void loseTransaction(Connection connection, long nextEpoch) throws Exception {
         connection.setAutoCommit(false);
         try (Statement statement = connection.createStatement()) {

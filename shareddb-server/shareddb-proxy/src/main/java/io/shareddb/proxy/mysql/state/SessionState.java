@@ -90,8 +90,13 @@ public final class SessionState {
         return transaction.transactionStartNanos();
     }
 
+    /**
+     * Returns the status flags for the client. A lost transaction counts as open until it is reported, because some
+     * drivers would otherwise skip the {@code COMMIT} and report a success.
+     */
     public ServerStatus lastStatus() {
-        return transaction.lastStatus();
+        ServerStatus status = transaction.lastStatus();
+        return lost.transactionLost() ? status.with(StatusFlag.IN_TRANSACTION) : status;
     }
 
     /** Returns whether a transaction is open on the leader. */
