@@ -243,8 +243,8 @@ final class EngineSupervisor {
         return process.data().map(DataDirectory::hasDiskSpace).orElse(true);
     }
 
-    /** Records that the engine is following, which resets the back-off. */
-    void markFollowing() {
+    /** Records that the engine follows or leads, which resets the back-off. */
+    void markServing() {
         if (state instanceof Running running) {
             state = new Running(running.engine(), running.info(), false, running.incompleteReason());
         }

@@ -114,6 +114,7 @@ final class FollowerState {
         if (isAhead()) {
             savedState.setLastAheadTransaction(null);
             dataState = DataState.VERIFIED;
+            context.supervisor().markServing();
         }
         failedPromotions = 0;
     }
@@ -286,7 +287,7 @@ final class FollowerState {
         applyTuner.reset();
         context.statusReason().clear();
         health.onFollowStarted(state);
-        context.supervisor().markFollowing();
+        context.supervisor().markServing();
         reconcileBackOff.reset();
         log.info("{} follows from {}", context.selfId(), follow.from().text());
         return true;

@@ -103,7 +103,7 @@ final class RoleViewBuilder {
             return inputs.draining() ? NodeState.DRAINING : stalled ? NodeState.STALLED : NodeState.FOLLOWING;
         }
         int failureThreshold = context.settings().failureThreshold();
-        // The count outlasts a successful start, until the engine follows.
+        // The count outlasts a successful start, until the engine follows or leads.
         boolean engineFails = context.supervisor().failureCount() >= failureThreshold
                 && !context.supervisor().failureReason().isEmpty();
         boolean failed = engineFails || follower.failureCount() >= failureThreshold;

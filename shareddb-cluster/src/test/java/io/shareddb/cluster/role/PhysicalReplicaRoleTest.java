@@ -77,6 +77,29 @@ class PhysicalReplicaRoleTest {
                 .allMatch(view -> view.reason().startsWith("the engine failed to start"));
     }
 
+    @Test
+    void appendingItsOwnWalResetsTheRestartBackOff() {
+        node.start();
+        node.elect(6);
+        node.awaitLeading();
+        for (int seq = 2; seq <= 3; seq++) {
+            node.executor.advance(Duration.ofMinutes(20));
+            String extra = "0-106-" + seq;
+            node.engine.originated = Optional.of(extra);
+            node.engine.calls.clear();
+            node.engine.crash();
+            node.executor.advance(RoleSettings.defaults().firstBackOff().plusMillis(100));
+            assertThat(node.engine.calls).contains("start");
+
+            assertThat(node.executor.advanceUntil(() -> promotionCount() > 0, RoleFixture.LONG_TIMEOUT))
+                    .as(node::describe)
+                    .isTrue();
+            node.archive.commit(extra);
+            node.awaitLeading();
+            assertThat(node.engine.calls).noneMatch(call -> call.startsWith("follow"));
+        }
+    }
+
     private int promotionCount() {
         return Collections.frequency(node.engine.calls, "openEpoch");
     }
