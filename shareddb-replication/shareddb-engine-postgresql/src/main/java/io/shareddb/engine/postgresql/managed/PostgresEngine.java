@@ -348,17 +348,14 @@ final class PostgresEngine implements Engine {
 
     /** Returns whether the server has shut down cleanly. */
     boolean stop(Duration grace) {
-        return server().map(running -> running.postmaster().stop(grace)).orElse(true);
+        return server().map(running -> running.stop(grace)).orElse(true);
     }
 
     void kill() {
         synchronized (this) {
             phase = Phase.KILLED;
         }
-        server().ifPresent(running -> {
-            running.relay().close();
-            running.postmaster().kill();
-        });
+        server().ifPresent(RunningServer::kill);
         exited.complete(0);
     }
 }

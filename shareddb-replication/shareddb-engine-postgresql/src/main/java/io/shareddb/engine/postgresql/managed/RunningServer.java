@@ -43,6 +43,7 @@ final class RunningServer {
     private final WalRelay relay;
     private final Postmaster postmaster;
     private final HikariDataSource pool = new HikariDataSource();
+    private volatile boolean stopping;
 
     /** An action on a pooled connection. */
     @FunctionalInterface
@@ -126,8 +127,21 @@ final class RunningServer {
         return postmaster;
     }
 
+    /** Shuts the server down, and returns whether the shutdown was clean. Blocks. */
+    boolean stop(Duration grace) {
+        stopping = true;
+        return postmaster.stop(grace);
+    }
+
+    void kill() {
+        stopping = true;
+        relay.close();
+        postmaster.kill();
+    }
+
     Connection connection() throws SQLException {
-        if (!postmaster.isAlive()) {
+        // A stopping server ends its sessions long before it exits. The pool would warn about each of them.
+        if (stopping || !postmaster.isAlive()) {
             throw new SQLException("the engine is not running", "57P03");
         }
         return pool.getConnection();
