@@ -33,16 +33,17 @@ final class PlainServer implements AutoCloseable {
                 home,
                 home.data(),
                 new ServerSettings(Map.of(
-                        "port",
-                        "5432",
-                        "listen_addresses",
-                        "",
-                        "fsync",
-                        "off",
-                        "max_prepared_transactions",
-                        "150",
-                        "wal_keep_size",
-                        "1GB")));
+                                "port",
+                                "5432",
+                                "listen_addresses",
+                                "",
+                                "fsync",
+                                "off",
+                                "max_prepared_transactions",
+                                "150",
+                                "wal_keep_size",
+                                "1GB"))
+                        .withoutSubscriptions());
         postmaster.await(postmaster::isReady);
     }
 

@@ -9,7 +9,11 @@ import io.shareddb.engine.postgresql.server.Sql;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.node.config.Setting;
+import io.shareddb.server.endtoend.Launcher;
 import io.shareddb.testing.Tags;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -75,6 +79,45 @@ class PostgresAdoptionIT {
     }
 
     @Test
+    void adoptedSubscriptionDoesNotContactItsPublisher() throws Exception {
+        try (ServerSocketChannel publisher = ServerSocketChannel.open();
+                TestCluster cluster = builder().nodes(1).build()) {
+            publisher
+                    .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                    .configureBlocking(false);
+            try (PlainServer server =
+                            new PlainServer(MAJOR, cluster.node(0).layout().directory());
+                    Connection connection = server.connect("dba")) {
+                Sql.execute(
+                        connection,
+                        "CREATE SUBSCRIPTION s CONNECTION 'host=127.0.0.1 port="
+                                + publisher.socket().getLocalPort() + "' PUBLICATION p WITH (connect = false)",
+                        "ALTER SUBSCRIPTION s ENABLE");
+            }
+            cluster.startNodes();
+            cluster.awaitHealthy();
+            assertEverywhere(cluster, "SHOW max_logical_replication_workers", "0");
+            assertThat(publisher.accept()).isNull();
+        }
+    }
+
+    @Test
+    void scratchServerRunsNoSubscriptionsEvenIfTheNodeDoes() throws Exception {
+        String query = "SELECT 'workers=' || current_setting('max_logical_replication_workers')";
+        try (TestCluster cluster = builder()
+                .nodes(1)
+                .set(Setting.ENGINE_OPTIONS, "--max_logical_replication_workers=4")
+                .start()) {
+            assertEverywhere(cluster, query, "workers=4");
+            TestNode node = cluster.leader();
+            assertThat(Launcher.run(node, "backup", "create", "--wait").exitCode())
+                    .isZero();
+            String seq = node.status().path("committedSeq").asText();
+            assertThat(Launcher.run(node, "query", "--at", seq, query).output()).contains("workers=0");
+        }
+    }
+
+    @Test
     void directoryWithUnloggedRowsIsRefused(@TempDir Path directory) throws Exception {
         try (PlainServer server = new PlainServer(MAJOR, directory);
                 Connection connection = server.connect("dba")) {
@@ -82,6 +125,15 @@ class PostgresAdoptionIT {
         }
         assertThatThrownBy(() -> DataSetup.checkAdoptable(directory.resolve("data"), PlainServer.programs(MAJOR)))
                 .hasMessageContaining("SET LOGGED");
+    }
+
+    @Test
+    void directoryWithLinkedWalIsRefused(@TempDir Path directory) throws Exception {
+        new PlainServer(MAJOR, directory).close();
+        Path wal = directory.resolve("data/pg_wal");
+        Files.createSymbolicLink(wal, Files.move(wal, directory.resolve("original-wal")));
+        assertThatThrownBy(() -> DataSetup.checkAdoptable(directory.resolve("data"), PlainServer.programs(MAJOR)))
+                .hasMessageContaining("pg_wal is a link");
     }
 
     /** A standby refuses connections while such a transaction is open, so its promotion cannot depend on SQL. */

@@ -91,6 +91,7 @@ public final class ScratchServer implements ScratchInstance {
         this.home = new ServerHome(programs, Files.createTempDirectory(parent, "engine-"));
         this.wal = new WalDirectory(home.data());
         this.settings = configured
+                .withoutSubscriptions()
                 .with("shared_buffers", "64MB")
                 .with("fsync", "off")
                 .with("hot_standby", "off")

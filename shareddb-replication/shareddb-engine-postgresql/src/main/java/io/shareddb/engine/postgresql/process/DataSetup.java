@@ -19,6 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.postgresql.PGConnection;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Turns a new or an adopted data directory into one that the operator can manage. Each step can be repeated after a
@@ -28,6 +30,7 @@ import org.postgresql.PGConnection;
  * @param account the clients' account
  */
 public record DataSetup(ServerHome home, ServerSettings settings, Credentials account) {
+    private static final Logger log = LoggerFactory.getLogger(DataSetup.class);
     private static final String MARKER_FILE = "shareddb.managed";
     private static final Duration STOP_TIMEOUT = Duration.ofMinutes(5);
 
@@ -90,6 +93,10 @@ public record DataSetup(ServerHome home, ServerSettings settings, Credentials ac
                 isDone(data) || !hasUnloggedRows(data),
                 data,
                 "a standby would empty its unlogged tables. Run ALTER TABLE ... SET LOGGED or TRUNCATE on them");
+        require(
+                isDone(data) || !Files.isSymbolicLink(data.resolve("pg_wal")),
+                data,
+                "its pg_wal is a link, which the original may share. Replace the link with a copy of its target");
         try (Stream<Path> tablespaces = Files.list(data.resolve("pg_tblspc"))) {
             require(tablespaces.findAny().isEmpty(), data, "it has tablespaces. Move their objects and drop them");
         }
@@ -149,12 +156,18 @@ public record DataSetup(ServerHome home, ServerSettings settings, Credentials ac
     }
 
     private void configure(Path data, ServerSettings serverSettings) throws IOException {
-        Postmaster server = new Postmaster(home, data, serverSettings);
+        Postmaster server = new Postmaster(home, data, serverSettings.withoutSubscriptions());
         try {
             server.await(server::isReady);
             try (Connection connection = server.connect("template1")) {
                 // A slot of a former standby would retain the WAL forever.
                 Sql.execute(connection, "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots");
+                for (String name : Sql.column(connection, "SELECT subname FROM pg_subscription WHERE subenabled")) {
+                    log.warn(
+                            "the subscription {} runs only if ENGINE_OPTIONS sets max_logical_replication_workers;"
+                                    + " otherwise drop it, because its publisher retains WAL for it",
+                            name);
+                }
                 revokeSignals(server, connection);
                 createAccount(connection);
                 createInternalObjects(connection);

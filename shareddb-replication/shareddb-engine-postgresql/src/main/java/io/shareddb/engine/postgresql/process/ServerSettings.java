@@ -41,6 +41,8 @@ public record ServerSettings(Map<String, String> values) {
             Map.entry("max_standby_archive_delay", "2s"),
             Map.entry("wal_keep_size", "64MB"),
             Map.entry("wal_level", "replica"),
+            // By default, a subscription confirms changes to its publisher before a quorum has them.
+            Map.entry("max_logical_replication_workers", "0"),
             Map.entry("max_wal_senders", "10"),
             Map.entry("wal_log_hints", "on"), // A rewind needs this if the data has no checksums.
             Map.entry("fsync", "on"),
@@ -95,6 +97,11 @@ public record ServerSettings(Map<String, String> values) {
     /** Returns a copy that listens on 127.0.0.1. */
     public ServerSettings withPort(int port) {
         return with("listen_addresses", "127.0.0.1").with("port", String.valueOf(port));
+    }
+
+    /** Returns a copy for a temporary server, which must not consume the changes that a publisher sends only once. */
+    public ServerSettings withoutSubscriptions() {
+        return with("max_logical_replication_workers", "0");
     }
 
     /** Raises each limit to that of the last primary, because a hot standby does not start with a lower one. */
