@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
             "Run the command on the machine of a running node, as the node's operating system user"
                     + " or as root. Access to the data directory replaces the login. The new password applies"
                     + " to all nodes.",
-            "If the account does not exist, the command creates it with all privileges."
+            "If the account does not exist, the command creates it as an administrator."
         },
         exitCodeList = {Help.OK, Help.FAILED, Help.USAGE, Help.CANNOT_START, Help.NOT_READY, Help.REFUSED})
 final class ResetPasswordCommand implements Callable<Integer> {
