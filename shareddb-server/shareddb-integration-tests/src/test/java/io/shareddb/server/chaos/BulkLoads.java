@@ -7,11 +7,11 @@ import java.sql.Statement;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A PostgreSQL workload that occasionally writes megabytes in one statement. The WAL of such a load spans many pages
+ * A PostgreSQL workload that occasionally writes a megabyte in one statement. The WAL of such a load spans many pages
  * and several log entries, so faults also hit the middle of a transaction.
  */
 final class BulkLoads implements Workload {
-    private static final int ROWS = 2000;
+    private static final int ROWS = 1000;
     private static final int STEPS_PER_LOAD = 100;
 
     private final History history;

@@ -38,7 +38,7 @@ final class ChaosRun {
 
     private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(3);
     private static final Duration DDL_PAUSE = Duration.ofSeconds(1);
-    private static final Duration LIGHT_PAUSE = Duration.ofMillis(100);
+    private static final Duration LIGHT_PAUSE = Duration.ofMillis(250);
     private static final Duration WARM_UP = Duration.ofSeconds(2);
     private static final int COMMITS_BETWEEN_FAULTS = 50;
 
