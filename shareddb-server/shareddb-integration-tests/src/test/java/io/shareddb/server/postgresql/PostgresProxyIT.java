@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 @OnPostgresCluster
 class PostgresProxyIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final String NO_LEADER = " /* shareddb: min_seq=999999999999 */"; // Waits as if there were none.
 
     private final TestCluster cluster;
     private final TestDatabase database;
@@ -147,7 +148,7 @@ class PostgresProxyIT {
     void statementsAfterAFailedBeginDoNotCommit() throws IOException {
         for (TestNode node : List.of(follower, cluster.leader())) {
             try (WireClient session = WireClient.open(node, database)) {
-                session.send("BEGIN /* shareddb: min_seq=999999999999 */"); // Waits as if there were no leader.
+                session.send("BEGIN" + NO_LEADER);
                 session.send("INSERT INTO t VALUES (1)");
                 session.cancelThrough(node);
                 assertThat(session.responses()).containsAnyOf("ERROR 57014", "ERROR 57P03");
@@ -166,6 +167,56 @@ class PostgresProxyIT {
             client.succeed("ROLLBACK");
         }
         assertThat(client.query(refused + "; COMMIT AND NO CHAIN")).containsExactly("ERROR 42501", "ready I");
+    }
+
+    @Test
+    void refusalLeavesAnAbortedTransactionWhereverTheBeginIs() throws IOException {
+        String refused = "SET synchronous_commit = off";
+        String padding = " ".repeat(15 << 20);
+        assertAborted(client.query("BEGIN; " + refused + "; CREATE PROCEDURE p() BEGIN ATOMIC SELECT 1; END"));
+        assertAborted(client.query("SELECT 1;" + padding + "BEGIN"));
+        assertAborted(client.parse("", padding + "BEGIN").run("").sync());
+        client.parse("begin", "BEGIN").sync();
+        client.parse("", refused).message('H').end();
+        assertThat((char) client.next().type()).isEqualTo('E');
+        assertAborted(client.run("begin").parse("unused", "COMMIT").sync());
+    }
+
+    private void assertAborted(List<String> responses) throws IOException {
+        assertThat(responses).endsWith("ready E");
+        assertThat(client.query("INSERT INTO t VALUES (1)")).containsExactly("ERROR 25P02", "ready E");
+        assertThat(client.query("COMMIT")).containsExactly("ROLLBACK", "ready I");
+    }
+
+    @Test
+    void failedParseDestroysTheUnnamedStatement() throws IOException {
+        TestNode leader = cluster.leader();
+        for (String sql : List.of("SELECT pg_promote()", "SELECT 1" + " ".repeat(15 << 20))) {
+            client.parse("", "INSERT INTO t VALUES (1)").sync();
+            assertThat(client.parse("", sql).sync()).hasSize(2).endsWith("ready I");
+            assertThat(client.run("").sync()).containsExactly("ERROR 26000", "ready I");
+        }
+        try (WireClient session = WireClient.open(leader, database)) {
+            session.parse("", "INSERT INTO t VALUES (1)").sync();
+            session.parse("", "TABLE t" + NO_LEADER).message('S').end();
+            session.flush();
+            session.cancelThrough(leader);
+            assertThat(session.responses()).containsAnyOf("ERROR 57014", "ERROR 57P03");
+            assertThat(session.run("").sync()).containsExactly("ERROR 26000", "ready I");
+        }
+    }
+
+    @Test
+    void failedQueryAfterACloseDoesNotWaitForASync() throws IOException {
+        for (TestNode node : List.of(follower, cluster.leader())) {
+            try (WireClient session = WireClient.open(node, database)) {
+                session.succeed("INSERT INTO t VALUES (1)");
+                session.message('C').int8('S').string("used").end();
+                session.send("BEGIN" + NO_LEADER);
+                session.cancelThrough(node);
+                assertThat(session.responses()).containsAnyOf("FATAL 57014", "FATAL 57P03");
+            }
+        }
     }
 
     @Test
@@ -278,7 +329,8 @@ class PostgresProxyIT {
                 .end();
         assertThat(client.execute("", 0).sync().get(2).length()).isEqualTo(value.length + 2);
         assertThat(client.query("SELECT length('" + "x".repeat(5 << 20) + "')")).contains("[5242880]");
-        assertThat(client.query("SELECT '" + "x".repeat(15 << 20) + "'")).containsExactly("ERROR 54000", "ready I");
+        assertThat(client.query("SELECT '" + "x".repeat(15 << 20) + "'")).containsExactly("ERROR 54000", "ready E");
+        client.succeed("ROLLBACK");
         assertThat(client.query("SELECT repeat('x', 100000)::int")).endsWith("ERROR 22P02", "ready I");
     }
 

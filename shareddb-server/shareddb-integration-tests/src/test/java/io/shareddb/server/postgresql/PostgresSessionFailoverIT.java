@@ -79,6 +79,8 @@ class PostgresSessionFailoverIT {
         WireClient defining = open(follower, "BEGIN");
         WireClient cleaning = open(follower, "BEGIN", "INSERT INTO t VALUES (5)");
         WireClient chaining = open(follower, "BEGIN");
+        WireClient preparing = open(follower, "BEGIN");
+        WireClient resolving = open(follower, "BEGIN");
         WireClient locking = open(follower, "SELECT pg_advisory_lock(1)");
         leader.kill();
         leader.start();
@@ -92,6 +94,9 @@ class PostgresSessionFailoverIT {
         assertThat(cleaning.query("DEALLOCATE used")).containsExactly("ERROR 40001", "ready E");
         assertThat(cleaning.query("COMMIT")).containsExactly("ERROR 40001", "ready I");
         assertThat(chaining.query("COMMIT; BEGIN")).containsExactly("ERROR 40001", "ready E");
+        preparing.parse("later", "COMMIT").parse("", "SELECT 1").run("");
+        assertThat(preparing.sync()).containsExactly("ERROR 40001", "ready E");
+        assertThat(resolving.query("COMMIT PREPARED 'other'")).containsExactly("ERROR 40001", "ready E");
         assertThat(committing.query("COMMIT")).containsExactly("ERROR 40001", "ready I");
         assertThat(continuing.query("INSERT INTO t VALUES (3)")).containsExactly("ERROR 40001", "ready E");
         assertThat(continuing.query("INSERT INTO t VALUES (4)")).containsExactly("ERROR 25P02", "ready E");

@@ -36,6 +36,7 @@ final class Attempt {
     private final boolean startedFree;
     private Visibility visibility = Visibility.NOTHING;
     private boolean refused;
+    private boolean ownError;
     private @Nullable ErrorResponse farewell;
 
     enum Outcome {
@@ -96,6 +97,11 @@ final class Attempt {
     @Nullable
     ErrorResponse farewell() {
         return farewell;
+    }
+
+    /** Returns whether the client has been sent an error of this proxy in place of a response. */
+    boolean hasOwnError() {
+        return ownError;
     }
 
     /** Returns whether the client's output ends within a message, so that no error can follow. */
@@ -187,8 +193,7 @@ final class Attempt {
                 yield !oldest().hidden();
             }
             case BackendMessages.ROW_DESCRIPTION, BackendMessages.NO_DATA -> oldest().endsBatch() || onDescribed(frame);
-            case BackendMessages.COMMAND_COMPLETE ->
-                !oldest().hidden() && onExecuted(Fields.string(frame.body(), ISO_8859_1));
+            case BackendMessages.COMMAND_COMPLETE -> onExecuted(Fields.string(frame.body(), ISO_8859_1));
             case BackendMessages.EMPTY_QUERY_RESPONSE, BackendMessages.PORTAL_SUSPENDED -> onExecuted("");
             case BackendMessages.ERROR_RESPONSE -> onError(frame.error());
             case BackendMessages.NOTICE_RESPONSE -> onNotice(frame.error());
@@ -270,8 +275,9 @@ final class Attempt {
         if (request.type() == FrontendMessages.PARSE && "".equals(request.name())) {
             changes.onClosed("");
         }
-        sender.onError();
+        sender.onError(error);
         if (refusal != null) {
+            ownError = true;
             refusal.write(client.output());
             visibility = Visibility.WHOLE_MESSAGES;
         }

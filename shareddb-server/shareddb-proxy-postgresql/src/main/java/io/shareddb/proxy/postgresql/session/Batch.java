@@ -1,7 +1,9 @@
 package io.shareddb.proxy.postgresql.session;
 
+import io.shareddb.engine.postgresql.wire.ErrorResponse;
 import io.shareddb.engine.postgresql.wire.FrontendMessages;
 import io.shareddb.proxy.core.SessionMemory;
+import io.shareddb.proxy.postgresql.link.FatalException;
 import io.shareddb.proxy.postgresql.link.Link;
 import io.shareddb.proxy.postgresql.sql.Effect;
 import io.shareddb.proxy.postgresql.sql.Effects;
@@ -30,6 +32,10 @@ final class Batch {
     private boolean ended;
     private boolean extended;
     private boolean executes;
+    private boolean mayOpenBlock;
+    private boolean replacesUnnamed;
+    private boolean hasSimpleRequest;
+    private @Nullable ErrorResponse failure;
 
     Batch(Session session, RequestReader reader) {
         this.session = session;
@@ -68,7 +74,24 @@ final class Batch {
             session.client().close();
             return null;
         }
+        if (request != null) {
+            recordIntent(request);
+        }
         return request;
+    }
+
+    /** Records the facts that matter after an error, also for a request that arrives late or is skipped. */
+    private void recordIntent(Request request) {
+        SqlStatement statement = request.sql();
+        String name = request.preparedName();
+        if (request.type() == FrontendMessages.BIND && name != null && !(name.isEmpty() && replacesUnnamed)) {
+            Prepared prepared = session.state().prepared(name);
+            statement = prepared == null ? null : prepared.sql();
+        }
+        mayOpenBlock |= statement != null && statement.has(Effect.LEAVES_BLOCK_OPEN);
+        replacesUnnamed |= request.type() == FrontendMessages.QUERY
+                || (request.type() == FrontendMessages.PARSE && "".equals(name));
+        hasSimpleRequest |= request.endsBatch() && request.type() != FrontendMessages.SYNC;
     }
 
     private boolean keep(Request request) {
@@ -133,13 +156,28 @@ final class Batch {
         return executes;
     }
 
-    /** Returns whether the gathered statements open a transaction block and do not end it. */
-    boolean leavesBlockOpen() {
-        boolean open = false;
-        for (SqlStatement statement : statements) {
-            open = statement.has(Effect.LEAVES_BLOCK_OPEN) || (open && !statement.has(Effect.ENDS));
-        }
-        return open && executes;
+    /** Returns whether any request so far has or binds a text that may leave a transaction block open. */
+    boolean mayOpenBlock() {
+        return mayOpenBlock;
+    }
+
+    /** Returns whether the batch certainly ends a transaction block. {@code END} in a definition does not count. */
+    boolean endsBlock() {
+        return complete
+                && executes
+                && !has(Effect.WRITES)
+                && has(Effect.ENDS)
+                && statements.stream().allMatch(statement -> statement.has(Effect.ENDS));
+    }
+
+    /** Returns whether any request so far destroys the previous unnamed statement. */
+    boolean replacesUnnamed() {
+        return replacesUnnamed;
+    }
+
+    /** Records an error that concerns the whole batch, so that the client cannot tell which request has failed. */
+    void onFailed(ErrorResponse error) {
+        failure = error;
     }
 
     void requireLeader() {
@@ -185,9 +223,17 @@ final class Batch {
         return request;
     }
 
-    /** Drops requests as a server does after an error, and returns whether the batch has ended. */
+    /**
+     * Drops requests as a server does after an error, and returns whether the batch has ended.
+     *
+     * @throws FatalException if the client may wait forever for the response to a dropped request
+     */
     boolean skipRest() {
         while (!ended) {
+            // A server never fails a Close, so pgjdbc sends a Query after it without a Sync. A peer adds the Sync.
+            if (failure != null && extended && hasSimpleRequest && !session.isPeer()) {
+                throw new FatalException(failure);
+            }
             Request request = next();
             if (request == null) {
                 return false;

@@ -73,11 +73,6 @@ final class CommitGuard {
         return readOutsideBlock;
     }
 
-    /** Returns whether the statements so far leave a transaction block open. */
-    boolean inBlock() {
-        return inBlock;
-    }
-
     long waitNanos() {
         return waitNanos;
     }

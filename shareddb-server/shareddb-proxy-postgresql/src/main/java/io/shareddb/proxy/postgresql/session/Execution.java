@@ -28,7 +28,6 @@ final class Execution {
     private final boolean wasPinned;
     private Phase phase = Phase.ROUTING;
     private @Nullable Attempt attempt;
-    private TransactionStatus statusAfterFailure = TransactionStatus.IDLE;
     private boolean canceled;
 
     enum Phase {
@@ -111,7 +110,7 @@ final class Execution {
                 if (!batch.skipRest()) {
                     return false;
                 }
-                sendReady(statusAfterFailure, 0);
+                sendReadyAfterOwnError(state.inTransaction() && !batch.endsBlock(), 0);
             }
             case DONE -> {}
         }
@@ -132,7 +131,7 @@ final class Execution {
         }
         if (session.isAbortedWithoutBackend() && batch.executes() && !batch.has(Effect.ENDS)) {
             dispatch.stop();
-            fail(ProxyErrors.ABORTED, true); // The answer is certain, so the batch need not wait for a leader.
+            fail(ProxyErrors.ABORTED); // The answer is certain, so the batch need not wait for a leader.
             return;
         }
         Backend backend = dispatch.advance();
@@ -158,28 +157,13 @@ final class Execution {
         if (leader != null && state.inTransaction()) {
             session.detach(leader); // An error aborts the transaction.
         }
-        fail(error, isInBlockAfterFailure());
+        fail(error);
     }
 
-    /**
-     * Returns whether the client means its next statements to be part of a transaction. A script or a pipeline
-     * continues after a failed {@code BEGIN}, and its statements must not commit one by one.
-     */
-    private boolean isInBlockAfterFailure() {
-        if (batch.leavesBlockOpen()) {
-            return true;
-        }
-        if (!state.inTransaction() || !batch.executes() || batch.statements().isEmpty()) {
-            return state.inTransaction();
-        }
-        SqlStatement first = batch.statements().get(0);
-        return !first.has(Effect.ENDS) || first.has(Effect.WRITES); // END also closes the body of a routine.
-    }
-
-    private void fail(ErrorResponse error, boolean inBlock) {
+    private void fail(ErrorResponse error) {
         recorder.onFailed(statement());
         error.write(session.client().output());
-        statusAfterFailure = inBlock ? TransactionStatus.FAILED : TransactionStatus.IDLE;
+        batch.onFailed(error);
         phase = Phase.SKIPPING;
     }
 
@@ -252,7 +236,12 @@ final class Execution {
             session.sendParameter("shareddb.served_by", onStandby ? "follower" : "leader");
             session.sendParameter("shareddb.seq", Long.toString(seq));
         }
-        sendReady(backend.status(), current.guard().waitNanos());
+        if (current.hasOwnError()) {
+            sendReadyAfterOwnError(
+                    backend.status() != TransactionStatus.IDLE, current.guard().waitNanos());
+        } else {
+            sendReady(backend.status(), current.guard().waitNanos());
+        }
         if (!backend.link().isOpen() && state.inTransaction()) {
             state.onTransactionLost();
         }
@@ -264,6 +253,18 @@ final class Execution {
             case CLIENT -> session.setting(REPORT_ORIGIN).equals("on");
             case PEER -> false;
         };
+    }
+
+    /**
+     * Ends every batch that the proxy itself has failed. A script or a pipeline continues after the error. Its next
+     * statements must not commit one by one, and its next {@code Bind} must not run an earlier unnamed statement.
+     */
+    private void sendReadyAfterOwnError(boolean inBlock, long commitWaitNanos) {
+        if (batch.replacesUnnamed()) {
+            state.setPrepared("", null);
+            session.forEachBackend(backend -> backend.retire("", null));
+        }
+        sendReady(inBlock || batch.mayOpenBlock() ? TransactionStatus.FAILED : TransactionStatus.IDLE, commitWaitNanos);
     }
 
     private void sendReady(TransactionStatus status, long commitWaitNanos) {
@@ -324,7 +325,7 @@ final class Execution {
         }
         lost.keep();
         session.count(ProxyCounter.ROLLBACKS);
-        fail(ProxyErrors.ROLLED_BACK, lost.guard().inBlock() || batch.leavesBlockOpen());
+        fail(ProxyErrors.ROLLED_BACK);
     }
 
     private void recordCrash(Attempt lost) {

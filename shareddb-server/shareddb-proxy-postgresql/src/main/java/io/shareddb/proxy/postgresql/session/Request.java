@@ -80,6 +80,17 @@ public record Request(
         return new Request(type, 0, Unpooled.EMPTY_BUFFER, null, null, null, error);
     }
 
+    /** Returns a refused message of which the proxy reads only {@code head}. The rest may hide a {@code BEGIN}. */
+    static Request oversized(byte type, byte[] head, ErrorResponse error) {
+        ByteBuf body = Unpooled.wrappedBuffer(head);
+        String name = type == FrontendMessages.PARSE ? name(body) : null;
+        // A Parse has only one statement, so its first word can remove the doubt.
+        boolean mayBegin = type == FrontendMessages.QUERY
+                || (name != null && !Classifier.startsWithDataVerb(head, body.readerIndex()));
+        SqlStatement sql = SqlStatement.of(mayBegin ? Effects.of(Effect.LEAVES_BLOCK_OPEN) : Effects.NONE);
+        return new Request(type, 0, Unpooled.EMPTY_BUFFER, name, null, sql, error);
+    }
+
     private static String name(ByteBuf body) {
         ByteBuf name = Fields.stringBytes(body);
         return name.toString(0, Math.min(name.readableBytes(), MAX_NAME_BYTES), ISO_8859_1);

@@ -59,7 +59,8 @@ final class RequestReader {
         long maxBytes = maxBodyBytes(frame);
         if (frame.bodyBytes() > maxBytes) {
             client.consume(frame);
-            return Request.refused(type, ProxyErrors.tooLarge(frame.bodyBytes(), maxBytes));
+            return Request.oversized(
+                    type, ByteBufUtil.getBytes(frame.head()), ProxyErrors.tooLarge(frame.bodyBytes(), maxBytes));
         }
         boolean hasText = type == FrontendMessages.QUERY || type == FrontendMessages.PARSE;
         boolean split = type == FrontendMessages.COPY_DATA;

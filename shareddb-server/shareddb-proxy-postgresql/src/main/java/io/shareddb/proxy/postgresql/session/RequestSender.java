@@ -298,9 +298,7 @@ final class RequestSender {
 
     private void refuse(Request request, ErrorResponse error) {
         if (request.endsBatch()) {
-            // A syntax error would also drop the text's BEGIN, and the next statements would commit one by one.
-            boolean begins = !guard.inBlock() && batch.leavesBlockOpen();
-            FrontendMessages.query(link.output(), begins ? "BEGIN; SELECT " + REFUSED : REFUSED);
+            FrontendMessages.query(link.output(), REFUSED);
         } else {
             MessageWriter.begin(link.output(), FrontendMessages.PARSE)
                     .string(REFUSED)
@@ -376,11 +374,14 @@ final class RequestSender {
     }
 
     /** Handles the failure of the oldest request. */
-    void onError() {
+    void onError(ErrorResponse error) {
         Expected failed = expected.peekFirst();
         mode = Mode.SENDING;
         if (failed != null && failed.endsBatch()) {
             return;
+        }
+        if (failed != null && failed.type() == FrontendMessages.CLOSE) {
+            batch.onFailed(error); // The leader's proxy has failed the whole batch.
         }
         postponed = null;
         undescribed = null;

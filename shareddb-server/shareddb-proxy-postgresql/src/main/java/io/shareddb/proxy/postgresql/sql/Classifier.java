@@ -17,6 +17,7 @@ public final class Classifier {
     private static final Effects WRITE = Effects.of(Effect.NEEDS_LEADER, Effect.WRITES, Effect.NEEDS_SPACE);
     private static final Effects DEFINITION = Effects.OPAQUE.with(Effects.of(Effect.CHANGES_CATALOG));
     private static final Set<String> BLOCK_STARTS = Builtins.words("begin then else loop");
+    private static final Set<String> DATA_VERBS = Builtins.words("select insert update delete merge with values call");
     private static final Set<String> BEFORE_ALIAS = Builtins.words("as with recursive");
     private static final Set<String> BEFORE_TEMPORARY = Builtins.words("create replace into local global");
 
@@ -28,6 +29,7 @@ public final class Classifier {
     private Token beforePrevious = Token.END;
     private boolean executesStrings;
     private boolean blockOpen;
+    private int atomicBodies; // Each BEGIN ATOMIC has an END that leaves the transaction block open.
 
     /** The kind of the current statement, as far as it changes the meaning of later tokens. */
     private enum Context {
@@ -77,9 +79,14 @@ public final class Classifier {
         Lexer lexer = new Lexer(sql, start, end, syntax.backslashEscapes());
         new Classifier(lexer, findings, 0).scan();
         if (!syntax.asciiSafe() && IntStream.range(start, end - 1).anyMatch(i -> sql[i] < 0 && sql[i + 1] >= '@')) {
-            findings.add(Effects.OPAQUE.with(Effects.of(Effect.COMMITS)));
+            findings.add(Effects.OPAQUE.with(Effects.of(Effect.COMMITS, Effect.LEAVES_BLOCK_OPEN)));
         }
         return findings.toStatement(new String(sql, start, Math.min(end - start, MAX_TEXT_BYTES), UTF_8), lexer.hint());
+    }
+
+    /** Returns whether the text at {@code start}, which may be cut off, begins with a query or a change of rows. */
+    public static boolean startsWithDataVerb(byte[] sql, int start) {
+        return new Lexer(sql, start, sql.length, false).next().isAnyOf(DATA_VERBS);
     }
 
     /** Classifies the body of a routine in SQL or PL/pgSQL. */
@@ -148,7 +155,7 @@ public final class Classifier {
                 blockOpen = true;
                 findings.add(previous.isEnd() ? Effects.of(Effect.BEGINS) : Effects.NONE);
             }
-            case "commit", "end" -> onBlockEnd(Effect.ENDS, Effect.COMMITS);
+            case "commit", "end" -> onCommit(verb, rest.next());
             case "rollback", "abort" -> onRollback(rest.next(), rest.next());
             case "show", "explain", "savepoint", "release", "lock", "checkpoint" -> {}
             case "notify" -> findings.add(Effect.CALLS);
@@ -172,6 +179,17 @@ public final class Classifier {
             case "create", "alter", "drop" -> onDefinition(verb, rest.next(), rest.next());
             case "truncate" -> findings.add(Effect.WRITES);
             default -> findings.add(WRITE);
+        }
+    }
+
+    private void onCommit(Token verb, Token second) {
+        if (second.is("prepared")) {
+            findings.add(Effect.COMMITS);
+        } else if (verb.is("end") && atomicBodies > 0) {
+            atomicBodies--;
+            findings.add(Effect.ENDS, Effect.COMMITS); // The words BEGIN ATOMIC may also have been names.
+        } else {
+            onBlockEnd(Effect.ENDS, Effect.COMMITS);
         }
     }
 
@@ -222,6 +240,9 @@ public final class Classifier {
 
     private void onName(Token name) {
         findings.addName(name);
+        if (name.is("atomic") && previous.is("begin")) {
+            atomicBodies++;
+        }
         findings.add(name.isObscure() ? Effects.INHERITED : Builtins.effectsOf(name.text()));
         if (name.text().equals("pg_settings") && !previous.is("from") && !previous.is("join")) {
             findings.add(Effects.OPAQUE); // An update of this view calls set_config.

@@ -42,6 +42,6 @@ public enum Effect {
     CONFIGURES_PROXY,
     /** The statement may assign a stricter consistency level. */
     RAISES_CONSISTENCY,
-    /** The text opens a transaction block, at any position, and does not end it. */
+    /** The text may open a transaction block, at any position, without ending it. */
     LEAVES_BLOCK_OPEN
 }
