@@ -232,6 +232,15 @@ class PostgresProxyIT {
     }
 
     @Test
+    void resetOfTheConsistencyLevelAppliesToTheRestOfItsBatch() throws IOException {
+        for (int n = 1; n <= 40; n++) {
+            client.succeed("SET shareddb.consistency = eventual", "INSERT INTO t VALUES (" + n + ")");
+            assertThat(client.query("RESET shareddb.consistency; SELECT max(n) FROM t"))
+                    .contains("[" + n + "]");
+        }
+    }
+
+    @Test
     void pinnedSessionCanChangeTheSettingsOfTheProxy() throws IOException {
         for (String pin : List.of("SELECT pg_advisory_lock(7)", "SELECT setseed(0)")) {
             assertLocal("SELECT 1", "[1]");

@@ -49,7 +49,7 @@ final class ReadGate {
                 && !batch.has(Effect.WRITES)
                 && (batch.has(Effect.READS) || batch.has(Effect.BEGINS));
         // The proxy learns a new level only after the batch, whose reads must already satisfy it.
-        Consistency strictest = batch.has(Effect.RAISES_CONSISTENCY) ? Consistency.STRONG : Consistency.EVENTUAL;
+        Consistency strictest = levelAssignedBy(batch);
         for (SqlStatement statement : reads ? batch.statements() : List.<SqlStatement>of()) {
             Consistency level = statement.hint().consistency().orElseGet(this::sessionConsistency);
             strictest = level.compareTo(strictest) > 0 ? level : strictest;
@@ -64,6 +64,16 @@ final class ReadGate {
                     case SESSION, STRONG -> session.seenSeq();
                     case NODE -> Math.max(session.seenSeq(), node.progress().seenSeq());
                 });
+    }
+
+    private Consistency levelAssignedBy(Batch batch) {
+        if (batch.has(Effect.RAISES_CONSISTENCY)) {
+            return Consistency.STRONG;
+        }
+        return batch.has(Effect.RESETS_CONSISTENCY)
+                ? Consistency.of(session.login().settings().getOrDefault(Refusals.CONSISTENCY, ""))
+                        .orElse(node.config().consistency())
+                : Consistency.EVENTUAL;
     }
 
     private Consistency sessionConsistency() {

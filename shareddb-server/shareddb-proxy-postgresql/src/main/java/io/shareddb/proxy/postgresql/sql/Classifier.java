@@ -140,6 +140,10 @@ public final class Classifier {
             case "reset" -> {
                 context = Context.SETTING;
                 findings.add(Effect.CHANGES_STATE, Effect.EVADES_QUORUM, Effect.CONFIGURES_PROXY);
+                String name = lexer.fork().next().text();
+                if (name.equals("all") || name.startsWith("shareddb")) {
+                    findings.add(Effect.RESETS_CONSISTENCY);
+                }
             }
             default -> {
                 findings.add(Effect.NEEDS_LEADER);
@@ -160,7 +164,9 @@ public final class Classifier {
             case "show", "explain", "savepoint", "release", "lock", "checkpoint" -> {}
             case "notify" -> findings.add(Effect.CALLS);
             case "listen", "unlisten" -> findings.add(Effect.CHANGES_STATE);
-            case "discard" -> findings.add(Effect.CHANGES_STATE, Effect.RELEASES_STATE, Effect.EVADES_QUORUM);
+            case "discard" ->
+                findings.add(
+                        Effect.CHANGES_STATE, Effect.RELEASES_STATE, Effect.EVADES_QUORUM, Effect.RESETS_CONSISTENCY);
             case "load" -> findings.add(Effect.HIDES_STATE);
             case "declare" -> findings.add(Effect.DEFERS);
             case "fetch", "move" -> findings.add(Effect.RUNS_DEFERRED);

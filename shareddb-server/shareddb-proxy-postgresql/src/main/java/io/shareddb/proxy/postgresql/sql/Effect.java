@@ -43,5 +43,7 @@ public enum Effect {
     /** The statement may assign a stricter consistency level. */
     RAISES_CONSISTENCY,
     /** The text may open a transaction block, at any position, without ending it. */
-    LEAVES_BLOCK_OPEN
+    LEAVES_BLOCK_OPEN,
+    /** The statement may restore the consistency level with which the session started. */
+    RESETS_CONSISTENCY
 }
