@@ -41,7 +41,7 @@ def start_plain(testbed, programs):
     run(programs / "postgres", "--single", "-D", "data", "postgres", **options, input=(
         f"CREATE USER {USER} CREATEDB CREATEROLE PASSWORD '{PASSWORD}' IN ROLE pg_monitor, pg_signal_backend"))
     testbed.spawn("plain", [programs / "postgres", "-D", "data", "-p", port, "-h", HOST, "-k", "", "-F",
-                            "--max_prepared_transactions=100"], **options)
+                            "--max_prepared_transactions=100", "--max_connections=300"], **options)
     testbed.wait_for("the plain server", lambda: try_sql(port, "SELECT 1"))
     return port
 
