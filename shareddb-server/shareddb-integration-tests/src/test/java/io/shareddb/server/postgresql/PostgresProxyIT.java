@@ -323,6 +323,27 @@ class PostgresProxyIT {
         assertLocal("SELECT count(*) FROM t", "[100000]");
     }
 
+    /** The filter slows the engine down, so that its error often arrives while a message is partly sent. */
+    @Test
+    void sessionContinuesAfterACopyFailsUnderBackPressure() throws IOException {
+        byte[] rows = "1\n".repeat(22_000).getBytes(UTF_8);
+        byte[] badRow = "x\n".getBytes(UTF_8);
+        String copy = "COPY t FROM STDIN WHERE md5(n::text) = ''";
+        try (WireClient onLeader = WireClient.open(cluster.leader(), database)) {
+            for (int round = 0; round < 30; round++) {
+                WireClient loader = round % 3 == 0 ? client : onLeader;
+                assertThat(loader.query(copy)).containsExactly("G");
+                for (int i = 0; i < 50; i++) {
+                    byte[] data = i == 3 + round % 10 ? badRow : rows;
+                    loader.message('d').bytes(data).end();
+                }
+                loader.message('c').end();
+                assertThat(loader.responses()).containsExactly("ERROR 22P02", "ready I");
+                assertThat(loader.query("DELETE FROM t")).containsExactly("DELETE 0", "ready I");
+            }
+        }
+    }
+
     @Test
     void valuesLargerThanTheBudgetsAreStreamed() throws IOException {
         byte[] value = "x".repeat(30 << 20).getBytes(UTF_8);
