@@ -155,6 +155,10 @@ final class Attempt {
             if (!guard.admits(frame.type())) {
                 return Outcome.RUNNING;
             }
+            // A failed COPY ends early. The server would take the next batch for the rest of a partly sent message.
+            if (frame.type() == BackendMessages.READY_FOR_QUERY && !sender.finishMessage() && server.isOpen()) {
+                return Outcome.RUNNING;
+            }
             server.consume(frame);
             if (frame.type() == BackendMessages.READY_FOR_QUERY) {
                 return onReady(TransactionStatus.read(frame.body()));

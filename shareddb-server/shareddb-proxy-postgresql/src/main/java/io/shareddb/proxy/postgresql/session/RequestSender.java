@@ -105,6 +105,18 @@ final class RequestSender {
         }
     }
 
+    /** Continues a partly sent message, and returns whether nothing of it remains. */
+    boolean finishMessage() {
+        if (isWithinMessage()) {
+            send();
+        }
+        return !isWithinMessage();
+    }
+
+    private boolean isWithinMessage() {
+        return unsent.isReadable() || streaming;
+    }
+
     private boolean sendNext() {
         if (mode == Mode.SKIPPING) {
             if (batch.skipRest()) {
