@@ -323,6 +323,26 @@ class PostgresProxyIT {
         assertLocal("SELECT count(*) FROM t", "[100000]");
     }
 
+    @Test
+    void extendedCopyKeepsDataThatArrivesBeforeItStarts() throws IOException {
+        client.parse("", "COPY t FROM STDIN").run("");
+        client.message('d').bytes("1\n".getBytes(UTF_8)).end();
+        client.message('H').end();
+        assertThat(client.responses()).endsWith("G");
+        client.message('d').bytes("2\n".getBytes(UTF_8)).end();
+        client.message('c').end();
+        assertThat(client.sync()).containsExactly("COPY 2", "ready I");
+
+        // The larger pipeline is routed before its Sync has arrived.
+        for (int rows : List.of(1, 600_000)) {
+            client.parse("", "COPY t FROM STDIN").run("");
+            client.message('d').bytes("3\n".repeat(rows).getBytes(UTF_8)).end();
+            client.message('c').end();
+            assertThat(client.sync()).endsWith("G");
+            assertThat(client.responses()).containsExactly("COPY " + rows, "ready I");
+        }
+    }
+
     /** The filter slows the engine down, so that its error often arrives while a message is partly sent. */
     @Test
     void sessionContinuesAfterACopyFailsUnderBackPressure() throws IOException {
