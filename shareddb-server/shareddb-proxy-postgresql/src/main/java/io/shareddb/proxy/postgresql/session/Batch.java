@@ -51,7 +51,7 @@ final class Batch {
         boolean flushed = false;
         for (Request request = poll(); request != null; request = poll()) {
             // The rest of a failed COPY may arrive after its error.
-            if (request.belongsToCopy() || (request.type() == FrontendMessages.FLUSH && isEmpty())) {
+            if (isEmpty() && (request.belongsToCopy() || request.type() == FrontendMessages.FLUSH)) {
                 continue;
             }
             addStatementOf(request);
