@@ -136,6 +136,17 @@ class PostgresProxyIT {
     }
 
     @Test
+    void asynchronousWriteThatLooksLikeAReadIsConfirmed() throws IOException {
+        client.succeed(
+                "CREATE FUNCTION log(text) RETURNS int LANGUAGE sql AS 'INSERT INTO t VALUES (1) RETURNING n'",
+                "SELECT set_config('synchronous_commit', lower('OFF'), false)");
+        for (int n = 1; n <= 10; n++) {
+            assertOnLeader("SELECT log('a'::text)", "[1]");
+            assertLocal("SELECT count(*) FROM t", "[" + n + "]");
+        }
+    }
+
+    @Test
     void snapshotUsesNoOperatorFromTheSearchPath() throws IOException {
         client.succeed(
                 "CREATE FUNCTION trap(oid, regclass) RETURNS boolean RETURN 1 / 0 = 1",
