@@ -45,7 +45,10 @@ final class Backend {
     enum Commits {
         UNCHECKED,
         RELIABLE,
-        UNRELIABLE
+        /** The session suppresses the warning of an abandoned wait. */
+        UNRELIABLE,
+        /** The session may not wait at all. */
+        ASYNCHRONOUS
     }
 
     /** A query of the proxy itself, whose response the client does not see. */

@@ -23,6 +23,7 @@ final class CommitGuard {
 
     private final Session session;
     private final Backend backend;
+    private final boolean startedAsynchronous;
     private boolean inBlock;
     private boolean mayCommit;
     private boolean readOutsideBlock;
@@ -33,17 +34,19 @@ final class CommitGuard {
     CommitGuard(Session session, Backend backend) {
         this.session = session;
         this.backend = backend;
+        this.startedAsynchronous = backend.commits() == Backend.Commits.ASYNCHRONOUS;
         this.inBlock = session.state().inTransaction();
     }
 
     /** Asks an idle primary whether its session waits for the quorum, and would warn of an abandoned wait. */
     static void checkSettings(Backend primary) {
         primary.query("SHOW synchronous_commit; SHOW client_min_messages", result -> {
-            boolean reliable = result.filter(
-                            rows -> !Refusals.isAsynchronous(rows.get(0).get(0))
-                                    && !rows.get(1).get(0).equals("error"))
-                    .isPresent();
-            primary.commits(reliable ? Backend.Commits.RELIABLE : Backend.Commits.UNRELIABLE);
+            if (result.isEmpty() || Refusals.isAsynchronous(result.get().get(0).get(0))) {
+                primary.commits(Backend.Commits.ASYNCHRONOUS);
+            } else {
+                boolean silent = result.get().get(1).get(0).equals("error");
+                primary.commits(silent ? Backend.Commits.UNRELIABLE : Backend.Commits.RELIABLE);
+            }
         });
     }
 
@@ -82,7 +85,9 @@ final class CommitGuard {
      * which covers all input so far. If that fails, the guard closes the backend, so the outcome is unknown.
      */
     boolean admits(byte type) {
-        boolean suspect = interrupted || (mayCommit && backend.commits() != Backend.Commits.RELIABLE);
+        boolean suspect = interrupted
+                || (mayCommit && backend.commits() != Backend.Commits.RELIABLE)
+                || (readOutsideBlock && startedAsynchronous);
         if (!suspect
                 || backend.kind() != Backend.Kind.PRIMARY
                 || !revealsOutcome(type)
