@@ -147,6 +147,19 @@ class PostgresProxyIT {
     }
 
     @Test
+    void triggerIsNoticedThroughAnAtomicBody() throws IOException {
+        client.succeed(
+                "CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql"
+                        + " AS $$BEGIN PERFORM set_config('app.' || 'n', '5', false); RETURN NULL; END$$",
+                "CREATE TRIGGER noted AFTER INSERT ON t EXECUTE FUNCTION note()",
+                "CREATE FUNCTION add_row() RETURNS void BEGIN ATOMIC INSERT INTO t VALUES (1); END",
+                "DISCARD ALL");
+        assertLocal("SELECT count(*) FROM t", "[0]");
+        client.succeed("SELECT add_row()");
+        assertOnLeader("SELECT current_setting('app.n')", "[5]");
+    }
+
+    @Test
     void snapshotUsesNoOperatorFromTheSearchPath() throws IOException {
         client.succeed(
                 "CREATE FUNCTION trap(oid, regclass) RETURNS boolean RETURN 1 / 0 = 1",
