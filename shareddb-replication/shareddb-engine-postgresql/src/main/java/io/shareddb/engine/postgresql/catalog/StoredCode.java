@@ -24,7 +24,7 @@ public record StoredCode(String name, Use use, String code) {
     private static final int TIMEOUT_SECONDS = 5;
 
     // Objects with an OID below 16384 are built in. pg_depend omits references to them, so the parse trees are
-    // searched.
+    // searched. The command types 2 to 5 are UPDATE, INSERT, DELETE and MERGE.
     private static final String QUERY = """
             WITH tree(name, use, nodes) AS (
                 SELECT relname, CASE ev_type WHEN '1' THEN 'READ' ELSE 'WRITE' END, ev_action::text
@@ -48,17 +48,20 @@ public record StoredCode(String name, Use use, String code) {
                     FROM pg_event_trigger, unnest('{create,alter,drop,grant,revoke,comment}'::name[]) AS verb
                 UNION ALL SELECT proname, 'CALL', format(':funcid %s :funcid %s', aggtransfn::oid, aggfinalfn::oid)
                     FROM pg_aggregate JOIN pg_proc ON oid = aggfnoid WHERE oid >= 16384
-                UNION ALL SELECT proname, 'CALL', prosqlbody::text
+                UNION ALL SELECT proname, 'CALL', CASE WHEN prosqlbody::text ~ ':commandType [2-5]'
+                        THEN replace(prosqlbody::text, ':relid ', ':written ') ELSE prosqlbody::text END
                     FROM pg_proc WHERE oid >= 16384 AND prosqlbody IS NOT NULL
             ), reference AS (
                 SELECT DISTINCT name, use, found[1] AS kind, found[2]::oid AS target
-                FROM tree, regexp_matches(nodes, '(funcid|:relid) ([0-9]+)', 'g') AS found
+                FROM tree, regexp_matches(nodes, '(funcid|:relid|:written) ([0-9]+)', 'g') AS found
             )
             SELECT quote_ident(name), use, format('SELECT %I()', proname)
                 FROM reference JOIN pg_proc ON oid = target WHERE kind = 'funcid' AND (oid >= 16384 OR provolatile = 'v'
                     OR proparallel <> 's')
             UNION ALL SELECT quote_ident(name), use, format('SELECT FROM %I', relname)
                 FROM reference JOIN pg_class ON oid = target WHERE kind = ':relid'
+            UNION ALL SELECT quote_ident(name), use, format('DELETE FROM %I', relname)
+                FROM reference JOIN pg_class ON oid = target WHERE kind = ':written'
             UNION ALL SELECT quote_ident(relname), 'READ', 'SELECT nextval()'
                 FROM pg_class WHERE relkind = 'S' AND right(relname, 4) <> '_seq'
             UNION ALL SELECT quote_ident(proname), 'CALL',
