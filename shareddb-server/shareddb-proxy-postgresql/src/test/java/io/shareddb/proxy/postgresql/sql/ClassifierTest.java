@@ -95,6 +95,16 @@ class ClassifierTest {
     }
 
     @Test
+    void procedureOfAnUnknownCatalogMayHideState() {
+        Effects call = CatalogEffects.UNKNOWN.of(classify("CALL set_tenant(1)"));
+        Effects block = CatalogEffects.UNKNOWN.of(classify("DO 'BEGIN PERFORM set_tenant(1); END'"));
+        Effects insert = CatalogEffects.UNKNOWN.of(classify("INSERT INTO t (a) VALUES (1)"));
+        assertThat(call.has(Effect.HIDES_STATE)).isTrue();
+        assertThat(block.has(Effect.HIDES_STATE)).isTrue();
+        assertThat(insert.has(Effect.HIDES_STATE)).isFalse();
+    }
+
+    @Test
     void hintCountsInAnyCommentButNotInAString() {
         String sql = "SELECT '/* shareddb: min_seq=1 */' /* a */" + ", 1".repeat(1_000) + " /* shareddb: min_seq=2 */";
         assertThat(classify(sql).hint().minSeq()).isEqualTo(2);
