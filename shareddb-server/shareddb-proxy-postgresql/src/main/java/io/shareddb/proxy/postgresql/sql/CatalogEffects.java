@@ -32,8 +32,11 @@ public final class CatalogEffects {
             return statement.effects();
         }
         if (this == UNKNOWN) {
-            boolean callsFunction = statement.has(Effect.CALLS) && !statement.has(Effect.WRITES);
-            return statement.effects().with(callsFunction ? Effects.INHERITED : Effects.OPAQUE);
+            // A list of columns looks like a call, so a write counts only if it runs code as CALL and DO do.
+            boolean runsCode = statement.has(Effect.WRITES)
+                    ? statement.has(Effect.EVADES_QUORUM) && !statement.has(Effect.CHANGES_CATALOG)
+                    : statement.has(Effect.CALLS);
+            return statement.effects().with(runsCode ? Effects.INHERITED : Effects.OPAQUE);
         }
         Table table = statement.has(Effect.WRITES) ? whenWritten : whenRead;
         Effects inherited = table.lookUp(statement.names());
