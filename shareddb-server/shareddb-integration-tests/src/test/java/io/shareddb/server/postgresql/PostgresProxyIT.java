@@ -147,6 +147,17 @@ class PostgresProxyIT {
     }
 
     @Test
+    void routineIsNoticedInADoBlock() throws IOException {
+        client.succeed(
+                "CREATE FUNCTION set_tenant() RETURNS text LANGUAGE sql"
+                        + " AS $$SELECT set_config('app.' || 'n', '5', false)$$",
+                "DISCARD ALL");
+        assertLocal("SELECT count(*) FROM t", "[0]");
+        client.succeed("DO $$BEGIN PERFORM set_tenant(); END$$");
+        assertOnLeader("SELECT current_setting('app.n')", "[5]");
+    }
+
+    @Test
     void triggerIsNoticedThroughAnAtomicBody() throws IOException {
         client.succeed(
                 "CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql"

@@ -176,7 +176,7 @@ public final class Classifier {
             case "call" -> findings.add(WRITE.with(Effects.of(Effect.EVADES_QUORUM)));
             case "do" -> {
                 context = Context.BLOCK;
-                findings.add(WRITE.with(Effects.OPAQUE));
+                findings.add(WRITE.with(Effects.OPAQUE).with(Effects.of(Effect.READS)));
             }
             case "grant", "revoke" -> {
                 context = Context.ROLES;
