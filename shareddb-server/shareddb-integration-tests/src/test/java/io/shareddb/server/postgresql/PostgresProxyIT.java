@@ -171,6 +171,16 @@ class PostgresProxyIT {
     }
 
     @Test
+    void resetSettingOfAnExtensionReachesTheEngineThatHasLoadedIt() throws IOException {
+        client.succeed("CREATE EXTENSION pg_trgm", "SET app.n = ''");
+        assertLocal("SET pg_trgm.similarity_threshold = 0.5; SELECT 1", "[1]");
+        assertOnLeader("SELECT show_limit()", "[0.5]");
+        assertLocal("RESET pg_trgm.similarity_threshold; SELECT 1", "[1]");
+        assertOnLeader("SELECT show_limit()", "[0.3]");
+        assertOnLeader("SELECT current_setting('app.n') = '' FROM show_limit()", "[t]");
+    }
+
+    @Test
     void snapshotUsesNoOperatorFromTheSearchPath() throws IOException {
         client.succeed(
                 "CREATE FUNCTION trap(oid, regclass) RETURNS boolean RETURN 1 / 0 = 1",

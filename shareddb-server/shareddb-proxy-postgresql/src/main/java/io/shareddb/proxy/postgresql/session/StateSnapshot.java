@@ -73,9 +73,21 @@ record StateSnapshot(Map<String, String> settings, List<String> channels, Set<Pi
             script.append("\";");
         }
         script.append(" SELECT 1");
-        settings.forEach((name, value) ->
-                script.append(", pg_catalog.set_config(" + encode(name) + ", " + encode(value) + ", false) IS NULL"));
+        settings.forEach((name, value) -> {
+            String argument = value.isEmpty() && name.contains(".") ? emptyOrDefault(name) : encode(value);
+            script.append(", pg_catalog.set_config(" + encode(name) + ", " + argument + ", false) IS NULL");
+        });
         return script.toString();
+    }
+
+    /**
+     * Returns the expression for an empty custom setting. A connection that has not loaded an extension lists its reset
+     * settings as empty. Another connection may know their types and refuse that value, so it resets them with NULL.
+     */
+    private static String emptyOrDefault(String name) {
+        return "(SELECT '' WHERE NOT EXISTS (SELECT FROM pg_catalog.pg_show_all_settings()"
+                + " WHERE vartype OPERATOR(pg_catalog.<>) 'string' AND name OPERATOR(pg_catalog.=) "
+                + encode(name) + "))";
     }
 
     int heapBytes() {
