@@ -83,7 +83,7 @@ final class SettingRules {
     }
 
     private static void assign(String name, Token value, boolean local, Findings findings) {
-        boolean known = PLAIN_NAME.matcher(name).matches();
+        boolean known = PLAIN_NAME.matcher(name).matches() && !name.endsWith(".");
         findings.refuse(Refusals.ofSetting(name, value.text()));
         if (!known || SENSITIVE.contains(name)) {
             findings.add(Effect.EVADES_QUORUM);

@@ -95,6 +95,12 @@ class ClassifierTest {
     }
 
     @Test
+    void incompleteNameOfASettingHidesState() {
+        SqlStatement block = classify("DO $$BEGIN EXECUTE 'SET app.' || 'n = 5'; END$$");
+        assertThat(block.has(Effect.HIDES_STATE)).isTrue();
+    }
+
+    @Test
     void procedureOfAnUnknownCatalogMayHideState() {
         Effects call = CatalogEffects.UNKNOWN.of(classify("CALL set_tenant(1)"));
         Effects block = CatalogEffects.UNKNOWN.of(classify("DO 'BEGIN PERFORM set_tenant(1); END'"));
