@@ -77,6 +77,14 @@ class ChaosPartsTest {
     }
 
     @Test
+    void reportOfDamagedDataIsAViolation() throws IOException {
+        try (History history = new History(directory.resolve("history"))) {
+            history.begin("insert", 0, "row").failed(new SQLException("zero page", "XX002"), true);
+            assertThat(history.violations()).hasSize(1);
+        }
+    }
+
+    @Test
     void cutBlocksOnlyOneDirection() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
             server.setSoTimeout((int) TIMEOUT.toMillis());

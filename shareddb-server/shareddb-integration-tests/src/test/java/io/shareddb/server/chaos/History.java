@@ -63,6 +63,9 @@ final class History implements AutoCloseable {
 
         /** Records a failure and returns the transaction outcome that the error implies. */
         Outcome failed(SQLException e, boolean commitRequested) {
+            if (Outcome.isCorruption(e)) { // A reseed could repair the damage before the round's check.
+                recordViolation(workload + ": an engine reported damaged data: " + e.getMessage());
+            }
             Outcome outcome = Outcome.of(e, commitRequested);
             recordOutcome(outcome, e.getErrorCode() + " (" + e.getSQLState() + ") " + e.getMessage());
             return outcome;

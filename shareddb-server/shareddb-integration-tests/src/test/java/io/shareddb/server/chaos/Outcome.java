@@ -24,4 +24,9 @@ enum Outcome {
     static boolean isConnectionLost(SQLException e) {
         return e.getSQLState() == null || e.getSQLState().startsWith("08");
     }
+
+    /** Returns whether PostgreSQL has reported a damaged table or index. */
+    static boolean isCorruption(SQLException e) {
+        return "XX001".equals(e.getSQLState()) || "XX002".equals(e.getSQLState());
+    }
 }

@@ -112,9 +112,12 @@ public final class SmallDisk implements AutoCloseable {
      * readable. Requires a disk that is backed by an image file.
      */
     public void fail() throws IOException {
-        String device = device();
-        setLength(BROKEN_DEVICE_BYTES);
-        assertThat(Processes.tryRun("losetup", "--set-capacity", device)).isTrue();
+        // LOOP_GET_STATUS64 and LOOP_SET_STATUS64 change the size limit in one step. A truncated image would
+        // accept writes and return zeros until the device has noticed its new size.
+        String shrink = "open(D, '<', $ARGV[0]) && ioctl(D, 0x4C05, $info) or die $!;"
+                + " substr($info, 32, 8) = pack('Q', $ARGV[1]); ioctl(D, 0x4C04, $info) or die $!";
+        assertThat(Processes.tryRun("perl", "-e", shrink, device(), String.valueOf(BROKEN_DEVICE_BYTES)))
+                .isTrue();
     }
 
     /** Discards everything that was not synced, with {@code EXT4_IOC_SHUTDOWN} and its flag {@code NOLOGFLUSH}. */
