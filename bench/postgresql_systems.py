@@ -144,7 +144,8 @@ class PatroniNode:
             "postgresql": {
                 "listen": f"{HOST}:{self.port}", "connect_address": f"{HOST}:{self.port}", "bin_dir": str(programs),
                 "data_dir": str(self._directory / "data"), "use_pg_rewind": True, "pg_hba": ACCESS_RULES,
-                "basebackup": {"checkpoint": "fast"}, "parameters": settings | {"unix_socket_directories": ".."},
+                "basebackup": {"checkpoint": "fast"},
+                "parameters": settings | {"unix_socket_directories": str(self._directory)},
                 "authentication": {"superuser": {"username": USER, "password": PASSWORD},
                                    "replication": {"username": "replicator", "password": PASSWORD}}}})
 
