@@ -33,6 +33,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -81,6 +82,8 @@ public final class MembershipManager {
     private final Settings settings;
     private final Supplier<Optional<EngineKind>> engine;
     private final Consumer<String> removalListener;
+    private volatile Function<NodeId, CompletionStage<Void>> beforeRemoval =
+            node -> CompletableFuture.completedFuture(null);
     private final AtomicBoolean changeInProgress = new AtomicBoolean();
     private volatile @Nullable Members reportedMembers; // The newest committed membership reported by a peer.
 
@@ -114,6 +117,11 @@ public final class MembershipManager {
         this.settings = settings;
         this.engine = engine;
         this.removalListener = removalListener;
+    }
+
+    /** Sets a step that must succeed before each removal from the log. The step must not block. */
+    public void beforeRemoval(Function<NodeId, CompletionStage<Void>> step) {
+        beforeRemoval = step;
     }
 
     /** Returns the latest membership that this node knows to be committed. */
@@ -366,24 +374,20 @@ public final class MembershipManager {
         if (current.isEmpty()) {
             return refuse(self.describe() + " is not the leader");
         }
-        return raftLog.changeMembers(new MemberChange(
-                        kind, node, current.get().committedMembers().index()))
-                .handle((members, failure) -> {
-                    if (failure != null) {
-                        Throwable cause = Failures.unwrap(failure);
-                        throw cause instanceof AppendException || cause instanceof IllegalArgumentException
-                                ? new OperationException(String.valueOf(cause.getMessage()))
-                                : new CompletionException(cause);
-                    }
-                    log.info(
-                            "{} decided: {} {}; voters {} of {}",
-                            self.id(),
-                            kind,
-                            node,
-                            members.voters(),
-                            members.all());
-                    return members;
-                });
+        MemberChange change =
+                new MemberChange(kind, node, current.get().committedMembers().index());
+        CompletionStage<Void> prepared =
+                kind == Kind.REMOVE ? beforeRemoval.apply(node) : CompletableFuture.completedFuture(null);
+        return prepared.thenCompose(unused -> raftLog.changeMembers(change)).handle((members, failure) -> {
+            if (failure != null) {
+                Throwable cause = Failures.unwrap(failure);
+                throw cause instanceof AppendException || cause instanceof IllegalArgumentException
+                        ? new OperationException(String.valueOf(cause.getMessage()))
+                        : new CompletionException(cause);
+            }
+            log.info("{} decided: {} {}; voters {} of {}", self.id(), kind, node, members.voters(), members.all());
+            return members;
+        });
     }
 
     /**

@@ -2,14 +2,23 @@ package io.shareddb.cluster.role;
 
 import io.shareddb.cluster.role.loop.RoleInputs;
 import io.shareddb.engine.EngineException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Shuts a node down gracefully: transfers leadership, finishes pending client work, and stops the engine. Role thread
  * only.
  */
 final class GracefulShutdown {
+    private static final Logger log = LoggerFactory.getLogger(GracefulShutdown.class);
+
     private final RoleContext context;
     private final LeadershipTransfer transfer;
     private final LeaderState leader;
@@ -47,6 +56,30 @@ final class GracefulShutdown {
         }
         durability.trySyncPending();
         return true;
+    }
+
+    /** Waits for a role to stop, kills its engine if that takes too long, and ends its threads. Thread-safe. */
+    static void await(RoleContext context, CompletionStage<Void> stopped) {
+        RoleSettings settings = context.settings();
+        RoleDependencies dependencies = context.dependencies();
+        Duration timeout = settings.drainTimeout()
+                .plus(settings.transferTimeout())
+                .plus(settings.transferTimeout())
+                .plus(settings.stopTimeout())
+                .plus(settings.stopTimeout());
+        try {
+            stopped.toCompletableFuture().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException | ExecutionException e) {
+            log.warn(
+                    "{} did not stop gracefully within {}ms; killing its engine",
+                    dependencies.selfId(),
+                    timeout.toMillis());
+            dependencies.engine().kill();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            dependencies.engine().kill();
+        }
+        context.executor().close();
     }
 
     private boolean tryCloseForWrites() {

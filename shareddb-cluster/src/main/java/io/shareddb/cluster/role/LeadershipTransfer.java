@@ -15,6 +15,8 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -281,6 +283,19 @@ final class LeadershipTransfer {
                     completion.accept(failure);
                     wake.run();
                 }));
+    }
+
+    /** Performs {@link Role#transferLeadership} if {@code isLeading} holds on the role thread. Thread-safe. */
+    CompletionStage<NodeId> request(Optional<NodeId> target, boolean force, BooleanSupplier isLeading) {
+        CompletableFuture<NodeId> completion = new CompletableFuture<>();
+        executor.execute(() -> {
+            if (isLeading.getAsBoolean()) {
+                startSwitchover(target, force ? Mode.FORCE : Mode.IF_QUIET, completion);
+            } else {
+                completion.completeExceptionally(new OperationException(dependencies.selfId() + " is not the leader"));
+            }
+        });
+        return completion;
     }
 
     /**

@@ -19,9 +19,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +40,7 @@ public final class NodeRole implements Role {
     private final RoleSettings settings;
     private final RoleExecutor executor;
     private final RoleInputs inputs;
+    private final RoleContext context;
     private final RolePublisher publisher;
     private final EngineSupervisor supervisor;
     private final StatusReason statusReason = new StatusReason();
@@ -73,7 +71,7 @@ public final class NodeRole implements Role {
         this.publisher = new RolePublisher(dependencies.selfId().value());
         this.supervisor =
                 new EngineSupervisor(dependencies.engine(), dependencies.clients(), executor, settings, this::wake);
-        RoleContext context = new RoleContext(
+        this.context = new RoleContext(
                 dependencies, settings, executor, inputs, supervisor, statusReason, this::wake, this::publish);
         PersistentRoleState savedState = new PersistentRoleState(dependencies.store());
         Adoption adoption = new Adoption(dependencies.selfId(), dependencies.adopted(), dependencies.archive());
@@ -138,18 +136,7 @@ public final class NodeRole implements Role {
 
     @Override
     public CompletionStage<NodeId> transferLeadership(Optional<NodeId> to, boolean force) {
-        CompletableFuture<NodeId> result = new CompletableFuture<>();
-        LeadershipTransfer.Mode mode = force ? LeadershipTransfer.Mode.FORCE : LeadershipTransfer.Mode.IF_QUIET;
-        executor.execute(() -> {
-            if (stateMachine.isStopped()
-                    || inputs.snapshot().stopping()
-                    || !publisher.view().writable()) {
-                result.completeExceptionally(new OperationException(dependencies.selfId() + " is not the leader"));
-            } else {
-                transfer.startSwitchover(to, mode, result);
-            }
-        });
-        return result;
+        return transfer.request(to, force, () -> !inputs.snapshot().stopping() && view().writable());
     }
 
     @Override
@@ -199,24 +186,7 @@ public final class NodeRole implements Role {
 
     @Override
     public void close() {
-        Duration timeout = settings.drainTimeout()
-                .plus(settings.transferTimeout())
-                .plus(settings.transferTimeout())
-                .plus(settings.stopTimeout())
-                .plus(settings.stopTimeout());
-        try {
-            stop().toCompletableFuture().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (TimeoutException | ExecutionException e) {
-            log.warn(
-                    "{} did not stop gracefully within {}ms; killing its engine",
-                    dependencies.selfId(),
-                    timeout.toMillis());
-            dependencies.engine().kill();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            dependencies.engine().kill();
-        }
-        executor.close();
+        GracefulShutdown.await(context, stop());
     }
 
     private void wake() {

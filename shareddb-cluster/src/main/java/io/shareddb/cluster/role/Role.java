@@ -70,6 +70,15 @@ public interface Role extends AutoCloseable {
     }
 
     /**
+     * Called on the leader after all checks, immediately before the log removes {@code node} for any reason.
+     *
+     * @return a stage that completes when no engine needs that node's vote, or fails with {@link OperationException}
+     */
+    default CompletionStage<Void> releaseMember(NodeId node) {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /**
      * Starts or cancels a drain. A drained node yields leadership to any other node that can lead. The drain also ends
      * when the process exits.
      */

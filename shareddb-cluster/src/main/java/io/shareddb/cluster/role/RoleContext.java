@@ -9,6 +9,9 @@ import io.shareddb.log.NodeId;
 import io.shareddb.log.archive.TransactionArchive;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.Executors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The state and services that the components of one role share.
@@ -26,6 +29,8 @@ record RoleContext(
         StatusReason statusReason,
         Runnable wake,
         Runnable publish) {
+    private static final Logger log = LoggerFactory.getLogger(RoleContext.class);
+
     NodeId selfId() {
         return dependencies.selfId();
     }
@@ -41,6 +46,21 @@ record RoleContext(
     /** Schedules the role's next step after {@code delay}. */
     void wakeAfter(Duration delay) {
         executor.schedule(delay, wake);
+    }
+
+    /** Starts the Raft log. A failure becomes the role's fatal error. */
+    void startLog() {
+        try {
+            dependencies.startLog().run();
+        } catch (RuntimeException e) {
+            log.error("{}: the Raft log failed to start", selfId(), e);
+            inputs.onFatal(e);
+        }
+    }
+
+    /** Runs {@code job} on a worker thread, and then {@code callback} on the role thread. */
+    void runBlocking(Runnable job, EngineSupervisor.JobCallback callback) {
+        executor.runBlocking(Executors.callable(job), (unused, failure) -> callback.onComplete(failure));
     }
 
     BackOff newBackOff() {

@@ -101,7 +101,8 @@ final class RoleStateMachine {
                 yield true;
             }
             case STARTING_LOG -> {
-                startLog();
+                lifecycle = Lifecycle.RUNNING;
+                context.startLog();
                 yield true;
             }
             case ENGINE_BUSY -> {
@@ -239,16 +240,6 @@ final class RoleStateMachine {
             lifecycle = Lifecycle.STOPPED;
             context.publish().run();
             stopped.complete(null);
-        }
-    }
-
-    private void startLog() {
-        lifecycle = Lifecycle.RUNNING;
-        try {
-            context.dependencies().startLog().run();
-        } catch (RuntimeException e) {
-            log.error("{}: the Raft log failed to start", context.selfId(), e);
-            context.inputs().onFatal(e);
         }
     }
 

@@ -132,9 +132,13 @@ final class RoleViewBuilder {
             case FOLLOWING -> promotion == null ? "" : "taking over as leader: " + promotion.nextStep();
             case STALLED -> follower.stallMessage();
             case LEADING -> inputs.draining() ? "drained, but no other node can lead" : "";
-            case DRAINING -> inputs.stopping() ? NodeStatus.STOPPING : "drained: this node does not become the leader";
+            case DRAINING -> describeDrain(inputs);
             case STOPPED -> "";
         };
+    }
+
+    static String describeDrain(RoleInputs.Snapshot inputs) {
+        return inputs.stopping() ? NodeStatus.STOPPING : "drained: this node does not become the leader";
     }
 
     /**

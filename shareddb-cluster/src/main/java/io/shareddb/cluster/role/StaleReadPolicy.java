@@ -59,15 +59,21 @@ public final class StaleReadPolicy {
      * Returns a human-readable description of the leader's absence, or an empty string if there is nothing to report.
      */
     public String describe() {
+        return describe(
+                refusesReads().isPresent()
+                        ? "writes are refused, and so are reads unless their consistency is eventual"
+                                + " (STALE_READS=refuse)"
+                        : "writes are refused, and reads may return stale data");
+    }
+
+    String describe(String consequence) {
         Optional<Duration> elapsed = leaderlessTimer.duration().filter(time -> time.compareTo(REPORT_THRESHOLD) >= 0);
         if (elapsed.isEmpty()) {
             return "";
         }
-        String reads = refusesReads().isPresent()
-                ? "writes are refused, and so are reads unless their consistency is eventual (STALE_READS=refuse)"
-                : "writes are refused, and reads may return stale data";
+
         return "no leader for " + elapsed.get().toSeconds() + " s"
-                + members.get().map(this::describeVoters).orElse("") + ": " + reads;
+                + members.get().map(this::describeVoters).orElse("") + ": " + consequence;
     }
 
     private String describeVoters(Members currentMembers) {

@@ -373,7 +373,7 @@ public final class SharedDbNode implements AutoCloseable {
             engineProbe.close();
             Optional<EngineProcess> engine = isWitness()
                     ? Optional.empty()
-                    : Optional.of(engineFactory.create(membership, local, member::setWaitReason));
+                    : Optional.of(engineFactory.create(membership, local, trust.peerKeys(), member::setWaitReason));
             ClusterMember joined = new ClusterMember(
                     config,
                     membership,
@@ -395,6 +395,7 @@ public final class SharedDbNode implements AutoCloseable {
             settings.onChange(
                     current -> joined.flowControl().setMaxLag(current.limits().flowControlLag()));
             proxy.observe(joined.archive());
+            proxy.serveTunnels(joined.tunnels());
             joined.role().addListener(view::roleChanged);
             initialData.watch(joined);
             joined.role().addListener(management.monitor().roleListener());

@@ -17,7 +17,7 @@ public final class EngineLog {
     private static final long MAX_BYTES = 8L << 20;
     private static final int TAIL_BYTES = 8 << 10;
     private static final int TAIL_LINES = 12;
-    private static final Pattern ERROR_LEVEL = Pattern.compile("ERROR|FATAL|PANIC");
+    private static final Pattern ERROR_LEVEL = Pattern.compile("ERROR|FATAL|PANIC|\"s\":\"[EF]\"");
 
     private EngineLog() {}
 

@@ -6,6 +6,7 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineProcess;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /** An engine's program on this machine, which a node can run as a managed engine. Immutable. */
@@ -20,8 +21,22 @@ public interface EngineInstallation {
      * @param port the TCP port on 127.0.0.1
      * @param account the clients' account, which the first start creates with all privileges
      * @param certificate the engine's certificate, or empty to run without TLS
+     * @param owner the node and its cluster
+     * @param peerKeys the keys that all nodes share: the current one, and then the previous one during a rotation
      */
-    record Resources(Path directory, Path sqlFiles, int port, Credentials account, Optional<Certificate> certificate) {}
+    record Resources(
+            Path directory,
+            Path sqlFiles,
+            int port,
+            Credentials account,
+            Optional<Certificate> certificate,
+            EngineOwner owner,
+            List<String> peerKeys) {
+        @Override
+        public String toString() {
+            return "Resources[" + directory + "]"; // The keys are secret.
+        }
+    }
 
     /**
      * A server certificate.

@@ -96,6 +96,11 @@ public interface EngineProvider {
         return Set.of();
     }
 
+    /** Returns whether the vote of a node without an engine counts toward a commit. */
+    default boolean supportsWitnesses() {
+        return true;
+    }
+
     /** Returns the default port of an external engine. */
     int defaultPort();
 

@@ -1,107 +1,95 @@
 package io.shareddb.log.transport;
 
-import io.netty.bootstrap.Bootstrap;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.handler.flow.FlowControlHandler;
-import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.ReadTimeoutHandler;
+import io.netty.util.concurrent.Future;
+import io.netty.util.concurrent.Promise;
 import io.shareddb.log.tls.NodeTls;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
-/**
- * Connects a local program to the engine of another node, through that node's {@link SharedPort}. Stateless.
- *
- * <pre>int&lt;1&gt; 0x01 | mutual TLS, which carries the bytes of the engine's protocol</pre>
- */
+/** Connects a local program to the engine of another node, through that node's {@link SharedPort}. Stateless. */
 @SuppressWarnings("FutureReturnValueIgnored") // A failed operation closes both channels.
 public final class EngineTunnel {
-    static final byte MARKER = 1;
-
-    private static final int CONNECT_TIMEOUT_MILLIS = 5_000;
+    static final String SERVICE = "engine";
 
     /** A tunnel ends after this time without a byte from the engine, because the network may be partitioned. */
     private static final int READ_TIMEOUT_SECONDS = 60;
 
     private EngineTunnel() {}
 
+    /** Lets authenticated nodes connect to the Unix domain socket {@code target}. */
+    public static void serve(SharedPort port, NodeTls tls, Path target) {
+        port.serveTunnel(Optional.of(tls), SERVICE, peer -> connectToEngine(peer, target));
+    }
+
     /** Creates the Unix domain socket {@code socket}, and forwards its connections until the result is closed. */
     public static Closeable listen(Path socket, InetSocketAddress peer, NodeTls tls) throws IOException {
-        Files.deleteIfExists(socket);
         EventLoopGroup loop = LogEventLoop.newGroup("shareddb-tunnel");
         Closeable closer = () -> loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
-        ChannelInitializer<Channel> forwarder = new ChannelInitializer<>() {
-            @Override
-            protected void initChannel(Channel local) {
-                forward(local, peer, tls);
-            }
-        };
-        Throwable failure = DomainSockets.bind(loop, socket, forwarder)
-                .awaitUninterruptibly()
-                .cause();
-        if (failure != null) {
+        try {
+            bind(loop, socket, local -> {
+                Promise<Channel> opening = local.eventLoop().newPromise();
+                Tunnel.open(local.eventLoop(), peer, Optional.of(tls), SERVICE, opening);
+                forward(local, opening, new ReadTimeoutHandler(READ_TIMEOUT_SECONDS));
+            });
+        } catch (IOException e) {
             closer.close();
-            throw new IOException("cannot listen on " + socket + ": " + failure.getMessage(), failure);
+            throw e;
         }
         return closer;
     }
 
-    private static void forward(Channel local, InetSocketAddress peer, NodeTls tls) {
-        ChannelFuture connecting = new Bootstrap()
-                .group(local.eventLoop())
-                .channel(LogEventLoop.clientChannel())
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
-                .handler(new Pipe(local))
-                .connect(peer);
-        Channel remote = connecting.channel();
-        connecting.addListener(connected -> {
-            if (!connected.isSuccess()) {
+    /** Replaces the file {@code socket} with a listening socket, and returns its channel. Blocks. */
+    static Channel bind(EventLoopGroup loop, Path socket, Consumer<Channel> receiver) throws IOException {
+        Files.deleteIfExists(socket);
+        ChannelFuture bound = DomainSockets.bind(loop, socket, new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel local) {
+                        receiver.accept(local);
+                    }
+                })
+                .awaitUninterruptibly();
+        Throwable failure = bound.cause();
+        if (failure != null) {
+            throw new IOException("cannot listen on " + socket + ": " + failure.getMessage(), failure);
+        }
+        return bound.channel();
+    }
+
+    /**
+     * Copies bytes between {@code local} and a tunnel, once that tunnel is open.
+     *
+     * @param observer sees the bytes from the remote engine
+     */
+    static void forward(Channel local, Future<Channel> opening, ChannelHandler observer) {
+        local.closeFuture().addListener(closed -> opening.cancel(false));
+        opening.addListener(opened -> {
+            if (!opened.isSuccess()) {
                 local.close();
                 return;
             }
-            remote.writeAndFlush(Unpooled.wrappedBuffer(new byte[] {MARKER}));
-            remote.pipeline()
-                    .addFirst(
-                            tls.nettyClient().newHandler(remote.alloc()), new ReadTimeoutHandler(READ_TIMEOUT_SECONDS));
+            Channel remote = opening.getNow();
+            remote.pipeline().addLast(observer, new Pipe(local));
             local.pipeline().addLast(new Pipe(remote));
+            remote.config().setAutoRead(true);
             local.config().setAutoRead(true);
         });
     }
 
-    /** Serves a connection whose marker has been read. The engine sees the connection only after the handshake. */
-    static void accept(Channel peer, NodeTls tls, Path target, Runnable onAuthenticated) {
-        SslHandler ssl = tls.nettyServer().newHandler(peer.alloc());
-        peer.pipeline().addLast(ssl, new ChannelInboundHandlerAdapter() {
-            @Override
-            public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-                context.close();
-            }
-        });
-        ssl.handshakeFuture().addListener(handshake -> {
-            if (handshake.isSuccess()) {
-                onAuthenticated.run();
-                connectToEngine(peer, target);
-            }
-        });
-        peer.config().setAutoRead(true);
-    }
-
-    private static void connectToEngine(Channel peer, Path target) {
+    static void connectToEngine(Channel peer, Path target) {
         ChannelFuture connecting = DomainSockets.connect(peer.eventLoop(), target, new Pipe(peer));
-        // Bytes can arrive together with the end of the handshake, and must wait for the connection.
-        peer.config().setAutoRead(false);
-        peer.pipeline().addLast(new FlowControlHandler(), new Pipe(connecting.channel()));
+        peer.pipeline().addLast(new Pipe(connecting.channel()));
         connecting.addListener(connected -> {
             if (connected.isSuccess()) {
                 peer.config().setAutoRead(true);

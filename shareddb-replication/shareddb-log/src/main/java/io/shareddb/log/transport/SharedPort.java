@@ -10,6 +10,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
+import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.util.NetUtil;
@@ -19,9 +20,11 @@ import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -32,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The first byte of a connection selects its destination. {@link #LOG_MARKER} cannot start a TLS record or an HTTP
  * request. A connection that starts with this marker moves to the log's event loop, so sharing the port adds no latency
- * to the log. An {@link EngineTunnel} has a marker of its own. All other connections are copied to the second server,
+ * to the log. A tunnel has a marker of its own. All other connections are copied to the second server,
  * after a header that names the peer, and that server terminates their TLS.
  *
  * @see <a href="https://www.haproxy.org/download/2.8/doc/proxy-protocol.txt">The PROXY protocol, version 1</a>
@@ -51,6 +54,7 @@ public final class SharedPort implements AutoCloseable {
     private final InetSocketAddress secondServer;
     private final PendingConnections pending;
     private final Channel server;
+    private final Map<String, Consumer<Channel>> services = new ConcurrentHashMap<>();
     private volatile @Nullable Consumer<Channel> logReceiver;
     private volatile Consumer<Channel> tunnelReceiver = Channel::close;
 
@@ -110,9 +114,18 @@ public final class SharedPort implements AutoCloseable {
         logReceiver = receiver;
     }
 
-    /** Lets authenticated nodes connect to the Unix domain socket {@code target} through an {@link EngineTunnel}. */
-    public void serveTunnels(NodeTls tls, Path target) {
-        tunnelReceiver = channel -> EngineTunnel.accept(channel, tls, target, () -> markAuthenticated(channel));
+    /** Passes the tunnels to {@code service} to {@code receiver}. All services must use the same {@code tls}. */
+    void serveTunnel(Optional<NodeTls> tls, String service, Consumer<Channel> receiver) {
+        services.put(Tunnel.key(service), channel -> {
+            markAuthenticated(channel);
+            receiver.accept(channel);
+        });
+        tunnelReceiver = channel -> Tunnel.accept(channel, tls, services);
+    }
+
+    /** Returns the only event loop of this port. */
+    EventLoop loop() {
+        return group.next();
     }
 
     /** Exempts a connection from the limit on pending connections. */
@@ -231,7 +244,7 @@ public final class SharedPort implements AutoCloseable {
             channel.pipeline().remove(this);
             if (firstByte == LOG_MARKER) {
                 moveToLog(channel);
-            } else if (firstByte == EngineTunnel.MARKER) {
+            } else if (firstByte == Tunnel.MARKER) {
                 tunnelReceiver.accept(channel);
             } else {
                 forwardToSecondServer(channel, firstByte);

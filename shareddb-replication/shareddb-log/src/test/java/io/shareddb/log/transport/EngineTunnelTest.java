@@ -30,7 +30,7 @@ class EngineTunnelTest {
         try (ServerSocketChannel engine =
                         ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(UnixDomainSocketAddress.of(target));
                 SharedPort port = new SharedPort(ANY_PORT, ANY_PORT, new PendingConnections(4))) {
-            port.serveTunnels(NodeTls.ofSecret("a", new byte[] {1}, Optional.empty()), target);
+            EngineTunnel.serve(port, NodeTls.ofSecret("a", new byte[] {1}, Optional.empty()), target);
 
             // The stranger trusts the cluster, so only the server's check of its certificate can stop it.
             NodeTls stranger = NodeTls.ofSecret("b", new byte[] {2}, Optional.of(new byte[] {1}));

@@ -157,6 +157,13 @@ final class NodeConfigReader {
         if (singleNode && size > 1) {
             reader.addProblem(Setting.PEERS, "the other nodes, or DISCOVERY, because CLUSTER_SIZE is " + size);
         }
+        if (reader.text(Setting.NODE_KIND).equalsIgnoreCase("witness")
+                && !reader.sources()
+                        .family()
+                        .map(EngineProvider::supportsWitnesses)
+                        .orElse(true)) {
+            reader.addProblem(Setting.NODE_KIND, "full or replica, because this engine family has no witnesses");
+        }
         return new ClusterConfig(
                 name,
                 size,

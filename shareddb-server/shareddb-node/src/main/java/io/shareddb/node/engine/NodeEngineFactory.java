@@ -139,7 +139,8 @@ public final class NodeEngineFactory {
      *
      * @param statusListener receives a description of what this method is waiting for
      */
-    public EngineProcess create(Membership membership, LocalNode local, Consumer<String> statusListener)
+    public EngineProcess create(
+            Membership membership, LocalNode local, List<String> peerKeys, Consumer<String> statusListener)
             throws IOException, InterruptedException {
         EngineOwner owner = new EngineOwner(
                 membership.clusterId(),
@@ -163,7 +164,8 @@ public final class NodeEngineFactory {
         Path sqlFiles = Files.createDirectories(layout.files()).toAbsolutePath();
         return program.manage(
                 config.engine(),
-                new EngineInstallation.Resources(layout.directory(), sqlFiles, port, account(), certificate));
+                new EngineInstallation.Resources(
+                        layout.directory(), sqlFiles, port, account(), certificate, owner, peerKeys));
     }
 
     /**

@@ -19,6 +19,7 @@ import io.shareddb.cluster.peer.PeerStatusPoller;
 import io.shareddb.cluster.repair.LogReplacement;
 import io.shareddb.cluster.repair.SnapshotInstaller;
 import io.shareddb.cluster.role.NodeRole;
+import io.shareddb.cluster.role.ReplicaSetRole;
 import io.shareddb.cluster.role.Role;
 import io.shareddb.cluster.role.RoleDependencies;
 import io.shareddb.cluster.role.RoleSettings;
@@ -36,6 +37,8 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.MachineBoot;
+import io.shareddb.engine.ReplicaSetEngine;
+import io.shareddb.engine.ReplicaSetProcess;
 import io.shareddb.engine.history.NodeHistory;
 import io.shareddb.engine.history.changes.ChangeDecoder;
 import io.shareddb.engine.history.outcome.CommitOutcomes;
@@ -64,6 +67,9 @@ import io.shareddb.log.io.RepeatedTask;
 import io.shareddb.log.raft.LogSettings;
 import io.shareddb.log.raft.RaftReplicatedLog;
 import io.shareddb.log.tls.NodeTls;
+import io.shareddb.log.transport.EngineMesh;
+import io.shareddb.log.transport.EngineTunnel;
+import io.shareddb.log.transport.MemberTunnels;
 import io.shareddb.log.transport.NettyLogTransport;
 import io.shareddb.log.transport.SharedPort;
 import io.shareddb.node.config.NodeConfig;
@@ -120,6 +126,8 @@ public final class ClusterMember implements AutoCloseable {
     private final Optional<NodeHistory> nodeHistory;
     private final Optional<EngineProcess> engine;
     private final Optional<EngineReplication> replication;
+    private final MemberTunnels tunnels;
+    private final Optional<EngineMesh> mesh;
     private final PeerStatusPoller poller;
     private final List<Consumer<PeerReport>> peerListeners = new CopyOnWriteArrayList<>();
     private final MembershipManager membershipManager;
@@ -179,7 +187,13 @@ public final class ClusterMember implements AutoCloseable {
         NodeLayout layout = new NodeLayout(config.dataDirectory());
         logLock = new FileIdentity(layout.log().resolve("lock"));
         directory = new MemberDirectory(membership, self, store);
-        NettyLogTransport transport = opened.register("transport", transport(port, membership, id, tls));
+        NettyLogTransport.Settings network = network(port, membership, id, tls);
+        NettyLogTransport transport = opened.register("transport", new NettyLogTransport(network, Optional.of(port)));
+        tunnels = opened.register("tunnels", new MemberTunnels(port, network));
+        Optional<ReplicaSetProcess> replicaSet =
+                engine.filter(ReplicaSetProcess.class::isInstance).map(ReplicaSetProcess.class::cast);
+        Duration maxSilence = config.cluster().leaderTimeout().plus(ReplicaSetEngine.HEARTBEAT_INTERVAL);
+        mesh = replicaSet.map(process -> new EngineMesh(tunnels, process::socketOf, maxSilence));
         RaftReplicatedLog raft = opened.register("log", openLog(config, layout, membership, id, transport));
         raft.setWitnesses(peer -> directory
                 .member(peer)
@@ -198,7 +212,8 @@ public final class ClusterMember implements AutoCloseable {
                 new EngineReplication.Context(config.nodeName(), id, config.engine(), log, archive, transport.loop());
         replication = engine.map(process -> opened.register("replication", provider.replicate(process, context)));
         engine.flatMap(EngineProcess::physicalReplica)
-                .ifPresent(replica -> tls.ifPresent(nodeTls -> port.serveTunnels(nodeTls, replica.tunnelTarget())));
+                .ifPresent(
+                        replica -> tls.ifPresent(nodeTls -> EngineTunnel.serve(port, nodeTls, replica.tunnelTarget())));
         capabilities().checksummer().ifPresent(checksummer -> checksummer.addDdlListener(pendingDdlChecks::add));
         poller = new PeerStatusPoller(id, directory, discovery, peers, System::nanoTime, idleDetector, this::onReport);
         membershipManager = new MembershipManager(
@@ -238,13 +253,26 @@ public final class ClusterMember implements AutoCloseable {
         } else {
             RoleDependencies dependencies =
                     roleDependencies(config, membership, id, replication.get(), startLog, peers, store, clients);
-            NodeRole nodeRole = new NodeRole(dependencies, RoleSettings.defaults(), thread);
-            role = nodeRole;
-            status = new RoleStatus(nodeRole, dependencies, staleReadPolicy)::status;
+            if (replicaSet.isPresent()) {
+                ReplicaSetRole setRole = new ReplicaSetRole(
+                        dependencies,
+                        replicaSet.get(),
+                        membership.replaces(),
+                        RoleSettings.defaults(),
+                        thread,
+                        staleReadPolicy);
+                role = setRole;
+                status = setRole::status;
+            } else {
+                NodeRole nodeRole = new NodeRole(dependencies, RoleSettings.defaults(), thread);
+                role = nodeRole;
+                status = new RoleStatus(nodeRole, dependencies, staleReadPolicy)::status;
+            }
         }
         nodeHistory = openHistory(config, layout, provider.newChangeDecoder());
         role.addListener(leaderlessTimer);
         leadership.role = role;
+        membershipManager.beforeRemoval(role::releaseMember);
         // The administrator of an external engine may need its replication log.
         boolean managed = engine.filter(EngineProcess::isManaged).isPresent();
         retention = new LogRetentionAdapter(config.nodeName(), log, archive, managed ? replication : Optional.empty());
@@ -315,17 +343,16 @@ public final class ClusterMember implements AutoCloseable {
         return Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory(name));
     }
 
-    private NettyLogTransport transport(SharedPort port, Membership membership, NodeId id, Optional<NodeTls> tls) {
-        return new NettyLogTransport(
-                new NettyLogTransport.Settings(
-                        membership.clusterId(),
-                        id,
-                        port.address(),
-                        peer -> directory
-                                .member(peer)
-                                .map(member -> InetSocketAddress.createUnresolved(member.host(), member.apiPort())),
-                        tls),
-                Optional.of(port));
+    private NettyLogTransport.Settings network(
+            SharedPort port, Membership membership, NodeId id, Optional<NodeTls> tls) {
+        return new NettyLogTransport.Settings(
+                membership.clusterId(),
+                id,
+                port.address(),
+                peer -> directory
+                        .member(peer)
+                        .map(member -> InetSocketAddress.createUnresolved(member.host(), member.apiPort())),
+                tls);
     }
 
     /**
@@ -477,6 +504,9 @@ public final class ClusterMember implements AutoCloseable {
             stepDown();
         }
         deleteRetiredLog();
+        if (mesh.isPresent()) {
+            mesh.get().update(members().stream().map(Member::id).toList());
+        }
     }
 
     /**
@@ -569,6 +599,10 @@ public final class ClusterMember implements AutoCloseable {
 
     public MembershipManager membershipManager() {
         return membershipManager;
+    }
+
+    public MemberTunnels tunnels() {
+        return tunnels;
     }
 
     public Role role() {
@@ -706,6 +740,8 @@ public final class ClusterMember implements AutoCloseable {
         poller.close();
         pollThread.shutdownNow();
         storageThread.shutdownNow();
+        mesh.ifPresent(EngineMesh::close);
+        tunnels.close();
         disk.close();
         retention.close();
         nodeHistory.ifPresent(NodeHistory::close);

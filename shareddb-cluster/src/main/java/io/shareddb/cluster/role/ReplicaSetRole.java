@@ -1,0 +1,353 @@
+package io.shareddb.cluster.role;
+
+import io.shareddb.cluster.peer.NodeStatus;
+import io.shareddb.cluster.peer.OperationException;
+import io.shareddb.cluster.role.health.AppliedSeq;
+import io.shareddb.cluster.role.loop.Lifecycle;
+import io.shareddb.cluster.role.loop.RoleExecutor;
+import io.shareddb.cluster.role.loop.RoleInputs;
+import io.shareddb.cluster.role.loop.StatusReason;
+import io.shareddb.cluster.role.reconcile.Adoption;
+import io.shareddb.engine.ReplicaSetEngine;
+import io.shareddb.engine.ReplicaSetEngine.MemberState;
+import io.shareddb.engine.ReplicaSetProcess;
+import io.shareddb.engine.role.NodeState;
+import io.shareddb.engine.role.RoleView;
+import io.shareddb.log.NodeId;
+import io.shareddb.log.RemovedException;
+import io.shareddb.log.archive.LeadershipListener;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The role of a node whose engine is a member of its own replica set. The node accepts writes while it leads the log
+ * and its engine is the primary. Thread-safe.
+ *
+ * <p>Like {@link NodeRole}, this class runs a control loop on one thread. The safety of commits does not depend on that
+ * loop, because the engines elect and commit by their own majority.
+ */
+public final class ReplicaSetRole implements Role {
+    private static final Logger log = LoggerFactory.getLogger(ReplicaSetRole.class);
+
+    /** A stale engine may only be out of reach of the member with the longest history, so its reseed waits. */
+    private static final Duration STALE_TIMEOUT = Duration.ofSeconds(10);
+
+    private final ReplicaSetProcess process;
+    private final RoleContext context;
+    private final RoleInputs inputs = new RoleInputs(this::wake);
+    private final RolePublisher publisher;
+    private final StaleReadPolicy staleReadPolicy;
+    private final EngineSupervisor supervisor;
+    private final LeadershipTransfer transfer;
+    private final ReplicaSetMonitor monitor;
+    private final ReplicaSetFormation formation;
+    private final ReplicaSetLeader leader;
+    private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+
+    // Role thread only.
+    private Lifecycle lifecycle = Lifecycle.NEW;
+    private @Nullable String reseedReason;
+    private long notStaleNanos;
+
+    /**
+     * Creates the role, which stays inactive until {@link #start} is called.
+     *
+     * @param process the engine of {@code dependencies}
+     * @param formerClusters the IDs of the clusters from which this one was recovered
+     * @param executor the executor, which this role owns from now on
+     */
+    public ReplicaSetRole(
+            RoleDependencies dependencies,
+            ReplicaSetProcess process,
+            List<String> formerClusters,
+            RoleSettings settings,
+            RoleExecutor executor,
+            StaleReadPolicy staleReadPolicy) {
+        this.process = process;
+        this.staleReadPolicy = staleReadPolicy;
+        this.publisher = new RolePublisher(dependencies.selfId().value());
+        this.supervisor = new EngineSupervisor(process, dependencies.clients(), executor, settings, this::wake);
+        this.context = new RoleContext(
+                dependencies, settings, executor, inputs, supervisor, new StatusReason(), this::wake, this::publish);
+        Adoption adoption = new Adoption(dependencies.selfId(), dependencies.adopted(), dependencies.archive());
+        this.transfer = new LeadershipTransfer(
+                dependencies, settings, executor, supervisor, adoption, this::wake, this::publish);
+        this.monitor = new ReplicaSetMonitor(context);
+        this.formation = new ReplicaSetFormation(context, monitor, formerClusters);
+        this.leader = new ReplicaSetLeader(context, process, monitor, transfer);
+    }
+
+    @Override
+    public void start() {
+        context.executor().execute(() -> {
+            supervisor.start();
+            context.startLog();
+            lifecycle = Lifecycle.RUNNING;
+            poll();
+            step();
+        });
+    }
+
+    private void wake() {
+        context.executor().execute(this::step);
+    }
+
+    private void poll() {
+        if (lifecycle != Lifecycle.RUNNING) {
+            return;
+        }
+        context.executor()
+                .schedule(
+                        monitor.isConsistent()
+                                ? ReplicaSetEngine.HEARTBEAT_INTERVAL
+                                : context.settings().pollInterval(),
+                        this::poll);
+        RoleInputs.Snapshot current = inputs.snapshot();
+        if (supervisor.isReady() && current.fatalError() == null) {
+            monitor.poll(process.administer());
+            formation.poll(process.administer(), current);
+            leader.maintain();
+        }
+    }
+
+    private void step() {
+        if (lifecycle != Lifecycle.RUNNING) {
+            return;
+        }
+        RoleInputs.Snapshot current = inputs.snapshot();
+        leader.checkTenure(current);
+        if (current.stopping()) {
+            advanceStop(current);
+        } else if (current.fatalError() instanceof RemovedException) {
+            supervisor.stop(context.settings().stopTimeout());
+        } else {
+            superviseEngine(current); // Even without a log, because the replica set may need the engine's vote.
+            if (leads(current)) {
+                leader.advance(current);
+            } else if (followsWritableLeader(current)) {
+                leader.onPrimaryKnown();
+            }
+        }
+        publish();
+    }
+
+    private static boolean leads(RoleInputs.Snapshot current) {
+        return current.isLeader() && current.fatalError() == null;
+    }
+
+    private void advanceStop(RoleInputs.Snapshot current) {
+        if (leads(current) && !transfer.isFinished()) {
+            transfer.startSwitchover(Optional.empty(), LeadershipTransfer.Mode.LEAVE, new CompletableFuture<>());
+            transfer.advance(leader.isOpen());
+            return;
+        }
+        leader.close();
+        publish();
+        supervisor.stop(context.settings().stopTimeout());
+        lifecycle = Lifecycle.STOPPED;
+        publish();
+        stopped.complete(null);
+    }
+
+    private void superviseEngine(RoleInputs.Snapshot current) {
+        boolean canCopy = followsWritableLeader(current);
+        if (!monitor.is(MemberState.STALE) || !canCopy) {
+            notStaleNanos = context.nanoTime();
+        }
+        if (supervisor.condition() == EngineSupervisor.Condition.DOWN) {
+            supervisor.corruptionReason().filter(reason -> canCopy).ifPresentOrElse(this::wipe, supervisor::start);
+        } else if (monitor.isHung()) {
+            log.warn("{}: the engine does not respond; killing it", context.selfId());
+            supervisor.kill();
+            wake();
+        } else if (context.millisSince(notStaleNanos) > STALE_TIMEOUT.toMillis()) {
+            wipe("no other engine retains the changes that this one lacks");
+        } else if (monitor.isConsistent()) {
+            supervisor.markServing();
+            reseedReason = null;
+        }
+    }
+
+    /** Returns whether another node reports that its engine is the primary, and so has every acknowledged write. */
+    private boolean followsWritableLeader(RoleInputs.Snapshot current) {
+        return current.fatalError() == null
+                && context.dependencies().peers().get().stream()
+                        .filter(peer -> peer.reachable()
+                                && current.leader()
+                                        .equals(Optional.of(peer.member().id())))
+                        .flatMap(peer -> Stream.ofNullable(peer.lastKnown()))
+                        .anyMatch(status -> status.writable() && status.epoch() == current.term());
+    }
+
+    /** Restarts the engine without data. The engine then copies the data from another member by itself. */
+    private void wipe(String reason) {
+        log.warn("{} reseeds its engine: {}", context.selfId(), reason);
+        reseedReason = reason;
+        supervisor.reload(supervisor::wipeAndStart, failure -> {});
+    }
+
+    private void publish() {
+        RoleInputs.Snapshot current = inputs.snapshot();
+        NodeState state = state(current);
+        publisher.publish(new RoleView(
+                state,
+                reason(current, state),
+                current.leader().isPresent() ? current.term() : 0,
+                current.leader(),
+                leads(current) && leader.isOpen() && !transfer.isClosedForWrites(),
+                monitor.isConsistent() && current.fatalError() == null,
+                transfer.isHoldingClients()));
+    }
+
+    private NodeState state(RoleInputs.Snapshot current) {
+        if (current.stopping()) {
+            return lifecycle == Lifecycle.STOPPED ? NodeState.STOPPED : NodeState.DRAINING;
+        }
+        boolean engineFails = supervisor.failureCount() >= context.settings().failureThreshold()
+                && !supervisor.failureReason().isEmpty();
+        if (current.fatalError() != null || engineFails) {
+            return NodeState.FAILED;
+        }
+        if (current.isLeader() && leader.isOpen()) {
+            return NodeState.LEADING;
+        }
+        if (!monitor.isConsistent()) {
+            return reseedReason == null ? NodeState.STARTING : NodeState.RESEEDING;
+        }
+        return current.draining() ? NodeState.DRAINING : NodeState.FOLLOWING;
+    }
+
+    private String reason(RoleInputs.Snapshot current, NodeState state) {
+        Throwable fatal = current.fatalError();
+        return switch (state) {
+            case FAILED -> fatal == null ? supervisor.failureReason() : RoleViewBuilder.describeLogFailure(fatal);
+            case DRAINING -> RoleViewBuilder.describeDrain(current);
+            case RESEEDING -> String.valueOf(reseedReason);
+            case STARTING ->
+                monitor.state()
+                        .map(this::describe)
+                        .orElse(
+                                supervisor.failureReason().isEmpty()
+                                        ? "waiting for the engine"
+                                        : supervisor.failureReason());
+            case LEADING, FOLLOWING, STALLED -> leader.problem();
+            case STOPPED -> "";
+        };
+    }
+
+    private String describe(MemberState state) {
+        return switch (state) {
+            case UNCONFIGURED ->
+                context.archive().committed().epoch() > 0
+                        ? "waiting for an engine with the cluster's data to admit this one to the replica set"
+                        : ("forming the replica set, which needs the engines of all nodes. " + formation.problem())
+                                .strip();
+            case SYNCING -> "the engine copies the data from another node";
+            case RECOVERING -> "the engine is recovering";
+            case STALE -> "the engine is too far behind, and is reseeded once the cluster has a leader";
+            case SECONDARY, PRIMARY -> "";
+        };
+    }
+
+    /** Returns this node's status without blocking. */
+    public NodeStatus status() {
+        RoleView view = view();
+        long committed = context.archive().committed().seq();
+        AppliedSeq.Progress progress = view.writable() ? new AppliedSeq.Progress(committed, 0) : monitor.progress();
+        return new NodeStatus(
+                        view.state(),
+                        view.reason(),
+                        view.epoch(),
+                        view.leader().orElse(null),
+                        view.writable(),
+                        view.readable() && view.leader().isPresent(),
+                        committed,
+                        progress.seq(),
+                        progress.lagSeconds(),
+                        ProcessHandle.current().pid(),
+                        supervisor
+                                .info()
+                                .map(info -> new NodeStatus.EngineSummary(
+                                        info.product(), info.version(), process.pid(), info.port()))
+                                .orElse(null),
+                        null,
+                        null)
+                .withAddedReason(
+                        view.state() == NodeState.FAILED
+                                ? ""
+                                : staleReadPolicy.describe("reads and writes are refused"));
+    }
+
+    @Override
+    public LeadershipListener leadershipListener() {
+        return inputs;
+    }
+
+    @Override
+    public RoleView view() {
+        return publisher.view();
+    }
+
+    @Override
+    public void addListener(Consumer<RoleView> listener) {
+        publisher.addListener(listener);
+    }
+
+    @Override
+    public CompletionStage<NodeId> transferLeadership(Optional<NodeId> to, boolean force) {
+        return transfer.request(to, force, () -> !inputs.snapshot().stopping() && view().writable());
+    }
+
+    @Override
+    public CompletionStage<Void> releaseMember(NodeId node) {
+        CompletableFuture<Void> removed = new CompletableFuture<>();
+        context.executor().execute(() -> leader.remove(node, removed));
+        return removed;
+    }
+
+    @Override
+    public void drain(boolean enabled) {
+        inputs.setDraining(enabled);
+    }
+
+    @Override
+    public CompletionStage<Void> reseed(String reason) {
+        return CompletableFuture.runAsync(
+                () -> {
+                    RoleInputs.Snapshot current = inputs.snapshot();
+                    if (current.isLeader()) {
+                        throw new OperationException(
+                                context.selfId() + " is the leader: run 'shareddb cluster switchover' first");
+                    }
+                    if (current.stopping() || supervisor.condition() == EngineSupervisor.Condition.BUSY) {
+                        throw new OperationException(context.selfId() + " cannot be reseeded while it starts or stops");
+                    }
+                    if (!followsWritableLeader(current)) {
+                        throw new OperationException(
+                                context.selfId() + " cannot be reseeded while no other node accepts writes");
+                    }
+                    wipe(reason);
+                    publish();
+                },
+                context.executor()::execute);
+    }
+
+    @Override
+    public CompletionStage<Void> stop() {
+        inputs.requestStop();
+        return stopped.copy();
+    }
+
+    @Override
+    public void close() {
+        GracefulShutdown.await(context, stop());
+    }
+}

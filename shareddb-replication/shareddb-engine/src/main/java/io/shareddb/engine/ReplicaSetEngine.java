@@ -1,0 +1,89 @@
+package io.shareddb.engine;
+
+import io.shareddb.log.Members;
+import io.shareddb.log.position.EnginePosition;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * An engine with its own replication, elections and majority commit. The cluster decides the members of its replica
+ * set, and asks the leader's engine to stand for election. Only that election decides which engine can commit.
+ *
+ * <p>Thread-safe. Methods block, and report failures with {@link EngineException}.
+ */
+public interface ReplicaSetEngine extends Engine {
+    /** The interval between the heartbeats that each engine sends to each other one. */
+    Duration HEARTBEAT_INTERVAL = Duration.ofMillis(500);
+
+    /** The state of an engine in its replica set. */
+    enum MemberState {
+        /** The engine has no configuration that lists it. */
+        UNCONFIGURED,
+        /** The engine copies all data from another member. */
+        SYNCING,
+        /** The engine replays or rolls back changes, and is not consistent yet. */
+        RECOVERING,
+        /** No reachable member retains the changes that the engine lacks. */
+        STALE,
+        SECONDARY,
+        PRIMARY;
+
+        /** Returns whether the engine has consistent data, and can therefore stand for election. */
+        public boolean isConsistent() {
+            return this == SECONDARY || this == PRIMARY;
+        }
+    }
+
+    /** Returns the current state. Fails if the engine does not respond within {@link #LEADER_READ_TIMEOUT}. */
+    MemberState memberState();
+
+    /** Creates the replica set. Fails unless every member is reachable and has never had a configuration. */
+    void initiate(Members members);
+
+    /** Creates the clients' account and the defaults of a new replica set. Primary only. Idempotent. */
+    void initialize();
+
+    /**
+     * Changes the replica set toward {@code members}, one safe step at a time. Primary only. After a normal return, the
+     * set has no other member.
+     *
+     * @return false if a voter has not received its vote yet, because it is still copying data
+     */
+    boolean reconfigure(Members members);
+
+    /**
+     * Replaces the configuration without a quorum if it belongs to one of {@code formerClusters}, which an
+     * administrator has declared lost. Does nothing otherwise.
+     */
+    void recover(List<String> formerClusters, Members members);
+
+    /**
+     * Makes this engine the writable primary, unless it already is. Fails if it loses the election.
+     *
+     * @param timeout the time allowed for the votes
+     */
+    void stepUp(Duration timeout);
+
+    @Override
+    default EngineState state() {
+        throw new UnsupportedOperationException("a replica set has no applier that follows the log");
+    }
+
+    @Override
+    default void follow(RelayAddress relay, EnginePosition from) {
+        throw new UnsupportedOperationException("a replica set needs no relay");
+    }
+
+    @Override
+    default void prepare() {}
+
+    @Override
+    default void stopFollowing() {}
+
+    @Override
+    default void prepareToLead(long epoch) {}
+
+    /** Does nothing, because only {@link #stepUp} allows writes. */
+    @Override
+    default void openForWrites() {}
+}
