@@ -19,5 +19,6 @@
     <module>shareddb-engine</module>
     <module>shareddb-engine-mysql</module>
     <module>shareddb-engine-postgresql</module>
+    <module>shareddb-engine-mongodb</module>
   </modules>
 </project>

@@ -17,6 +17,7 @@
   <modules>
     <module>shareddb-proxy</module>
     <module>shareddb-proxy-postgresql</module>
+    <module>shareddb-proxy-mongodb</module>
     <module>shareddb-node</module>
     <module>shareddb-launcher</module>
     <module>shareddb-junit</module>

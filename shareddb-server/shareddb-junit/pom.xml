@@ -27,6 +27,10 @@
       <groupId>io.shareddb</groupId>
       <artifactId>shareddb-proxy-postgresql</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.shareddb</groupId>
+      <artifactId>shareddb-proxy-mongodb</artifactId>
+    </dependency>
     <!-- The engines of nodes that name no installed one. -->
     <dependency>
       <groupId>io.zonky.test.postgres</groupId>

@@ -28,6 +28,10 @@
       <artifactId>shareddb-proxy-postgresql</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.shareddb</groupId>
+      <artifactId>shareddb-proxy-mongodb</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

@@ -6,7 +6,8 @@ import java.util.Arrays;
 /** The packages of each engine family, in the notation of ArchUnit. */
 enum Family {
     MYSQL("mysql", "com.mysql.."),
-    POSTGRESQL("postgresql", "org.postgresql..");
+    POSTGRESQL("postgresql", "org.postgresql.."),
+    MONGODB("mongodb", "com.mongodb..");
 
     private final String packageName;
     private final String driver;

@@ -1,0 +1,64 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.shareddb</groupId>
+    <artifactId>shareddb</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>shareddb-engine-mongodb</artifactId>
+  <name>Shared DB: MongoDB engine</name>
+  <description>The engine family for MongoDB: wire codec, processes, the replica set and backups</description>
+
+  <properties>
+    <module.name>io.shareddb.engine.mongodb</module.name>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.shareddb</groupId>
+      <artifactId>shareddb-engine</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.mongodb</groupId>
+      <artifactId>mongodb-driver-sync</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.commons</groupId>
+      <artifactId>commons-compress</artifactId>
+    </dependency>
+  </dependencies>
+
+  <profiles>
+    <profile>
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.shareddb</groupId>
+          <artifactId>shareddb-test-rules</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.shareddb</groupId>
+          <artifactId>shareddb-log</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>ch.qos.logback</groupId>
+          <artifactId>logback-classic</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
+</project>

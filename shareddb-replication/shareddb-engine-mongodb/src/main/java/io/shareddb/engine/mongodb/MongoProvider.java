@@ -1,0 +1,101 @@
+package io.shareddb.engine.mongodb;
+
+import io.shareddb.engine.EngineContent;
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.EngineFamily;
+import io.shareddb.engine.EngineKind;
+import io.shareddb.engine.EngineProcess;
+import io.shareddb.engine.mongodb.managed.ManagedMongo;
+import io.shareddb.engine.mongodb.oplog.MongoFamily;
+import io.shareddb.engine.mongodb.process.MongodProgram;
+import io.shareddb.engine.spi.EngineConfig;
+import io.shareddb.engine.spi.EngineInstallation;
+import io.shareddb.engine.spi.EngineProvider;
+import io.shareddb.engine.spi.EngineReplication;
+import io.shareddb.engine.spi.ExternalServer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Provides MongoDB servers as engines. Stateless. */
+public final class MongoProvider implements EngineProvider {
+    private static final int DEFAULT_PORT = 27017;
+    private static final String IMPORT_ADVICE = "To move a database into the cluster, use mongodump and mongorestore";
+
+    @Override
+    public String name() {
+        return MongoFamily.NAME;
+    }
+
+    @Override
+    public List<EngineFamily> families() {
+        return List.of(MongoFamily.INSTANCE);
+    }
+
+    @Override
+    public Map<String, String> settingDefaults() {
+        return Map.of("CLIENT_PORT", "27018", "ENGINE_MEMORY", "256MiB");
+    }
+
+    @Override
+    public String clientCommand(String host, int port, String user, Optional<String> password) {
+        return "mongosh --host " + host + " --port " + port + " -u " + user
+                + password.map(word -> " -p " + word).orElse("");
+    }
+
+    /** Returns false, because majority writes would stop with the loss of one of two engines. */
+    @Override
+    public boolean supportsWitnesses() {
+        return false;
+    }
+
+    @Override
+    public int defaultPort() {
+        return DEFAULT_PORT;
+    }
+
+    @Override
+    public List<String> parseOptions(String text) {
+        return ManagedMongo.parseOptions(text);
+    }
+
+    @Override
+    public EngineInstallation locate(EngineConfig config) {
+        return new Installation(MongodProgram.locate(config));
+    }
+
+    @Override
+    public ExternalServer external(ExternalServer.Claim claim) {
+        throw new EngineException(
+                "ENGINE_HOST is not supported for MongoDB, because a node starts its own mongod. " + IMPORT_ADVICE);
+    }
+
+    @Override
+    public EngineReplication replicate(EngineProcess engine, EngineReplication.Context context) {
+        return new MongoReplication((ManagedMongo) engine, context);
+    }
+
+    private record Installation(MongodProgram program) implements EngineInstallation {
+        @Override
+        public EngineKind kind() {
+            return program.kind();
+        }
+
+        @Override
+        public Path server() {
+            return program.file();
+        }
+
+        @Override
+        public EngineProcess manage(EngineConfig config, Resources resources) {
+            return new ManagedMongo(program, config, resources);
+        }
+
+        @Override
+        public EngineContent examine(Path data) {
+            throw new EngineException(
+                    data + " exists, but this node is not in a cluster yet. Move the directory away. " + IMPORT_ADVICE);
+        }
+    }
+}

@@ -1,0 +1,46 @@
+package io.shareddb.engine.mongodb;
+
+import io.shareddb.engine.CommitTimings;
+import io.shareddb.engine.RelayAddress;
+import io.shareddb.engine.mongodb.managed.ManagedMongo;
+import io.shareddb.engine.mongodb.oplog.OplogCapture;
+import io.shareddb.engine.role.CaptureSession;
+import io.shareddb.engine.spi.AdminCapabilities;
+import io.shareddb.engine.spi.EngineReplication;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Connects a node's MongoDB engine to its log and to the admin features. Thread-safe. */
+record MongoReplication(ManagedMongo engine, Context context) implements EngineReplication, AdminCapabilities {
+    @Override
+    public CaptureSession connect(long epoch, Consumer<Throwable> onFailure) {
+        return new OplogCapture(engine.server(), context, epoch, onFailure);
+    }
+
+    @Override
+    public RelayAddress relayAddress() {
+        throw new UnsupportedOperationException("a replica set needs no relay");
+    }
+
+    @Override
+    public Optional<CommitTimings> timings() {
+        return Optional.empty();
+    }
+
+    /** Does nothing, because the oplog has a fixed size. */
+    @Override
+    public void trimEngineLog() {}
+
+    @Override
+    public AdminCapabilities capabilities() {
+        return this;
+    }
+
+    @Override
+    public void closeRelay() {}
+
+    @Override
+    public void close() {
+        engine.close();
+    }
+}

@@ -1,0 +1,232 @@
+package io.shareddb.engine.mongodb.managed;
+
+import io.shareddb.engine.BrokenEngineException;
+import io.shareddb.engine.DataDirectory;
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.EngineFamily;
+import io.shareddb.engine.ReplicaSetEngine;
+import io.shareddb.engine.ReplicaSetProcess;
+import io.shareddb.engine.managed.EngineFiles;
+import io.shareddb.engine.managed.EngineLog;
+import io.shareddb.engine.managed.LastGoodOptions;
+import io.shareddb.engine.managed.ServerOption;
+import io.shareddb.engine.managed.SocketDirectory;
+import io.shareddb.engine.mongodb.oplog.MongoFamily;
+import io.shareddb.engine.mongodb.process.KeyFile;
+import io.shareddb.engine.mongodb.process.Mongod;
+import io.shareddb.engine.mongodb.process.MongodProgram;
+import io.shareddb.engine.spi.EngineConfig;
+import io.shareddb.engine.spi.EngineInstallation;
+import io.shareddb.log.NodeId;
+import io.shareddb.log.io.DurableFiles;
+import io.shareddb.log.io.FailureText;
+import io.shareddb.log.io.FileIdentity;
+import io.shareddb.log.io.Folders;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The {@code mongod} of a node, across its restarts. Thread-safe. */
+public final class ManagedMongo implements ReplicaSetProcess, DataDirectory {
+    private static final Logger log = LoggerFactory.getLogger(ManagedMongo.class);
+    private static final int MAX_SOCKET_NAME_BYTES = 45;
+
+    /** The engine allocates journal files of 100 MB in advance. */
+    private static final long MIN_FREE_BYTES = 300L << 20;
+
+    private static final Pattern RESERVED_OPTIONS =
+            Pattern.compile("dbpath|port|bind-ip.*|replset|keyfile|config.*|fork|noauth"
+                    + "|transitiontoauth|clusterauthmode|tls.*|ssl.*"
+                    + "|shardsvr|repair|logpath|syslog|pidfilepath|quiet|nounixsocket|wiredtigercachesize.*|storageengine"
+                    + "|directoryperdb|wiredtigerdirectoryforindexes|networkmessagecompressors");
+
+    private final EngineInstallation.Resources resources;
+    private final List<String> configuredOptions;
+    private final Mongod.Home home;
+    private final Path sockets;
+    private final LastGoodOptions lastGoodOptions;
+    private volatile @Nullable Mongod server; // Written while holding this.
+    private volatile @Nullable FileIdentity lockFile;
+    private boolean closed; // Guarded by this.
+
+    /** Creates the directory of the sockets, without starting the engine. */
+    public ManagedMongo(MongodProgram program, EngineConfig config, EngineInstallation.Resources resources) {
+        Path directory = resources.directory().toAbsolutePath().normalize();
+        this.resources = resources;
+        this.configuredOptions = config.options();
+        this.home = new Mongod.Home(
+                program, directory, resources.port(), KeyFile.derive(resources.peerKeys()), config.memoryMegabytes());
+        this.sockets = SocketDirectory.choose(directory, MAX_SOCKET_NAME_BYTES);
+        this.lastGoodOptions = new LastGoodOptions(directory, config.memoryMegabytes(), config.options());
+        EngineFiles.run("cannot create " + sockets, () -> SocketDirectory.create(sockets));
+    }
+
+    /** Implements {@link io.shareddb.engine.spi.EngineProvider#parseOptions}. */
+    public static List<String> parseOptions(String text) {
+        return ServerOption.parse(text, RESERVED_OPTIONS.asMatchPredicate()).stream()
+                .map(ServerOption::argument)
+                .toList();
+    }
+
+    public Mongod.Home home() {
+        return home;
+    }
+
+    /**
+     * Returns the process that was started last, which may have exited since.
+     *
+     * @throws EngineException before the first start
+     */
+    public Mongod server() {
+        return started().orElseThrow(() -> new EngineException("the engine has not started"));
+    }
+
+    private Optional<Mongod> started() {
+        return Optional.ofNullable(server);
+    }
+
+    /** Returns the Unix domain socket on which this engine listens. */
+    public Path socket() {
+        return socketOf(new NodeId(resources.owner().node()));
+    }
+
+    @Override
+    public Path socketOf(NodeId node) {
+        return sockets.resolve(ReplicaSetConfig.host(node)).normalize();
+    }
+
+    @Override
+    public boolean start() throws InterruptedException {
+        kill();
+        Mongod.killOrphans(home.data());
+        boolean empty = !Files.exists(home.data().resolve("WiredTiger"));
+        try {
+            EngineFiles.call("cannot start the engine", this::launch).awaitReady();
+        } catch (BrokenEngineException e) {
+            throw lastGoodOptions.explain(e);
+        }
+        lockFile = new FileIdentity(home.data().resolve("mongod.lock"));
+        killIfDataIsLost();
+        EngineFiles.run("cannot record the engine's options", lastGoodOptions::record);
+        return empty;
+    }
+
+    private synchronized Mongod launch() throws IOException {
+        if (closed) {
+            throw new EngineException("the node is stopping");
+        }
+        Files.setPosixFilePermissions(
+                DurableFiles.createDirectories(home.data()), PosixFilePermissions.fromString("rwx------"));
+        List<String> options = new ArrayList<>(List.of(
+                "--replSet=" + ReplicaSetConfig.SET_NAME,
+                "--bind_ip=127.0.0.1," + socket(),
+                // The leader of the log chooses the successor of a primary that steps down.
+                "--setParameter=enableElectionHandoff=false"));
+        options.addAll(configuredOptions);
+        Mongod launched = new Mongod(home, sockets, options);
+        server = launched;
+        Files.writeString(pidFile(), launched.process().pid() + "\n");
+        return launched;
+    }
+
+    private Path pidFile() {
+        return home.directory().resolve("engine.pid");
+    }
+
+    @Override
+    public Optional<DataDirectory> data() {
+        return Optional.of(this);
+    }
+
+    @Override
+    public synchronized void kill() {
+        lockFile = null;
+        started().ifPresent(Mongod::kill);
+    }
+
+    @Override
+    public void stop(Duration grace) {
+        lockFile = null;
+        started().ifPresent(running -> running.stop(grace));
+    }
+
+    @Override
+    public CompletionStage<Integer> whenExited() {
+        return server().process().onExit().thenApply(Process::exitValue);
+    }
+
+    @Override
+    public boolean isAlive() {
+        return pid() != 0;
+    }
+
+    @Override
+    public long pid() {
+        return started()
+                .map(Mongod::process)
+                .filter(Process::isAlive)
+                .map(Process::pid)
+                .orElse(0L);
+    }
+
+    @Override
+    public ReplicaSetEngine administer() {
+        return new MongoEngine(server(), resources.owner().cluster(), resources.account());
+    }
+
+    @Override
+    public EngineFamily family() {
+        return MongoFamily.INSTANCE;
+    }
+
+    @Override
+    public void wipe() {
+        EngineFiles.run("cannot delete " + home.data(), () -> Folders.deleteAtomically(home.data()));
+    }
+
+    /** Does nothing, because the engine syncs its journal before it acknowledges a majority write. */
+    @Override
+    public void sync() {}
+
+    /** Also limits the size of the engine's log, because the node calls this method periodically. */
+    @Override
+    public void killIfDataIsLost() {
+        FileIdentity lock = lockFile;
+        if (lock != null && lock.isLost()) {
+            log.warn("{} was deleted or replaced; killing the engine", home.data());
+            kill();
+        }
+        try {
+            EngineLog.rotateOpen(home.log());
+        } catch (IOException e) {
+            log.debug("cannot rotate {}", home.log(), e);
+        }
+    }
+
+    @Override
+    public boolean hasDiskSpace() {
+        return home.directory().toFile().getUsableSpace() >= MIN_FREE_BYTES;
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        kill();
+        try {
+            Folders.delete(sockets);
+            Files.deleteIfExists(pidFile());
+        } catch (IOException e) {
+            log.warn("cannot delete the engine's runtime files: {}", FailureText.of(e));
+        }
+    }
+}

@@ -1,0 +1,211 @@
+package io.shareddb.engine.mongodb.managed;
+
+import io.shareddb.engine.Credentials;
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.EngineInfo;
+import io.shareddb.engine.ReplicaSetEngine;
+import io.shareddb.engine.mongodb.oplog.OplogPosition;
+import io.shareddb.engine.mongodb.process.Mongod;
+import io.shareddb.engine.mongodb.process.MongodProgram;
+import io.shareddb.log.Members;
+import io.shareddb.log.position.EnginePosition;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonValue;
+import org.bson.Document;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Administers one running member of the replica set. Thread-safe.
+ *
+ * @see <a href="https://www.mongodb.com/docs/manual/reference/command/nav-replication/">Replication commands</a>
+ */
+final class MongoEngine implements ReplicaSetEngine {
+    private static final Logger log = LoggerFactory.getLogger(MongoEngine.class);
+    private static final Set<String> UNCONFIGURED_ERRORS = Set.of("NotYetInitialized", "InvalidReplicaSetConfig");
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
+    private static final Duration ELECTION_RETRY_DELAY = Duration.ofMillis(50);
+    private static final int STEP_DOWN_SECONDS = 10;
+
+    private final Mongod server;
+    private final String cluster;
+    private final Credentials account;
+
+    MongoEngine(Mongod server, String cluster, Credentials account) {
+        this.server = server;
+        this.cluster = cluster;
+        this.account = account;
+    }
+
+    @Override
+    public EngineInfo info() {
+        return new EngineInfo(
+                MongodProgram.PRODUCT,
+                server.home().program().version().toString(),
+                server.process().pid(),
+                server.home().port());
+    }
+
+    @Override
+    public MemberState memberState() {
+        BsonDocument status;
+        try {
+            status = server.admin("replSetGetStatus");
+        } catch (EngineException e) {
+            if (UNCONFIGURED_ERRORS.contains(Mongod.errorCode(e))) {
+                return MemberState.UNCONFIGURED;
+            }
+            throw e;
+        }
+        String state = members(status)
+                .filter(member -> flag(member, "self"))
+                .map(MongoEngine::stateName)
+                .findFirst()
+                .orElse("");
+        return switch (state) {
+            case "PRIMARY" -> MemberState.PRIMARY;
+            case "SECONDARY" -> MemberState.SECONDARY;
+            case "STARTUP2" -> status.containsKey("initialSyncStatus") ? MemberState.SYNCING : MemberState.RECOVERING;
+            default -> flag(status, "tooStale") ? MemberState.STALE : MemberState.RECOVERING;
+        };
+    }
+
+    private static Stream<BsonDocument> members(BsonDocument status) {
+        return status.getArray("members").stream().map(BsonValue::asDocument);
+    }
+
+    private static String stateName(BsonDocument member) {
+        return member.getString("stateStr").getValue();
+    }
+
+    private static boolean flag(BsonDocument document, String name) {
+        return document.getBoolean(name, BsonBoolean.FALSE).getValue();
+    }
+
+    @Override
+    public void initiate(Members members) {
+        ReplicaSetConfig config = ReplicaSetConfig.initial(cluster, members);
+        server.admin(new Document("replSetInitiate", config.document()), READ_TIMEOUT);
+        log.info("initiated the replica set: members={}", config);
+    }
+
+    @Override
+    public void initialize() {
+        Document majority = new Document("w", "majority");
+        if (server.admin(new Document("usersInfo", account.user()), READ_TIMEOUT)
+                .getArray("users")
+                .isEmpty()) {
+            server.admin(
+                    new Document("createUser", account.user())
+                            .append("pwd", account.password())
+                            .append("roles", List.of("root")),
+                    READ_TIMEOUT);
+        }
+        // This write also waits until a majority has the account.
+        BsonDocument reply = server.admin(
+                new Document("setDefaultRWConcern", 1)
+                        .append("defaultWriteConcern", majority)
+                        .append("defaultReadConcern", new Document("level", "majority"))
+                        .append("writeConcern", majority),
+                READ_TIMEOUT);
+        if (reply.containsKey("writeConcernError")) {
+            throw new EngineException("no majority has stored the first account: " + reply.get("writeConcernError"));
+        }
+    }
+
+    @Override
+    public boolean reconfigure(Members members) {
+        while (true) {
+            Set<String> secondaries = members(server.admin("replSetGetStatus"))
+                    .filter(member -> stateName(member).equals("SECONDARY"))
+                    .map(member -> member.getString("name").getValue())
+                    .collect(Collectors.toSet());
+            ReplicaSetConfig config = readConfig();
+            Optional<ReplicaSetConfig> next = config.next(members, secondaries);
+            if (next.isEmpty()) {
+                return config.matches(members);
+            }
+            server.admin(new Document("replSetReconfig", next.get().document()), LEADER_READ_TIMEOUT);
+            log.info("changed the replica set: members={}", next.get());
+        }
+    }
+
+    @Override
+    public void recover(List<String> formerClusters, Members members) {
+        ReplicaSetConfig config = readConfig();
+        if (formerClusters.contains(config.cluster())) {
+            ReplicaSetConfig forced = config.replacedBy(cluster, members);
+            server.admin(new Document("replSetReconfig", forced.document()).append("force", true), READ_TIMEOUT);
+            log.warn("forced the configuration of the recovered replica set: members={}", forced);
+        }
+    }
+
+    private ReplicaSetConfig readConfig() {
+        return new ReplicaSetConfig(server.admin("replSetGetConfig").getDocument("config"));
+    }
+
+    @Override
+    public void stepUp(Duration timeout) {
+        // An engine that lags by a few changes loses at first, but may receive them in a moment.
+        long retryUntilNanos = System.nanoTime() + timeout.toNanos() / 3;
+        while (memberState() != MemberState.PRIMARY) {
+            try {
+                server.admin(new Document("replSetFreeze", 0), LEADER_READ_TIMEOUT); // Ends the ban of a step-down.
+                server.admin(new Document("replSetStepUp", 1), timeout);
+            } catch (EngineException e) {
+                if (System.nanoTime() - retryUntilNanos > 0 && memberState() != MemberState.PRIMARY) {
+                    throw e;
+                }
+                server.awaitExit(ELECTION_RETRY_DELAY);
+            }
+        }
+        // The winner first applies all changes that it has received.
+        while (!flag(server.admin("hello"), "isWritablePrimary")) {
+            if (server.awaitExit(POLL_INTERVAL) || memberState() != MemberState.PRIMARY) {
+                throw new EngineException("the engine stepped down before it accepted writes");
+            }
+        }
+    }
+
+    /** Steps down once a majority has all writes, so that even those with a weaker write concern survive. */
+    @Override
+    public boolean closeForWrites(Duration timeout) {
+        long seconds = Math.max(1, timeout.toSeconds());
+        if (members(server.admin("replSetGetStatus"))
+                .noneMatch(member -> stateName(member).equals("SECONDARY"))) {
+            return false;
+        }
+        server.admin(
+                new Document("replSetStepDown", STEP_DOWN_SECONDS).append("secondaryCatchUpPeriodSecs", seconds),
+                CLOSE_READ_TIMEOUT.plusSeconds(seconds));
+        return true;
+    }
+
+    @Override
+    public boolean awaitApplied(EnginePosition position, Duration timeout) {
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        while (position instanceof OplogPosition wanted && !hasApplied(wanted)) {
+            if (System.nanoTime() - deadlineNanos >= 0 || server.awaitExit(POLL_INTERVAL)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean hasApplied(OplogPosition position) {
+        BsonDocument hello = server.admin("hello");
+        return hello.containsKey("lastWrite")
+                && hello.getDocument("lastWrite")
+                                .getDocument("opTime")
+                                .getTimestamp("ts")
+                                .compareTo(position.timestamp())
+                        >= 0;
+    }
+}

@@ -1,0 +1,211 @@
+package io.shareddb.engine.mongodb.process;
+
+import com.mongodb.MongoClientSettings;
+import com.mongodb.MongoCommandException;
+import com.mongodb.MongoException;
+import com.mongodb.ServerAddress;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoClients;
+import com.mongodb.connection.ClusterConnectionMode;
+import com.mongodb.connection.ServerMonitoringMode;
+import io.shareddb.engine.BrokenEngineException;
+import io.shareddb.engine.Engine;
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.managed.EngineLog;
+import io.shareddb.engine.managed.OrphanedProcesses;
+import io.shareddb.log.io.DaemonThreads;
+import java.io.File;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.bson.BsonDocument;
+import org.bson.Document;
+import org.bson.conversions.Bson;
+
+/** One {@code mongod} process, and the operator's connections to it. Thread-safe. Methods may block. */
+public final class Mongod {
+    private static final int MIN_CACHE_MEGABYTES = 256;
+    private static final int MAX_CONNECTIONS = 16;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(20);
+
+    /** The exit codes after a failed assertion. Wrong options, versions and permissions have other codes. */
+    private static final Set<Integer> DAMAGE_EXIT_CODES = Set.of(14, 134);
+
+    /** Keeps a terminal's Ctrl-C away from the engine, which must run until its operator has handed over. */
+    private static final Path SETSID = Path.of("/usr/bin/setsid");
+
+    /**
+     * The parameters that all servers need.
+     *
+     * @param directory an absolute path, which holds {@code data/}, {@code engine.key} and {@code engine.log}
+     * @param port the TCP port on 127.0.0.1
+     * @param cacheMegabytes the size of the cache; smaller values are raised to the engine's minimum of 256
+     */
+    public record Home(MongodProgram program, Path directory, int port, KeyFile keys, int cacheMegabytes) {
+        public Path data() {
+            return directory.resolve("data");
+        }
+
+        public Path log() {
+            return directory.resolve("engine.log");
+        }
+    }
+
+    private final Home home;
+    private final Process process;
+    private final MongoClient client;
+
+    /** Starts a server without waiting for it. No process may be using the data directory, which must exist. */
+    public Mongod(Home home, Path workingDirectory, List<String> options) throws IOException {
+        this.home = home;
+        Path keyFile = home.directory().resolve("engine.key");
+        home.keys().write(keyFile);
+        EngineLog.rotate(home.log());
+        List<String> command = new ArrayList<>(Files.isExecutable(SETSID) ? List.of(SETSID.toString()) : List.of());
+        command.addAll(List.of(
+                home.program().file().toString(),
+                dataOption(home.data()),
+                "--port=" + home.port(),
+                "--nounixsocket",
+                "--quiet",
+                "--keyFile=" + keyFile,
+                "--wiredTigerCacheSizeGB=" + Math.max(MIN_CACHE_MEGABYTES, home.cacheMegabytes()) / 1024.0,
+                // Behind the proxy, every client comes from this machine.
+                "--setParameter=enableLocalhostAuthBypass=false",
+                "--setParameter=shutdownTimeoutMillisForSignaledShutdown=0"));
+        command.addAll(options);
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .directory(workingDirectory.toFile())
+                .redirectInput(new File("/dev/null"))
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(home.log().toFile()));
+        // The operator's environment may hold secrets.
+        builder.environment().keySet().removeIf(name -> !name.matches("PATH|TZ|TMPDIR|LD_.*|GLIBC_TUNABLES"));
+        this.process = builder.start();
+        this.client = connect(home);
+    }
+
+    private static MongoClient connect(Home home) {
+        return MongoClients.create(MongoClientSettings.builder()
+                .applicationName("shareddb-operator")
+                .credential(home.keys().credential())
+                .retryReads(false)
+                .retryWrites(false)
+                .applyToClusterSettings(cluster -> cluster.hosts(List.of(new ServerAddress("127.0.0.1", home.port())))
+                        .mode(ClusterConnectionMode.SINGLE)
+                        .serverSelectionTimeout(Engine.LEADER_READ_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS))
+                .applyToServerSettings(server -> server.serverMonitoringMode(ServerMonitoringMode.POLL)
+                        .minHeartbeatFrequency(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS))
+                .applyToConnectionPoolSettings(pool -> pool.maxSize(MAX_CONNECTIONS))
+                .build());
+    }
+
+    private static String dataOption(Path data) {
+        return "--dbpath=" + data;
+    }
+
+    /** Kills the server that a killed operator has left on {@code data}. */
+    public static void killOrphans(Path data) throws InterruptedException {
+        OrphanedProcesses.kill(data, OrphanedProcesses.hasArgument(dataOption(data)));
+    }
+
+    public Home home() {
+        return home;
+    }
+
+    public Process process() {
+        return process;
+    }
+
+    /** Returns a client with all privileges and no read timeout. {@link #stop} and {@link #kill} close it. */
+    public MongoClient client() {
+        return client;
+    }
+
+    /**
+     * Runs a command in the database {@code admin}.
+     *
+     * @throws EngineException if the command fails; see {@link #errorCode}
+     */
+    public BsonDocument admin(Bson command, Duration timeout) {
+        try {
+            return client.getDatabase("admin")
+                    .withTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                    .runCommand(command, BsonDocument.class);
+        } catch (MongoException | IllegalStateException e) { // The latter comes from a closed client.
+            String reason = e instanceof MongoCommandException refusal ? refusal.getErrorMessage() : e.getMessage();
+            throw new EngineException(command.toBsonDocument().getFirstKey() + " failed: " + reason, e);
+        }
+    }
+
+    /** Runs a short command that has no arguments. */
+    public BsonDocument admin(String command) {
+        return admin(new Document(command, 1), Engine.LEADER_READ_TIMEOUT);
+    }
+
+    /** Returns the name of the error with which the server refused a command, or an empty string. */
+    public static String errorCode(EngineException failure) {
+        return failure.getCause() instanceof MongoCommandException refusal ? refusal.getErrorCodeName() : "";
+    }
+
+    /**
+     * Waits until the server responds. There is no timeout, because the duration of a recovery has no bound.
+     *
+     * @throws EngineException if the server exits first
+     */
+    public void awaitReady() throws InterruptedException {
+        while (!process.waitFor(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (responds()) {
+                return;
+            }
+        }
+        String message = "the engine exited with " + process.exitValue() + "; " + EngineLog.tail(home.log());
+        throw DAMAGE_EXIT_CODES.contains(process.exitValue())
+                ? new BrokenEngineException(message)
+                : new EngineException(message);
+    }
+
+    private boolean responds() {
+        try (Socket probe = new Socket()) {
+            probe.connect(new InetSocketAddress("127.0.0.1", home.port()));
+            admin("ping");
+            return true;
+        } catch (IOException | EngineException e) {
+            return false;
+        }
+    }
+
+    /** Shuts the server down, and kills it if it exceeds {@code grace}. Returns whether the shutdown was clean. */
+    public boolean stop(Duration grace) {
+        process.destroy();
+        boolean clean = awaitExit(grace) && process.exitValue() == 0;
+        kill();
+        return clean;
+    }
+
+    /** Kills the server and waits for its end. Idempotent. */
+    public void kill() {
+        process.destroyForcibly();
+        awaitExit(KILL_TIMEOUT);
+        // The driver tries to end its sessions on the server, which may take until its timeout.
+        DaemonThreads.start("mongodb-client-close", client::close);
+    }
+
+    /** Waits for the server's exit, and returns whether it has exited. An interrupt ends the wait and stays set. */
+    public boolean awaitExit(Duration timeout) {
+        try {
+            return process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return !process.isAlive();
+        }
+    }
+}

@@ -1,0 +1,76 @@
+package io.shareddb.engine.mongodb.process;
+
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.EngineKind;
+import io.shareddb.engine.EngineVersion;
+import io.shareddb.engine.NoEngineException;
+import io.shareddb.engine.managed.EngineFiles;
+import io.shareddb.engine.spi.EngineConfig;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** An installed {@code mongod}. Shared DB never ships this program, because its license is the SSPL. Immutable. */
+public record MongodProgram(Path file, EngineVersion version) {
+    public static final String PRODUCT = "MongoDB";
+
+    private static final int OLDEST_MAJOR = 7;
+    private static final int MAX_OUTPUT_BYTES = 4 << 10;
+    private static final int VERSION_TIMEOUT_SECONDS = 60;
+
+    /**
+     * Finds the configured program, or else the first one on the {@code PATH}. Blocks.
+     *
+     * @throws EngineException if the program is missing or unsupported
+     */
+    public static MongodProgram locate(EngineConfig config) {
+        Path file = config.binary()
+                .or(MongodProgram::findOnPath)
+                .orElseThrow(() -> new NoEngineException(
+                        "mongod is not on the PATH. Shared DB does not include MongoDB. Install version "
+                                + OLDEST_MAJOR
+                                + " or newer from https://www.mongodb.com/try/download/community or with"
+                                + " 'conda install -c conda-forge mongodb',"
+                                + " or set ENGINE_BINARY to the path of mongod"));
+        String title = EngineFiles.call("cannot run " + file, () -> readTitle(file));
+        if (!title.startsWith("db version v") || EngineVersion.parse(title).major() < OLDEST_MAJOR) {
+            throw new EngineException(file + " is '" + title + "' (expected: mongod " + OLDEST_MAJOR + " or newer)");
+        }
+        return new MongodProgram(file.toAbsolutePath(), EngineVersion.parse(title));
+    }
+
+    private static Optional<Path> findOnPath() {
+        return Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
+                .filter(directory -> !directory.isEmpty())
+                .map(directory -> Path.of(directory, "mongod"))
+                .filter(Files::isExecutable)
+                .findFirst();
+    }
+
+    private static String readTitle(Path file) throws IOException {
+        Process process = new ProcessBuilder(file.toString(), "--version")
+                .redirectErrorStream(true)
+                .start();
+        CompletableFuture.delayedExecutor(VERSION_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .execute(process::destroyForcibly);
+        try (InputStream output = process.getInputStream()) {
+            return new String(output.readNBytes(MAX_OUTPUT_BYTES), StandardCharsets.UTF_8)
+                    .lines()
+                    .findFirst()
+                    .orElse("");
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    public EngineKind kind() {
+        return new EngineKind(PRODUCT, version);
+    }
+}
