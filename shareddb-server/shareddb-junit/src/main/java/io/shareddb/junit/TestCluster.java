@@ -83,8 +83,10 @@ public final class TestCluster implements AutoCloseable {
         return switch (name) {
             case "", "mysql" -> new MySqlTestFamily();
             case "postgresql" -> new PostgresTestFamily();
+            case "mongodb" -> new MongoTestFamily();
             default ->
-                throw new IllegalArgumentException("ENGINE_FAMILY: " + name + " (expected: mysql or postgresql)");
+                throw new IllegalArgumentException(
+                        "ENGINE_FAMILY: " + name + " (expected: mysql, postgresql or mongodb)");
         };
     }
 
@@ -116,6 +118,19 @@ public final class TestCluster implements AutoCloseable {
     /** Returns the password with which {@link #user} was created. */
     public String password() {
         return node(0).setting(Setting.DB_INIT_PASS);
+    }
+
+    /**
+     * Returns a MongoDB URI with the credentials of {@link #user} and every founding node. It ends with an option.
+     *
+     * @throws UnsupportedOperationException for the SQL families; on MongoDB, the JDBC methods throw it instead
+     */
+    public String connectionString() {
+        return family.connectionString(clientAddresses(), "", user(), password());
+    }
+
+    String clientAddresses() {
+        return nodes.stream().map(node -> node.host() + ":" + node.clientPort()).collect(Collectors.joining(","));
     }
 
     /** Starts each founding node that is stopped, and returns before the nodes are ready. */
@@ -206,11 +221,13 @@ public final class TestCluster implements AutoCloseable {
 
     /** Waits until every running node has applied the commits made before this call. Clients may write meanwhile. */
     public void awaitApplied() {
-        long seq = leader().status().path("committedSeq").asLong();
+        TestNode leader = leader();
+        long seq = leader.status().path("committedSeq").asLong();
+        long position = family.enginePosition(leader);
         for (TestNode node : runningNodes()) {
             node.await(
                     "has applied transaction " + seq,
-                    status -> status.path("appliedSeq").asLong() >= seq);
+                    status -> status.path("appliedSeq").asLong() >= seq && family.enginePosition(node) >= position);
         }
     }
 
@@ -240,7 +257,11 @@ public final class TestCluster implements AutoCloseable {
             seqs.add(status.path("appliedSeq").asLong());
             seqs.add(status.path("committedSeq").asLong());
         }
-        return leaders == 1 && (!requireInSync || seqs.size() == 1);
+        return leaders == 1 && (!requireInSync || (seqs.size() == 1 && enginesAreInSync()));
+    }
+
+    private boolean enginesAreInSync() {
+        return runningNodes().stream().map(family::enginePosition).distinct().count() == 1;
     }
 
     private static boolean isLeadingOrFollowing(JsonNode status) {
@@ -267,11 +288,14 @@ public final class TestCluster implements AutoCloseable {
         }
     }
 
-    /** Returns the applied sequence number and the engine's process id of each running node. */
+    /** Returns the applied sequence number and the engine's position and process id of each running node. */
     private List<String> nodeProgress() {
         return runningNodes().stream()
-                .map(TestNode::status)
-                .map(status -> status.path("appliedSeq") + " " + status.at("/engine/pid"))
+                .map(node -> {
+                    JsonNode status = node.status();
+                    return status.path("appliedSeq") + " " + family.enginePosition(node) + " "
+                            + status.at("/engine/pid");
+                })
                 .toList();
     }
 
@@ -371,7 +395,8 @@ public final class TestCluster implements AutoCloseable {
      *
      * <p>Two defaults differ from those of a node. {@code LEADER_TIMEOUT} is 10 seconds, so that a busy machine causes
      * no election. {@code ENGINE_BINARY} is the system property {@code shareddb.engine} for MariaDB and MySQL, and
-     * {@code shareddb.postgres} for PostgreSQL. Without that property, the nodes run the packaged engine.
+     * {@code shareddb.postgres} for PostgreSQL. Without that property, the nodes run the packaged engine. For
+     * MongoDB, the property is {@code shareddb.mongod}, and the default is the {@code mongod} on the {@code PATH}.
      */
     public static final class Builder {
         private final Map<String, String> settings = new HashMap<>();

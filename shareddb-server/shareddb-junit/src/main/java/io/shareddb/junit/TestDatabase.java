@@ -3,7 +3,6 @@ package io.shareddb.junit;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Collectors;
 import javax.sql.DataSource;
 
 /** An empty database for one test, which {@link SharedDbTest} creates and drops. Thread-safe. */
@@ -20,7 +19,7 @@ public final class TestDatabase implements AutoCloseable {
 
     static TestDatabase create(TestCluster cluster) throws SQLException {
         TestDatabase database = new TestDatabase(cluster, "test_" + databaseCounter.incrementAndGet());
-        cluster.leader().execute("CREATE DATABASE " + database.name);
+        cluster.family().createDatabase(cluster.leader(), database.name);
         cluster.awaitApplied(); // A login to a node fails until its engine has the database.
         return database;
     }
@@ -32,10 +31,12 @@ public final class TestDatabase implements AutoCloseable {
 
     /** Returns a JDBC URL that lists every node, so that the driver skips a node that is down. */
     public String jdbcUrl() {
-        String hosts = cluster.nodes().stream()
-                .map(node -> node.host() + ":" + node.clientPort())
-                .collect(Collectors.joining(","));
-        return cluster.family().clusterUrl(hosts, name);
+        return cluster.family().clusterUrl(cluster.clientAddresses(), name);
+    }
+
+    /** Returns {@link TestCluster#connectionString} with this database as the default. */
+    public String connectionString() {
+        return cluster.family().connectionString(cluster.clientAddresses(), name, user(), password());
     }
 
     /** Returns the account {@code DB_USER}, which has all privileges on the database. */

@@ -23,11 +23,25 @@ interface TestFamily {
 
     DataSource dataSource(String url, String user, String password);
 
+    /** Returns the URI for the drivers of a family without JDBC. The URI ends with an option. */
+    default String connectionString(String addresses, String database, String user, String password) {
+        throw new UnsupportedOperationException("only MongoDB has a connection string; use JDBC");
+    }
+
+    /** Returns a number that grows as the engine applies writes, or 0 if the sequence numbers cover every write. */
+    default long enginePosition(TestNode node) {
+        return 0;
+    }
+
     /** Opens a direct connection to the node's engine with all privileges. */
     Connection connectSuperuser(TestNode node, String database) throws SQLException;
 
     /** Returns the table checksums, privileges and schema objects of the node's engine, by descriptive keys. */
     Map<String, String> content(TestNode node) throws SQLException;
+
+    default void createDatabase(TestNode leader, String name) throws SQLException {
+        leader.execute("CREATE DATABASE " + name);
+    }
 
     /** Ends the sessions that use the database, and drops it. */
     void dropDatabase(TestNode leader, String name) throws SQLException;

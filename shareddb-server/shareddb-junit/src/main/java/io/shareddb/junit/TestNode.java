@@ -84,7 +84,7 @@ public final class TestNode {
         return setting(Setting.BIND_ADDRESS);
     }
 
-    /** Returns the port for MySQL clients. */
+    /** Returns the port for database clients. */
     public int clientPort() {
         return Integer.parseInt(setting(Setting.CLIENT_PORT));
     }
@@ -97,6 +97,24 @@ public final class TestNode {
     /** Returns the cluster port, which carries the traffic between nodes. */
     public int apiPort() {
         return Integer.parseInt(setting(Setting.CLUSTER_PORT));
+    }
+
+    /**
+     * Returns the engine's own port on 127.0.0.1.
+     *
+     * @throws IllegalStateException if the node reports no engine
+     */
+    public int enginePort() {
+        int port = status().at("/engine/port").asInt();
+        if (port == 0) {
+            throw new IllegalStateException(name() + " reports no engine");
+        }
+        return port;
+    }
+
+    /** Returns a MongoDB URI like {@link TestCluster#connectionString}, which lists only this node. */
+    public String connectionString() {
+        return family.connectionString(host() + ":" + clientPort(), "", user(), setting(Setting.DB_INIT_PASS));
     }
 
     /** Returns the URL of the management API, without a trailing slash. */

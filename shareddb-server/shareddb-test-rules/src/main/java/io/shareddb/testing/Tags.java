@@ -29,5 +29,8 @@ public final class Tags {
     /** Tests the PostgreSQL family. A run that selects MySQL or an installed MariaDB does not repeat it. */
     public static final String POSTGRESQL = "postgresql";
 
+    /** Tests the MongoDB family, and needs {@code mongod}. It never accompanies {@link #SMOKE}. */
+    public static final String MONGODB = "mongodb";
+
     private Tags() {}
 }
