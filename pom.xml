@@ -9,7 +9,7 @@
   <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Shared DB</name>
-  <description>Several MariaDB, MySQL or PostgreSQL engines as one database with an endpoint on every node</description>
+  <description>Several MariaDB, MySQL, PostgreSQL or MongoDB engines as one highly available database</description>
   <licenses>
     <license>
       <name>Apache-2.0</name>
@@ -786,7 +786,7 @@
       </build>
     </profile>
     <profile>
-      <!-- All integration tests that need no more than the packaged engine, Chromium and the mariadb client. -->
+      <!-- All integration tests that need no more than the programs from .ci/install-tools. -->
       <id>full</id>
       <properties>
         <test.tags>!compat &amp; !soak</test.tags>
@@ -794,7 +794,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- A run on an installed MariaDB does not repeat the tests of PostgreSQL. -->
+      <!-- A run on an installed MariaDB does not repeat the tests of the other families. -->
       <id>installed-mariadb</id>
       <activation>
         <property>
@@ -802,7 +802,7 @@
         </property>
       </activation>
       <properties>
-        <test.tags.excluded>mysql | postgresql</test.tags.excluded>
+        <test.tags.excluded>mysql | postgresql | mongodb</test.tags.excluded>
       </properties>
     </profile>
     <profile>
@@ -810,7 +810,7 @@
       <id>mysql</id>
       <properties>
         <test.engine>${mysqld}</test.engine>
-        <test.tags.excluded>mariadb | postgresql</test.tags.excluded>
+        <test.tags.excluded>mariadb | postgresql | mongodb</test.tags.excluded>
         <test.reportSuffix>mysql</test.reportSuffix>
       </properties>
       <build>
@@ -846,7 +846,7 @@
                 </goals>
                 <configuration>
                   <groups>!compat &amp; !soak &amp; !browser</groups>
-                  <excludedGroups>mariadb | postgresql</excludedGroups>
+                  <excludedGroups>mariadb | postgresql | mongodb</excludedGroups>
                   <reportNameSuffix>mysql</reportNameSuffix>
                   <systemPropertyVariables>
                     <shareddb.engine>${mysqld}</shareddb.engine>
