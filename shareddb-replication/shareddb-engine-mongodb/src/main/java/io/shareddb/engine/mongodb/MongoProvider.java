@@ -40,7 +40,8 @@ public final class MongoProvider implements EngineProvider {
 
     @Override
     public String clientCommand(String host, int port, String user, Optional<String> password) {
-        return "mongosh --host " + host + " --port " + port + " -u " + user
+        String address = (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+        return "mongosh 'mongodb://" + address + "' -u " + user
                 + password.map(word -> " -p " + word).orElse("");
     }
 

@@ -4,6 +4,7 @@ import io.shareddb.engine.CommitTimings;
 import io.shareddb.engine.RelayAddress;
 import io.shareddb.engine.mongodb.managed.ManagedMongo;
 import io.shareddb.engine.mongodb.oplog.OplogCapture;
+import io.shareddb.engine.monitor.StatusReader;
 import io.shareddb.engine.role.CaptureSession;
 import io.shareddb.engine.spi.AdminCapabilities;
 import io.shareddb.engine.spi.EngineReplication;
@@ -38,6 +39,11 @@ record MongoReplication(ManagedMongo engine, Context context) implements EngineR
 
     @Override
     public void closeRelay() {}
+
+    @Override
+    public Optional<StatusReader> statusReader() {
+        return Optional.of(new MongoStatusReader(engine));
+    }
 
     @Override
     public void close() {
