@@ -22,6 +22,8 @@ The libraries that those binaries include
     ICU: Unicode License. OpenSSL 1.1: OpenSSL and SSLeay Licenses. libxml2, libxslt and OSSP uuid: MIT License.
     zlib: zlib License. liblzma: public domain.
 
+The distribution contains no MongoDB server. It includes only the MongoDB Java driver, which is listed below.
+
 Browser libraries (in the jar of shareddb-ui)
 ---------------------------------------------
 

@@ -141,7 +141,7 @@ public final class Main {
     @Command(
             name = "shareddb",
             versionProvider = VersionCommand.class,
-            description = "Shared DB runs several MariaDB, MySQL or PostgreSQL servers as one replicated database.",
+            description = "Shared DB runs several MariaDB, MySQL, PostgreSQL or MongoDB servers as one database.",
             footerHeading = "%n",
             footer = {
                 "Run 'shareddb up' to try a cluster on this machine.",

@@ -54,8 +54,8 @@ final class UpCommand implements Callable<Integer> {
     @Option(
             names = "--engine",
             paramLabel = "FAMILY",
-            description = "The engine family, mysql or postgresql (ENGINE_FAMILY). Default: the family in --dir, or"
-                    + " mysql for a new cluster.")
+            description = "The engine family: mysql, postgresql or mongodb (ENGINE_FAMILY). Default: the family in"
+                    + " --dir, or mysql for a new cluster.")
     private Optional<String> familyName = Optional.empty();
 
     @Option(
@@ -76,7 +76,7 @@ final class UpCommand implements Callable<Integer> {
             names = "--client-port",
             paramLabel = "PORT",
             description = "The CLIENT_PORT of the first node. The other nodes use the following ports."
-                    + " Default: 3307, or 5433 for PostgreSQL.")
+                    + " Default: 3307, 5433 for PostgreSQL, or 27018 for MongoDB.")
     private Optional<Integer> clientPort = Optional.empty();
 
     @Option(
@@ -112,8 +112,8 @@ final class UpCommand implements Callable<Integer> {
     @Option(
             names = "--engine-binary",
             paramLabel = "PATH",
-            description = "The mariadbd, mysqld or postgres program to run (ENGINE_BINARY). Default: the family's"
-                    + " packaged engine, or else an installed engine.")
+            description = "The mariadbd, mysqld, postgres or mongod program to run (ENGINE_BINARY). Default: the"
+                    + " family's packaged engine, or else an installed engine.")
     private Optional<Path> engineBinary = Optional.empty();
 
     @Option(

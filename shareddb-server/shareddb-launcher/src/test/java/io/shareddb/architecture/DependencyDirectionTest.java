@@ -99,6 +99,7 @@ class DependencyDirectionTest {
         confineLibrary("io.microraft..", "io.shareddb.log.raft..");
         confineLibrary("io.undertow..", API);
         confineLibrary("com.zaxxer..", Family.enginePackages());
+        confineLibrary("org.bson..", Family.MONGODB.engine(), Family.MONGODB.proxy());
         confineLibrary("io.micrometer..", "io.shareddb.node.admin..");
         confineLibrary("io.prometheus..", "io.shareddb.node.admin..");
         confineLibrary("picocli..", LAUNCHER);

@@ -56,7 +56,7 @@ class CommandLineTest {
                         .map(CommandLine::getCommandName)
                         .toList());
         assertThat(run().out())
-                .contains("MariaDB, MySQL or PostgreSQL", "Manage the cluster:")
+                .contains("MariaDB, MySQL, PostgreSQL or MongoDB", "Manage the cluster:")
                 .doesNotContain("prepare");
     }
 

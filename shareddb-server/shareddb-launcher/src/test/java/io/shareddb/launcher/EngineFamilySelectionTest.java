@@ -32,7 +32,15 @@ class EngineFamilySelectionTest {
     @Test
     void unknownFamilyIsRefusedWithTheChoices() {
         assertThatThrownBy(() -> Preflight.selectFamily(cluster, "postgres"))
-                .hasMessageContainingAll("--engine: postgres ", "mysql, postgresql");
+                .hasMessageContainingAll("--engine: postgres ", "mongodb, mysql, postgresql");
+    }
+
+    @Test
+    void mongoDbRefusesAWitness() {
+        Map<String, String> environment = Map.of("ENGINE_FAMILY", "mongodb", "DB_INIT_PASS", "secret");
+
+        assertThatThrownBy(() -> NodeConfig.read(environment, Map.of(Setting.NODE_KIND, "witness")))
+                .hasMessageContainingAll("NODE_KIND", "this engine family has no witnesses");
     }
 
     @Test

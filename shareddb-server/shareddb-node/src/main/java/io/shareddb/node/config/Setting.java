@@ -90,7 +90,7 @@ public enum Setting {
             Group.CLUSTER,
             "full",
             "The duty of this node. A full node votes and may lead. A replica serves reads and never votes."
-                    + " A witness votes and keeps the Raft log, but has no engine.",
+                    + " A witness votes and keeps the Raft log, but has no engine. MongoDB has no witnesses.",
             "full",
             "replica",
             "witness"),
@@ -245,12 +245,12 @@ public enum Setting {
             Group.ENGINE,
             "",
             "The engine family, which must be the same on every node. The default is mysql, which covers MariaDB"
-                    + " and MySQL. The other family is postgresql. A cluster cannot change its family."),
+                    + " and MySQL. The others are postgresql and mongodb. A cluster cannot change its family."),
     ENGINE_HOST(
             Group.ENGINE,
             "",
             "The host of an external engine, on which DB_USER must have all privileges. By default, the"
-                    + " node manages its own engine. PostgreSQL is always managed."),
+                    + " node manages its own engine. PostgreSQL and MongoDB are always managed."),
     ENGINE_PORT(
             Group.ENGINE,
             "",
@@ -264,8 +264,8 @@ public enum Setting {
     ENGINE_BINARY(
             Group.ENGINE,
             "",
-            "The mariadbd, mysqld or postgres program for the managed engine and for scratch engines. The default is"
-                    + " the family's packaged engine, or an installed engine on platforms without one."),
+            "The mariadbd, mysqld, postgres or mongod program for managed and scratch engines. The default is"
+                    + " the family's packaged engine, or an installed engine if there is none."),
     ENGINE_OPTIONS(
             Group.ENGINE,
             "",
@@ -275,7 +275,8 @@ public enum Setting {
     ENGINE_MEMORY(
             Group.ENGINE,
             "128MiB",
-            "The size of the managed engine's InnoDB buffer pool or shared_buffers, at least 16MiB."),
+            "The size of the managed engine's InnoDB buffer pool, shared_buffers or WiredTiger cache, at least"
+                    + " 16MiB. MongoDB uses at least 256MiB."),
     ENGINE_JAR(
             Group.ENGINE,
             "",

@@ -2,6 +2,7 @@ package io.shareddb.node.training;
 
 import io.shareddb.cluster.member.ClusterSecret;
 import io.shareddb.engine.spi.EngineProvider;
+import io.shareddb.engine.spi.Feature;
 import io.shareddb.node.SharedDbNode;
 import io.shareddb.node.SharedDbNodeBuilder;
 import io.shareddb.node.config.Setting;
@@ -89,7 +90,9 @@ public final class TrainingCluster implements AutoCloseable {
         for (SharedDbNode node : nodes) {
             node.awaitReady(READY_TIMEOUT);
         }
-        nodes.forEach(this::sendStatements);
+        if (family.features().contains(Feature.SQL)) {
+            nodes.forEach(this::sendStatements);
+        }
     }
 
     private void sendStatements(SharedDbNode node) {
