@@ -3,6 +3,7 @@ package io.shareddb.server.container;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.dockerjava.api.DockerClient;
+import com.mongodb.MongoException;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.testing.Tags;
 import java.io.IOException;
@@ -64,10 +65,22 @@ class ComposeIT {
         runWithFaults(Family.POSTGRESQL, "postgresql.yaml", directory, Map.of());
     }
 
+    @Test
+    @Tag(Tags.MONGODB)
+    void mongoEnginesLoseNoAcknowledgedDocument(@TempDir Path directory, @TempDir Path context) throws Exception {
+        runWithFaults(
+                new Orders.Documents(), "mongodb.yaml", directory, variables(Images.withMongoDb(context), Map.of()));
+    }
+
     private void runWithFaults(Family family, String file, Path directory, Map<String, String> images)
             throws Exception {
+        runWithFaults(new Orders.Rows(family), file, directory, variables(Images.sharedDb(family), images));
+    }
+
+    private void runWithFaults(Orders orders, String file, Path directory, Map<String, String> variables)
+            throws Exception {
         Files.copy(Shell.REPOSITORY.resolve("docs/deploy/compose/" + file), directory.resolve(file));
-        Shell shell = new Shell(directory, variables(family, images));
+        Shell shell = new Shell(directory, variables);
         String program = shell.succeeds("docker compose version") ? "docker compose" : "docker-compose";
         String compose = program + " -f " + file;
         String up = documentedCommand("up -d --wait", compose);
@@ -76,10 +89,9 @@ class ComposeIT {
         try {
             shell.run(up);
             assertThat(shell.run(compose + " exec -T node1 shareddb status")).contains("node1", "node2", "node3");
-            family.execute(clientPort(1), password, "CREATE SCHEMA shop");
-            family.execute(clientPort(2), password, "CREATE TABLE shop.orders (id INT PRIMARY KEY)");
+            orders.create(clientPort(1), password);
 
-            Writer writer = new Writer(family, password);
+            Writer writer = new Writer(orders, password);
             try (writer) {
                 writer.awaitProgress("the start");
 
@@ -108,10 +120,10 @@ class ComposeIT {
             }
             for (int node : NODES) {
                 Poll.until("node" + node + " has all acknowledged rows", Host.TIMEOUT, () -> new HashSet<>(
-                                family.execute(clientPort(node), password, "SELECT id FROM shop.orders"))
+                                orders.ids(clientPort(node), password))
                         .containsAll(writer.acknowledged));
             }
-        } catch (AssertionError | SQLException e) {
+        } catch (AssertionError | SQLException | MongoException e) {
             log.info("Logs of the containers:\n{}", shell.run(compose + " logs --no-color --tail 150"));
             throw e;
         } finally {
@@ -119,11 +131,10 @@ class ComposeIT {
         }
     }
 
-    private Map<String, String> variables(Family family, Map<String, String> images)
-            throws IOException, InterruptedException {
+    private Map<String, String> variables(String nodeImage, Map<String, String> images) {
         Map<String, String> variables = new HashMap<>(images);
         variables.put("COMPOSE_PROJECT_NAME", project);
-        variables.put("SHAREDDB_IMAGE", Images.sharedDb(family));
+        variables.put("SHAREDDB_IMAGE", nodeImage);
         for (int node : NODES) {
             variables.put("NODE" + node + "_CLIENT_PORT", String.valueOf(clientPort(node)));
             variables.put("NODE" + node + "_ADMIN_PORT", String.valueOf(adminPort(node)));
@@ -176,19 +187,19 @@ class ComposeIT {
         private final List<Thread> threads;
         private volatile boolean closed;
 
-        Writer(Family family, String password) {
+        Writer(Orders orders, String password) {
             threads = NODES.stream()
-                    .map(node -> new Thread(() -> write(family, node, password), "writer-" + node))
+                    .map(node -> new Thread(() -> write(orders, node, password), "writer-" + node))
                     .toList();
             threads.forEach(Thread::start);
         }
 
-        private void write(Family family, int node, String password) {
+        private void write(Orders orders, int node, String password) {
             for (int id = node; !closed; id += NODES.size()) {
                 try {
-                    family.execute(clientPort(node), password, "INSERT INTO shop.orders VALUES (" + id + ")");
+                    orders.insert(clientPort(node), password, id);
                     acknowledged.add(String.valueOf(id));
-                } catch (SQLException e) {
+                } catch (SQLException | MongoException e) {
                     log.debug("Row {} was not acknowledged: {}", id, e.getMessage());
                 }
                 LockSupport.parkNanos(WRITE_INTERVAL.toNanos());

@@ -26,6 +26,18 @@ final class Images {
             ldd "$SERVER" | grep -o "$BASE/[^ ]*" | xargs -I{} cp -L {} $to/lib
             """;
 
+    /** A script that builds {@code IMAGE} from the {@code mongod} on the {@code PATH} and its bundled libraries. */
+    private static final String IMITATE_MONGODB = """
+            server=$(readlink -f "$(command -v mongod)")
+            mkdir -p mongodb/bin mongodb/lib
+            cp "$server" mongodb/bin
+            ldd "$server" | grep -o "${server%/bin/*}/[^ ]*" | xargs -I{} cp -L {} mongodb/lib
+            chmod -R a+rX mongodb
+            printf '%s\\n' 'FROM debian:bookworm-slim' 'COPY mongodb /opt/mongodb' \\
+                'RUN ln -s /opt/mongodb/bin/mongod /usr/bin' 'VOLUME /data/db /data/configdb' >Dockerfile
+            docker build -t "$IMAGE" .
+            """;
+
     private static final Set<Family> built = EnumSet.noneOf(Family.class);
 
     private Images() {}
@@ -47,6 +59,23 @@ final class Images {
                     .formatted(prebuilt, family.id(), image));
             built.add(family);
         }
+        return image;
+    }
+
+    /**
+     * Builds the image of {@code mongodb.yaml} and returns its name. Imitates MongoDB's image if the daemon lacks it.
+     *
+     * @param context an empty directory for the build
+     */
+    static String withMongoDb(Path context) throws IOException, InterruptedException {
+        String base = "mongo:8";
+        if (!Shell.ROOT.succeeds("docker image inspect " + base)) {
+            base = "shareddb-imitation:mongodb";
+            new Shell(context, Map.of("IMAGE", base)).run(IMITATE_MONGODB);
+        }
+        String image = "shareddb:test-mongodb";
+        Shell.ROOT.run("docker build --build-arg OPERATOR_IMAGE=%s --build-arg MONGO_IMAGE=%s -t %s - <%s"
+                .formatted(sharedDb(Family.MYSQL), base, image, "docs/deploy/compose/mongodb.Dockerfile"));
         return image;
     }
 
