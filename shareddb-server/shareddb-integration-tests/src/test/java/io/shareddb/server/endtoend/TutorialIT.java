@@ -31,7 +31,8 @@ class TutorialIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final Pattern BLOCK = Pattern.compile("(?s)```sh\\n(.*?)\\n```(?:\\s+```text\\n(.*?)\\n```)?");
     private static final String UP = "./shareddb up";
-    private static final List<String> DOCUMENTED_PORTS = List.of("8008", "8009", "8010", "5433", "5434", "5435");
+    private static final List<String> ADMIN_PORTS = List.of("8008", "8009", "8010");
+    private static final List<String> CLIENT_PORTS = List.of("5433", "5434", "5435", "27018", "27019", "27020");
 
     /** Carries the variables from one block to the next, as one terminal would. */
     private static final String SHELL_TEMPLATE =
@@ -51,6 +52,12 @@ class TutorialIT {
     @Test
     void postgresCommandsWorkAsWritten() throws Exception {
         runPages("docs/tutorial/postgresql.md");
+    }
+
+    @Test
+    @Tag(Tags.MONGODB)
+    void mongoCommandsWorkAsWritten() throws Exception {
+        runPages("docs/tutorial/mongodb.md");
     }
 
     /** Runs all pages on the cluster that the first page starts. */
@@ -114,9 +121,13 @@ class TutorialIT {
     }
 
     private String withTestPorts(String commands) {
-        return Pattern.compile(String.join("|", DOCUMENTED_PORTS))
+        return Pattern.compile(String.join("|", ADMIN_PORTS) + "|" + String.join("|", CLIENT_PORTS))
                 .matcher(commands)
-                .replaceAll(port -> String.valueOf(firstPort + DOCUMENTED_PORTS.indexOf(port.group())));
+                .replaceAll(port -> String.valueOf(firstPort + offsetOf(port.group())));
+    }
+
+    private static int offsetOf(String port) {
+        return ADMIN_PORTS.contains(port) ? ADMIN_PORTS.indexOf(port) : 3 + CLIENT_PORTS.indexOf(port) % 3;
     }
 
     private static Pattern outputPattern(String sample) {
