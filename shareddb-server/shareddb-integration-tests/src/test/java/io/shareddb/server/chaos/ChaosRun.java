@@ -7,16 +7,12 @@ import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.FileTrees;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.node.config.Setting;
-import io.shareddb.server.chaos.ChaosFamily.Dialect;
 import io.shareddb.server.endtoend.SmallDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -37,7 +33,6 @@ final class ChaosRun {
     private static final Logger log = LoggerFactory.getLogger(ChaosRun.class);
 
     private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(3);
-    private static final Duration DDL_PAUSE = Duration.ofSeconds(1);
     private static final Duration LIGHT_PAUSE = Duration.ofMillis(250);
     private static final Duration WARM_UP = Duration.ofSeconds(2);
     private static final int COMMITS_BETWEEN_FAULTS = 50;
@@ -138,8 +133,8 @@ final class ChaosRun {
         String database = "chaos_" + round;
         History history = new History(settings.directory().resolve("history-" + round + ".jsonl"));
         try (history) {
-            try {
-                runWorkloads(machines, database, history);
+            try (Round workloads = settings.family().newRound(machines.cluster(), database, history)) {
+                runWorkloads(machines, database, history, workloads);
             } catch (AssertionError | RuntimeException | SQLException | IOException e) {
                 history.recordViolation("the round could not be completed: " + e.getMessage());
                 log.error("round {}", round, e);
@@ -151,24 +146,11 @@ final class ChaosRun {
         }
     }
 
-    private void runWorkloads(Machines machines, String database, History history)
+    private void runWorkloads(Machines machines, String database, History history, Round workloads)
             throws IOException, SQLException, InterruptedException {
-        Dialect dialect = settings.family().dialect();
-        List<Workload> workloads = new ArrayList<>(List.of(
-                new UniqueInserts(history, dialect),
-                new BankTransfers(history),
-                new ListAppends(history, dialect),
-                new Counters(history),
-                new ReadModifyWrites(history),
-                new DdlWorkload(history, dialect)));
-        workloads.addAll(settings.family().workloads(history, machines.cluster(), database));
         prepare(machines, database, workloads);
-        Duration clientPause = settings.light() ? LIGHT_PAUSE : Duration.ZERO;
-        try (Clients clients = new Clients(machines.cluster(), database, history, dialect)) {
-            for (Workload workload : workloads) {
-                boolean ddl = workload instanceof DdlWorkload;
-                clients.start(workload, ddl ? 1 : machines.cluster().nodes().size(), ddl ? DDL_PAUSE : clientPause);
-            }
+        try (Clients clients = new Clients(machines.cluster().nodes().size(), history)) {
+            workloads.start(clients, settings.light() ? LIGHT_PAUSE : Duration.ZERO);
             pause(WARM_UP);
             for (int i = 0;
                     i < settings.faultsPerRound()
@@ -182,17 +164,10 @@ final class ChaosRun {
         check(machines, database, history, workloads);
     }
 
-    private static void prepare(Machines machines, String database, List<Workload> workloads) {
+    private static void prepare(Machines machines, String database, Round workloads) {
         Poll.until("database " + database + " is created", Duration.ofMinutes(1), () -> {
-            TestNode leader = machines.cluster().leader();
-            leader.execute("DROP DATABASE IF EXISTS " + database, "CREATE DATABASE " + database);
-            try (Connection connection = leader.connect(database);
-                    Statement statement = connection.createStatement()) {
-                for (Workload workload : workloads) {
-                    workload.prepare(statement);
-                }
-                return true;
-            }
+            workloads.prepare();
+            return true;
         });
         machines.cluster().awaitHealthy(SYNC_TIMEOUT);
     }
@@ -310,25 +285,19 @@ final class ChaosRun {
     }
 
     /** Checks that all engines have the same data, and that it matches the outcomes reported to clients. */
-    private void check(Machines machines, String database, History history, List<Workload> workloads)
+    private void check(Machines machines, String database, History history, Round workloads)
             throws IOException, SQLException, InterruptedException {
         machines.cluster().awaitHealthy(SYNC_TIMEOUT);
+        workloads.settle();
         try {
             machines.cluster().assertEnginesEqual();
         } catch (AssertionError e) {
             history.recordViolation(String.valueOf(e.getMessage()));
         }
-        settings.family().findCorruption(machines.cluster()).forEach(history::recordViolation);
-        try (Connection connection = machines.cluster().node(0).connectEngine(database);
-                Statement statement = connection.createStatement()) {
-            for (Workload workload : workloads) {
-                workload.check(statement);
-            }
-        }
+        workloads.check();
         if (history.violations().isEmpty()) {
-            try (Connection connection = machines.cluster().leader().connect("", "");
-                    Statement statement = connection.createStatement()) {
-                statement.execute("DROP DATABASE " + database);
+            try {
+                workloads.dropDatabase();
             } catch (SQLException e) {
                 log.info("cannot drop database {}: {}", database, e.getMessage());
             }

@@ -1,9 +1,5 @@
 package io.shareddb.server.chaos;
 
-import io.shareddb.junit.TestCluster;
-import io.shareddb.server.chaos.ChaosFamily.Dialect;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,49 +18,58 @@ final class Clients implements AutoCloseable {
     /** The maximum lifetime of a connection. Without it, all clients would end up on the node that fails least. */
     private static final Duration MAX_CONNECTION_AGE = Duration.ofSeconds(10);
 
-    private final TestCluster cluster;
-    private final String database;
+    private final int nodeCount;
     private final History history;
-    private final Dialect dialect;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final List<Thread> threads = new ArrayList<>();
 
-    Clients(TestCluster cluster, String database, History history, Dialect dialect) {
-        this.cluster = cluster;
-        this.database = database;
-        this.history = history;
-        this.dialect = dialect;
+    /** Runs one client on one node until the visit ends or the connection is lost. */
+    interface Connector {
+        void run(int client, int node, Visit visit);
     }
 
-    /** Starts {@code count} clients of {@code workload}. */
-    void start(Workload workload, int count, Duration thinkTime) {
+    /** The time that a client spends on one node. */
+    final class Visit {
+        private final long deadlineNanos =
+                System.nanoTime() + ThreadLocalRandom.current().nextLong(MAX_CONNECTION_AGE.toNanos());
+        private final Duration thinkTime;
+
+        private Visit(Duration thinkTime) {
+            this.thinkTime = thinkTime;
+        }
+
+        boolean isActive() {
+            return stopped.getCount() > 0 && System.nanoTime() < deadlineNanos;
+        }
+
+        /** Pauses between two operations. */
+        void think() {
+            pause(thinkTime);
+        }
+    }
+
+    Clients(int nodeCount, History history) {
+        this.nodeCount = nodeCount;
+        this.history = history;
+    }
+
+    /** Starts {@code count} clients of a workload. */
+    void start(String workload, int count, Duration thinkTime, Connector connector) {
         for (int i = 0; i < count; i++) {
             int client = i;
             Thread thread =
-                    new Thread(() -> run(workload, client, THINK_TIME.plus(thinkTime)), workload.name() + "-" + client);
+                    new Thread(() -> run(connector, client, THINK_TIME.plus(thinkTime)), workload + "-" + client);
             thread.start();
             threads.add(thread);
         }
     }
 
-    private void run(Workload workload, int client, Duration thinkTime) {
-        ThreadLocalRandom random = ThreadLocalRandom.current();
-        int node = client % cluster.nodes().size();
-        String options =
-                dialect.driverOptions().get(client % dialect.driverOptions().size());
+    private void run(Connector connector, int client, Duration thinkTime) {
+        int node = client % nodeCount;
         try {
             while (stopped.getCount() > 0) {
-                try (Connection connection = cluster.node(node).connect(database, options)) {
-                    connection.createStatement().execute(dialect.limitLockWaits());
-                    Workload.Session session = workload.session(client, node, connection);
-                    long deadlineNanos = System.nanoTime() + random.nextLong(MAX_CONNECTION_AGE.toNanos());
-                    while (stopped.getCount() > 0 && System.nanoTime() < deadlineNanos && session.step()) {
-                        pause(thinkTime);
-                    }
-                } catch (SQLException e) {
-                    // No request was pending, so the client tries another node.
-                }
-                node = random.nextInt(cluster.nodes().size());
+                connector.run(client, node, new Visit(thinkTime));
+                node = ThreadLocalRandom.current().nextInt(nodeCount);
                 pause(RECONNECT_DELAY);
             }
         } catch (RuntimeException e) {

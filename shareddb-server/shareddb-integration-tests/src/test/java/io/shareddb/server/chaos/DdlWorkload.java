@@ -1,6 +1,6 @@
 package io.shareddb.server.chaos;
 
-import io.shareddb.server.chaos.ChaosFamily.Dialect;
+import io.shareddb.server.chaos.SqlChaos.Dialect;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;

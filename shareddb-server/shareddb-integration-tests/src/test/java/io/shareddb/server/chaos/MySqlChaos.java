@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Adapts a chaos run to MariaDB and MySQL. */
-final class MySqlChaos implements ChaosFamily {
+final class MySqlChaos implements SqlChaos {
     private static final Logger log = LoggerFactory.getLogger(MySqlChaos.class);
     private static final int FATAL_STATEMENT_REPETITIONS = 5;
 

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Random;
 
 /** Adapts a chaos run to PostgreSQL. It injects no restore, which would also roll back the workloads' database. */
-final class PostgresChaos implements ChaosFamily {
+final class PostgresChaos implements SqlChaos {
     @Override
     public String name() {
         return "postgresql";

@@ -1,0 +1,38 @@
+package io.shareddb.server.chaos;
+
+import io.shareddb.junit.TestCluster;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.util.List;
+
+/** An engine family whose workloads run through JDBC. */
+interface SqlChaos extends ChaosFamily {
+    Dialect dialect();
+
+    /** Returns the workloads that run in addition to the common ones. */
+    List<Workload> workloads(History history, TestCluster cluster, String database);
+
+    /** Checks the storage structures of all engines of a healthy cluster, and describes each defect. */
+    List<String> findCorruption(TestCluster cluster) throws IOException, SQLException, InterruptedException;
+
+    @Override
+    default Round newRound(TestCluster cluster, String database, History history) {
+        return new SqlRound(this, cluster, database, history);
+    }
+
+    /**
+     * The SQL and driver options in which the common workloads differ between families.
+     *
+     * @param driverOptions alternative options, which make clients use different parts of the protocol
+     * @param limitLockWaits a statement that limits a session's waits for locks to five seconds
+     * @param generatedKey the type of an integer column whose values the engine generates
+     * @param appendOnConflict a clause that makes an insert into {@code lists} append to an existing row
+     * @param currentSchema an expression for the schema of unqualified table names
+     */
+    record Dialect(
+            List<String> driverOptions,
+            String limitLockWaits,
+            String generatedKey,
+            String appendOnConflict,
+            String currentSchema) {}
+}

@@ -1,0 +1,92 @@
+package io.shareddb.server.chaos;
+
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestNode;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The workloads of one round on an engine that speaks SQL. */
+final class SqlRound implements Round {
+    private static final Duration DDL_PAUSE = Duration.ofSeconds(1);
+
+    private final SqlChaos family;
+    private final TestCluster cluster;
+    private final String database;
+    private final History history;
+    private final List<Workload> workloads;
+
+    SqlRound(SqlChaos family, TestCluster cluster, String database, History history) {
+        this.family = family;
+        this.cluster = cluster;
+        this.database = database;
+        this.history = history;
+        this.workloads = new ArrayList<>(List.of(
+                new UniqueInserts(history, family.dialect()),
+                new BankTransfers(history),
+                new ListAppends(history, family.dialect()),
+                new Counters(history),
+                new ReadModifyWrites(history),
+                new DdlWorkload(history, family.dialect())));
+        workloads.addAll(family.workloads(history, cluster, database));
+    }
+
+    @Override
+    public void prepare() throws SQLException {
+        TestNode leader = cluster.leader();
+        leader.execute("DROP DATABASE IF EXISTS " + database, "CREATE DATABASE " + database);
+        try (Connection connection = leader.connect(database);
+                Statement statement = connection.createStatement()) {
+            for (Workload workload : workloads) {
+                workload.prepare(statement);
+            }
+        }
+    }
+
+    @Override
+    public void start(Clients clients, Duration pause) {
+        for (Workload workload : workloads) {
+            boolean ddl = workload instanceof DdlWorkload;
+            clients.start(
+                    workload.name(), ddl ? 1 : cluster.nodes().size(), ddl ? DDL_PAUSE : pause, connector(workload));
+        }
+    }
+
+    private Clients.Connector connector(Workload workload) {
+        List<String> options = family.dialect().driverOptions();
+        return (client, node, visit) -> {
+            try (Connection connection = cluster.node(node).connect(database, options.get(client % options.size()))) {
+                connection.createStatement().execute(family.dialect().limitLockWaits());
+                Workload.Session session = workload.session(client, node, connection);
+                while (visit.isActive() && session.step()) {
+                    visit.think();
+                }
+            } catch (SQLException e) {
+                // No request was pending, so the client tries another node.
+            }
+        };
+    }
+
+    @Override
+    public void check() throws IOException, SQLException, InterruptedException {
+        family.findCorruption(cluster).forEach(history::recordViolation);
+        try (Connection connection = cluster.node(0).connectEngine(database);
+                Statement statement = connection.createStatement()) {
+            for (Workload workload : workloads) {
+                workload.check(statement);
+            }
+        }
+    }
+
+    @Override
+    public void dropDatabase() throws SQLException {
+        try (Connection connection = cluster.leader().connect("", "");
+                Statement statement = connection.createStatement()) {
+            statement.execute("DROP DATABASE " + database);
+        }
+    }
+}
