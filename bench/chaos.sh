@@ -1,6 +1,6 @@
 #!/bin/sh
 # Injects faults into a cluster of real processes, and verifies the results reported to clients.
-# Usage: bench/chaos.sh [--engine postgresql] [--engine-binary PATH] [--seed N] [--duration 30m] [--faults a,b,…]
+# Usage: bench/chaos.sh [--engine FAMILY] [--engine-binary PATH] [--seed N] [--duration 30m] [--faults a,b,…]
 # --help lists all options.
 set -eu
 cd "$(dirname "$0")/.."

@@ -69,12 +69,13 @@ final class Chaos implements Callable<Integer> {
             names = "--engine",
             defaultValue = "mysql",
             paramLabel = "FAMILY",
-            description = "Engine family: mysql or postgresql. Default: ${DEFAULT-VALUE}")
+            description = "Engine family: mysql, postgresql or mongodb. Default: ${DEFAULT-VALUE}")
     private String familyName;
 
     @Option(
             names = "--engine-binary",
-            description = "Path of mariadbd, mysqld or postgres. Default: the packaged engine.")
+            description = "Path of mariadbd, mysqld, postgres or mongod."
+                    + " Default: the packaged engine, or the mongod on the PATH.")
     private Optional<Path> engine = Optional.empty();
 
     @Option(
@@ -130,11 +131,11 @@ final class Chaos implements Callable<Integer> {
     }
 
     private ChaosFamily family() {
-        return Stream.of(new MySqlChaos(), new PostgresChaos())
+        return Stream.of(new MySqlChaos(), new PostgresChaos(), new MongoChaos())
                 .filter(family -> family.name().equals(familyName))
                 .findFirst()
                 .orElseThrow(() -> new ParameterException(
-                        spec.commandLine(), "--engine: " + familyName + " (expected: mysql or postgresql)"));
+                        spec.commandLine(), "--engine: " + familyName + " (expected: mysql, postgresql or mongodb)"));
     }
 
     private List<FaultKind> kinds(ChaosFamily family) {

@@ -31,6 +31,11 @@ interface ChaosFamily {
                 .toList();
     }
 
+    /** Returns whether the fault destroys a node's durable copy of commits, so that no other fault may overlap it. */
+    default boolean destroysCommits(FaultKind kind) {
+        return kind.destroysLog();
+    }
+
     /** Injects one kind of fault. */
     interface Injection {
         Healing inject(Target target, Random random) throws IOException, SQLException, InterruptedException;

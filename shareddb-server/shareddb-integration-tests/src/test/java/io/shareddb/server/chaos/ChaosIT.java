@@ -28,6 +28,12 @@ class ChaosIT {
         assertGuaranteesHold(new PostgresChaos());
     }
 
+    @Test
+    @Tag(Tags.MONGODB)
+    void guaranteesHoldOnMongo() throws Exception {
+        assertGuaranteesHold(new MongoChaos());
+    }
+
     private static void assertGuaranteesHold(ChaosFamily family) throws Exception {
         Report report = ChaosRun.run(new ChaosRun.Settings(
                 family,

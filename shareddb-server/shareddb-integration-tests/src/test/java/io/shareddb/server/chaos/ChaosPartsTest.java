@@ -146,7 +146,7 @@ class ChaosPartsTest {
         Path hosts = directory.resolve("hosts");
         network.writeHosts(from, hosts);
         return Files.readAllLines(hosts).stream()
-                .filter(line -> line.endsWith(" " + Network.hostName(to)))
+                .filter(line -> line.endsWith(" " + network.hostName(to)))
                 .map(line -> line.substring(0, line.indexOf(' ')))
                 .findFirst()
                 .orElseThrow();

@@ -178,7 +178,7 @@ final class ChaosRun {
             return;
         }
         Random random = new Random(fault.seed());
-        if (fault.kind().destroysLog()) {
+        if (settings.family().destroysCommits(fault.kind())) {
             awaitRecovery(machines, history);
         }
         int leader = Poll.value(
@@ -211,7 +211,7 @@ final class ChaosRun {
         history.recordEvent("healed", fault.toString());
         long healedMillis = history.elapsedMillis();
         Duration recovery = Duration.ofMillis(-1);
-        if (fault.awaitRecovery() || fault.kind().destroysLog()) {
+        if (fault.awaitRecovery() || settings.family().destroysCommits(fault.kind())) {
             pause(Duration.ofSeconds(1)); // The cluster must detect the fault before it can recover.
             awaitRecovery(machines, history);
             recovery = Duration.ofMillis(history.elapsedMillis() - healedMillis);
@@ -262,7 +262,9 @@ final class ChaosRun {
                     LOSE_INDEX,
                     DAMAGE_ENGINE,
                     DAMAGE_LOG,
-                    LOSE_LOG -> false;
+                    LOSE_LOG,
+                    MOVE,
+                    MOVE_ALL -> false;
         };
     }
 

@@ -127,6 +127,8 @@ final class FaultInjector {
                 machines.runOperation(otherNodes(node).get(0), "DELETE", "/v1/nodes/" + id, "{}");
                 whileDown(node, FaultInjector::deleteAllData);
             }
+            case MOVE -> move(List.of(cluster.node(node)));
+            case MOVE_ALL -> move(cluster.nodes());
             case LOSE_ENGINE -> whileDown(node, layout -> deleteDirectory(layout.data()));
             case LOSE_INDEX -> whileDown(node, layout -> deleteDirectory(layout.archive()));
             case LOSE_LOG -> whileDown(node, layout -> deleteDirectory(layout.log()));
@@ -152,6 +154,15 @@ final class FaultInjector {
             machines.disk(node.index()).remount();
             machines.assignNewBootId(node);
         }
+        nodes.forEach(node -> start(node.index()));
+    }
+
+    private void move(List<TestNode> nodes) throws IOException, InterruptedException {
+        nodes.forEach(TestNode::kill);
+        for (TestNode node : nodes) {
+            machines.network().move(node.index());
+        }
+        machines.publishAddresses();
         nodes.forEach(node -> start(node.index()));
     }
 

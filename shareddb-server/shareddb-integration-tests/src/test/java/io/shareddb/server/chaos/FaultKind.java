@@ -43,7 +43,9 @@ enum FaultKind {
     CUT_POWER("a node loses all writes that were not synced, and boots again"),
     CUT_POWER_OF_MAJORITY("a majority loses power at the same instant"),
     CUT_POWER_OF_ALL("all nodes lose power at the same instant"),
-    JUMP_CLOCK("a node's clock jumps forward or back by up to two days, and is corrected later");
+    JUMP_CLOCK("a node's clock jumps forward or back by up to two days, and is corrected later"),
+    MOVE("a node is killed, and restarts with a new host name and address"),
+    MOVE_ALL("all nodes are killed, and restart with new host names and addresses");
 
     private final String description;
 
@@ -62,7 +64,8 @@ enum FaultKind {
 
     /** Returns whether a quorum stays alive and connected throughout the fault, so that writes must resume soon. */
     boolean keepsQuorum() {
-        return this != KILL_MAJORITY && this != KILL_ALL && this != CUT_POWER_OF_MAJORITY && this != CUT_POWER_OF_ALL;
+        return !Set.of(KILL_MAJORITY, KILL_ALL, CUT_POWER_OF_MAJORITY, CUT_POWER_OF_ALL, MOVE_ALL)
+                .contains(this);
     }
 
     /** Returns whether the fault can be injected only into a follower. */

@@ -1,6 +1,7 @@
 package io.shareddb.server.chaos;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.mongodb.MongoException;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -68,6 +69,13 @@ final class History implements AutoCloseable {
             }
             Outcome outcome = Outcome.of(e, commitRequested);
             recordOutcome(outcome, e.getErrorCode() + " (" + e.getSQLState() + ") " + e.getMessage());
+            return outcome;
+        }
+
+        /** Records a failure whose outcome the caller has determined, and returns that outcome. */
+        Outcome failed(MongoException e, Outcome outcome) {
+            String message = String.valueOf(e.getMessage()).replaceFirst(" (The full response|Client view).*", "");
+            recordOutcome(outcome, e.getCode() + " (" + e.getClass().getSimpleName() + ") " + message);
             return outcome;
         }
 

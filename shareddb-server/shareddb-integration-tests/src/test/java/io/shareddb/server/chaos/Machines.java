@@ -45,6 +45,7 @@ final class Machines implements AutoCloseable {
         this.network = Network.open(cluster.nodes().stream()
                 .map(node -> Set.of(node.clientPort(), node.apiPort(), node.apiPort() + 1))
                 .toList());
+        publishAddresses();
         for (TestNode node : cluster.nodes()) {
             useNetwork(node, light);
             assignNewBootId(node);
@@ -60,15 +61,20 @@ final class Machines implements AutoCloseable {
         }
     }
 
-    private void useNetwork(TestNode node, boolean light) throws IOException {
-        Path hosts = file(node, "hosts");
-        network.writeHosts(node.index(), hosts);
+    /** Updates the name resolution of all nodes at once, and their settings for their next start. */
+    void publishAddresses() throws IOException {
         String peers = cluster.nodes().stream()
-                .map(peer -> Network.hostName(peer.index()) + ":" + peer.apiPort())
+                .map(peer -> network.hostName(peer.index()) + ":" + peer.apiPort())
                 .collect(Collectors.joining(","));
-        node.set(Setting.ADVERTISE_HOST, Network.hostName(node.index()))
-                .set(Setting.PEERS, peers)
-                .set(Setting.ALLOWED_CLIENTS, "127.0.0.0/8")
+        for (TestNode node : cluster.nodes()) {
+            network.writeHosts(node.index(), file(node, "hosts"));
+            node.set(Setting.ADVERTISE_HOST, network.hostName(node.index())).set(Setting.PEERS, peers);
+        }
+    }
+
+    private void useNetwork(TestNode node, boolean light) {
+        Path hosts = file(node, "hosts");
+        node.set(Setting.ALLOWED_CLIENTS, "127.0.0.0/8")
                 .setEnvironment(
                         "_JAVA_OPTIONS",
                         "-XX:TieredStopAtLevel=" + (light ? 1 : 4)

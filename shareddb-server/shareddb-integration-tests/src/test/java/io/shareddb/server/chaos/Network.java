@@ -15,11 +15,14 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
@@ -39,9 +42,14 @@ import java.util.stream.IntStream;
 @SuppressWarnings("FutureReturnValueIgnored") // A write or close fails only on a channel that is already closed.
 final class Network implements AutoCloseable {
     private static final int CONNECT_TIMEOUT_MILLIS = 3_000;
+    private static final int FIRST_SUBNET = 16;
+    private static final int SUBNETS = 224;
 
     private final int nodeCount;
-    private final int subnet = ThreadLocalRandom.current().nextInt(16, 240);
+    private final List<Set<Integer>> ports;
+    private final int subnetOffset = ThreadLocalRandom.current().nextInt(SUBNETS);
+    private final int[] moves; // Guarded by this.
+    private final Map<Integer, List<Channel>> listeners = new HashMap<>(); // By target node. Guarded by this.
     private final EventLoopGroup group = EventLoops.start(1, "network");
     private final EventLoop loop = group.next();
     private final Direction[][] directions;
@@ -55,8 +63,10 @@ final class Network implements AutoCloseable {
         long delayMillis;
     }
 
-    private Network(int nodeCount) {
-        this.nodeCount = nodeCount;
+    private Network(List<Set<Integer>> ports) {
+        this.nodeCount = ports.size();
+        this.ports = ports;
+        this.moves = new int[nodeCount];
         directions = new Direction[nodeCount][nodeCount];
         for (Direction[] from : directions) {
             for (int to = 0; to < nodeCount; to++) {
@@ -71,26 +81,39 @@ final class Network implements AutoCloseable {
      * @param ports for each node, the ports on 127.0.0.1 that other nodes must be able to reach
      */
     static Network open(List<Set<Integer>> ports) throws InterruptedException {
-        Network network = new Network(ports.size());
-        for (int from = 0; from < ports.size(); from++) {
-            for (int to = 0; to < ports.size(); to++) {
-                if (from != to) {
-                    for (int port : ports.get(to)) {
-                        network.listen(from, to, port);
-                    }
-                }
-            }
+        Network network = new Network(ports);
+        for (int to = 0; to < ports.size(); to++) {
+            network.forwardTo(to);
         }
         return network;
     }
 
-    private String address(int from, int to) {
-        return "127." + subnet + "." + (from + 1) + "." + (to + 1);
+    private synchronized void forwardTo(int to) throws InterruptedException {
+        List<Channel> opened = new ArrayList<>();
+        for (int from = 0; from < nodeCount; from++) {
+            if (from != to) {
+                for (int port : ports.get(to)) {
+                    opened.add(listen(from, to, port));
+                }
+            }
+        }
+        listeners.getOrDefault(to, List.of()).forEach(Channel::close);
+        listeners.put(to, opened);
+    }
+
+    /** Gives a stopped node a new host name and new addresses. Its former addresses refuse connections. */
+    synchronized void move(int node) throws InterruptedException {
+        moves[node]++;
+        forwardTo(node);
+    }
+
+    private synchronized String address(int from, int to) {
+        return "127." + (FIRST_SUBNET + (subnetOffset + moves[to]) % SUBNETS) + "." + (from + 1) + "." + (to + 1);
     }
 
     /** Returns the host name that a node advertises. */
-    static String hostName(int node) {
-        return "node" + (node + 1) + ".chaos.test";
+    synchronized String hostName(int node) {
+        return "node" + (node + 1) + (moves[node] == 0 ? "" : "-" + moves[node]) + ".chaos.test";
     }
 
     /** Writes the hosts file that {@code node} must use as {@code jdk.net.hosts.file}. */
@@ -99,11 +122,12 @@ final class Network implements AutoCloseable {
         IntStream.range(0, nodeCount)
                 .mapToObj(other -> (other == node ? "127.0.0.1" : address(node, other)) + " " + hostName(other))
                 .forEach(lines::add);
-        Files.write(file, lines, StandardCharsets.US_ASCII);
+        Path next = Files.write(Path.of(file + ".new"), lines, StandardCharsets.US_ASCII);
+        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
     }
 
-    private void listen(int from, int to, int port) throws InterruptedException {
-        new ServerBootstrap()
+    private Channel listen(int from, int to, int port) throws InterruptedException {
+        return new ServerBootstrap()
                 .group(group)
                 .channel(EventLoops.serverChannel(group))
                 .option(ChannelOption.SO_REUSEADDR, true)
@@ -116,7 +140,8 @@ final class Network implements AutoCloseable {
                     }
                 })
                 .bind(address(from, to), port)
-                .sync();
+                .sync()
+                .channel();
     }
 
     /** Connects to the target as soon as neither direction is cut. */

@@ -15,6 +15,14 @@ interface SqlChaos extends ChaosFamily {
     /** Checks the storage structures of all engines of a healthy cluster, and describes each defect. */
     List<String> findCorruption(TestCluster cluster) throws IOException, SQLException, InterruptedException;
 
+    /** Omits the changes of address, so that the seeds of recorded runs keep their schedules. */
+    @Override
+    default List<FaultKind> kinds() {
+        return ChaosFamily.super.kinds().stream()
+                .filter(kind -> kind != FaultKind.MOVE && kind != FaultKind.MOVE_ALL)
+                .toList();
+    }
+
     @Override
     default Round newRound(TestCluster cluster, String database, History history) {
         return new SqlRound(this, cluster, database, history);
