@@ -247,6 +247,18 @@ class Cluster:
     def _nodes_in(self, state):
         return [node for node in self.nodes if node.status().get("state") == state]
 
+    def switch_over(self):
+        self.leader().api("/v1/cluster/switchover", {"to": self.follower().name})
+
+    def cpu(self):
+        """Returns the CPU seconds of each group of processes."""
+        leader = self.leader()
+        followers = [node for node in self.nodes if node is not leader]
+        return {"primary": tree_cpu_seconds(leader.engine_pid),
+                "standbys": sum(tree_cpu_seconds(node.engine_pid) for node in followers),
+                "leader's operator": cpu_seconds(leader.pid),
+                "followers' operators": sum(cpu_seconds(node.pid) for node in followers)}
+
     def engine_binary(self):
         return os.readlink(f"/proc/{self.nodes[0].engine_pid}/exe")
 

@@ -6,19 +6,15 @@ without a write when the leader's node is killed, and in a switchover. The resul
 
 Needs these Debian packages: postgresql python3-psycopg2 patroni python3-etcd etcd-server haproxy.
 """
-import argparse
-import collections
 import itertools
 import pathlib
 import random
 import re
-import threading
 import time
-import typing
-from statistics import median
 
 import psycopg2
 
+from comparison import Parser, Rounds, Sample, Writer, compare_failover
 from harness import Testbed, run, say
 from postgresql_systems import Native, Patroni, SharedDb, connection_string, session, sql
 
@@ -27,43 +23,24 @@ INSERT = "INSERT INTO inserts (client, payload) VALUES (:client_id, repeat('x', 
 PATRONI_LOOP_SECONDS = 10
 
 
-class Sample(typing.NamedTuple):
-    rate: float  # transactions per second
-    cpu_micros: dict  # per transaction, by process group
+class Throughput(Rounds):
+    INCLUDED = "logins and catching up"
 
-
-def print_table(title, header, rows):
-    print(f"\n{title}\n")
-    for row in header, ["---"] * len(header), *rows:
-        print("|", " | ".join(map(str, row)), "|", flush=True)
-
-
-def median_and_range(values):
-    return f"{median(values):.2f} ({min(values):.2f} to {max(values):.2f})"
-
-
-class Throughput:
     def __init__(self, testbed, systems, targets, options):
-        self._systems, self._targets, self._options = systems, targets, options
-        self._cases = list(itertools.product(options.workloads, options.clients))
-        self._samples = collections.defaultdict(list)  # one per round, by case and target
+        super().__init__(targets, options)
+        self._systems = systems
         script = testbed.directory / "insert.sql"
         script.write_text(INSERT)
         self._scripts = {"tpcb": "--builtin=tpcb-like", "insert": f"--file={script}"}
 
     def run(self):
-        targets = self._targets
-        self._warm_up([target for target in targets if TARGETS[target] == "Shared DB"])
-        for target in targets:
+        ours = [target for target in self._targets if TARGETS[target] == "Shared DB"]
+        if ours and self._options.warm_up:
+            self._load(ours[0])
+            self.warm_up(ours)
+        for target in self._targets:
             self._load(target)  # All systems start the rounds with the same data.
-        for number, case in itertools.product(range(self._options.rounds), self._cases):
-            first = number % len(targets)
-            for target in targets[first:] + targets[:first]:
-                sample = self._measure(target, *case, self._options.seconds)
-                self._samples[case, target].append(sample)
-                say(f"round {number + 1}, {case[0]}, {case[1]} clients, {target}: {sample.rate:.0f}/s")
-        self._print_rates()
-        self._print_cpu()
+        self.compare()
 
     def _port(self, target):
         system = self._systems[TARGETS[target]]
@@ -82,17 +59,6 @@ class Throughput:
         sql(port, "CREATE TABLE inserts (id bigserial PRIMARY KEY, client int, payload text)")
         self._systems[TARGETS[target]].catch_up()
 
-    def _warm_up(self, targets):
-        if not targets or not self._options.warm_up:
-            return
-        self._load(targets[0])
-        say("warming up the JVMs")
-        runs = itertools.cycle(itertools.product(self._cases, targets))
-        end = time.monotonic() + self._options.warm_up
-        while time.monotonic() < end:
-            case, target = next(runs)
-            self._measure(target, *case, seconds=3)
-
     def _measure(self, target, workload, clients, seconds):
         system, port = self._systems[TARGETS[target]], self._port(target)
         before = system.cpu()
@@ -106,28 +72,6 @@ class Throughput:
         return Sample(float(re.search(r"tps = (\S+)", output)[1]),
                       {group: (after[group] - before[group]) * 1e6 / transactions for group in after})
 
-    def _print_rates(self):
-        targets = self._targets
-        pairs = [(ours, other) for other in ("native", "patroni") for ours in ("leader", "follower")
-                 if ours in targets and other in targets]
-        rows = []
-        for case in self._cases:
-            rates = {target: [sample.rate for sample in self._samples[case, target]] for target in targets}
-            ratios = ([a / b for a, b in zip(rates[ours], rates[other])] for ours, other in pairs)
-            rows.append([*case, *(round(median(rates[target])) for target in targets), *map(median_and_range, ratios)])
-        print_table("Transactions per second, and their ratios within a round: median (range)",
-                    ["Workload", "Clients", *targets, *map(" / ".join, pairs)], rows)
-
-    def _print_cpu(self):
-        groups = list(dict.fromkeys(group for samples in self._samples.values() for group in samples[0].cpu_micros))
-        rows = []
-        for (case, target), samples in self._samples.items():
-            micros = {group: round(median(sample.cpu_micros[group] for sample in samples))
-                      for group in samples[0].cpu_micros}
-            rows.append([*case, target, sum(micros.values()), *(micros.get(group, "") for group in groups)])
-        print_table("CPU time per transaction in µs, including logins and catching up: median",
-                    ["Workload", "Clients", "Target", "Total", *groups], rows)
-
 
 def compare_throughput(testbed, systems, options):
     """Measures the leader before the follower, because a read shortens a follower's batches for a whole minute."""
@@ -136,13 +80,12 @@ def compare_throughput(testbed, systems, options):
         Throughput(testbed, systems, others + ours, options).run()
 
 
-class Writer(threading.Thread):
-    """Inserts a row every 10 ms while it is open as a context, and reconnects after an error."""
+class RowWriter(Writer):
+    """Inserts a row every 10 ms, and reconnects after an error."""
 
     def __init__(self, ports):
-        super().__init__(daemon=True)
-        self.acknowledged = {}  # the time of each acknowledgement, by row
-        self._ports, self._closed = ports, threading.Event()
+        super().__init__()
+        self._ports = ports
 
     def run(self):
         rows = itertools.count()
@@ -156,18 +99,6 @@ class Writer(threading.Thread):
             except psycopg2.Error:
                 time.sleep(0.05)
 
-    def wait_for_progress(self, testbed):
-        goal = len(self.acknowledged) + 50
-        testbed.wait_for("writes", lambda: len(self.acknowledged) >= goal)
-
-    def __enter__(self):
-        self.start()
-        return self
-
-    def __exit__(self, *failure):
-        self._closed.set()
-        self.join(30)
-
 
 def measure_pause(testbed, system, fault):
     """Returns the longest time between two acknowledged writes. Fails if one of those writes is lost."""
@@ -177,7 +108,7 @@ def measure_pause(testbed, system, fault):
     sql(leader.port, "CREATE TABLE writes (id int PRIMARY KEY)")
     if isinstance(system, Patroni):  # Otherwise each fault would come just after the leader has renewed its lease.
         time.sleep(random.uniform(0, PATRONI_LOOP_SECONDS))
-    with Writer(system.ports()) as writer:
+    with RowWriter(system.ports()) as writer:
         writer.wait_for_progress(testbed)
         if fault == "kill -9":
             leader.kill()
@@ -185,22 +116,10 @@ def measure_pause(testbed, system, fault):
             system.switch_over()
         testbed.wait_for("another leader", lambda: system.leader() is not leader)
         writer.wait_for_progress(testbed)
-    if lost := writer.acknowledged.keys() - set(sql(system.leader().port, "SELECT id FROM writes")):
-        raise RuntimeError(f"{len(lost)} acknowledged rows are lost")
+    writer.verify(sql(system.leader().port, "SELECT id FROM writes"))
     if fault == "kill -9":
         leader.start()
-    return max(later - earlier for earlier, later in itertools.pairwise(writer.acknowledged.values()))
-
-
-def compare_failover(testbed, systems, rounds):
-    names, faults = [name for name in systems if name != "native"], ("switchover", "kill -9")
-    pauses = collections.defaultdict(list)
-    for name in names:
-        for _, fault in itertools.product(range(rounds), faults):
-            pauses[fault, name].append(measure_pause(testbed, systems[name], fault))
-            say(f"{name}, {fault}: {pauses[fault, name][-1]:.2f} s")
-    print_table("Seconds without a write: median (range). No acknowledged write was lost.", ["Fault", *names],
-                [[fault, *(median_and_range(pauses[fault, name]) for name in names)] for fault in faults])
+    return writer.longest_pause()
 
 
 def start_systems(testbed, options):
@@ -219,14 +138,8 @@ def start_systems(testbed, options):
 
 
 def parse_options():
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-
-    def option(name, default, text, **details):
-        parser.add_argument(name, default=default, help=f"{text} (default: %(default)s)", **details)
-
-    def subset(name, choices, text):
-        option(name, choices, text, nargs="+", choices=choices)
-
+    parser = Parser(__doc__)
+    option, subset = parser.option, parser.subset
     installed = max(pathlib.Path("/usr/lib/postgresql").glob("*/bin"), default=None)
     option("--programs", installed, "the directory of postgres and pgbench", required=not installed,
            type=lambda text: pathlib.Path(text).resolve())
@@ -240,7 +153,6 @@ def parse_options():
     option("--rounds", 5, "the runs of pgbench for each target and case", type=int)
     option("--seconds", 3, "the duration of one run", type=int)
     option("--faults", 2, "the number of kills, and of switchovers, for each system", type=int)
-    parser.add_argument("--directory", help="a new directory in which the data and the logs are kept")
     return parser.parse_args()
 
 
@@ -251,7 +163,8 @@ def main():
         if "throughput" in options.parts:
             compare_throughput(testbed, systems, options)
         if "failover" in options.parts:
-            compare_failover(testbed, systems, options.faults)
+            systems.pop("native", None)
+            compare_failover(testbed, systems, ("switchover", "kill -9"), options.faults, measure_pause)
 
 
 if __name__ == "__main__":

@@ -84,17 +84,6 @@ class SharedDb(Cluster):
         """Lists the leader first, so that a client loses its connection when the leader is killed."""
         return [node.port for node in (self.leader(), *self.followers())]
 
-    def switch_over(self):
-        self.leader().api("/v1/cluster/switchover", {"to": self.follower().name})
-
-    def cpu(self):
-        leader = self.leader()
-        followers = [node for node in self.nodes if node is not leader]
-        return {"primary": tree_cpu_seconds(leader.engine_pid),
-                "standbys": sum(tree_cpu_seconds(node.engine_pid) for node in followers),
-                "leader's operator": cpu_seconds(leader.pid),
-                "followers' operators": sum(cpu_seconds(node.pid) for node in followers)}
-
 
 class Native:
     """A primary that waits for either of two standbys. It has no proxy and no failover."""
