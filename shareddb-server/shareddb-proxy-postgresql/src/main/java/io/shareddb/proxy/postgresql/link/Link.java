@@ -1,81 +1,33 @@
 package io.shareddb.proxy.postgresql.link;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
-import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFutureListener;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslContext;
-import io.netty.util.concurrent.Future;
 import io.shareddb.engine.postgresql.wire.MalformedMessageException;
 import io.shareddb.engine.postgresql.wire.Message;
-import java.util.concurrent.TimeUnit;
+import io.shareddb.proxy.endpoint.BufferedChannel;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/**
- * A channel with an input buffer, from which its owner pulls messages, and an output buffer. The link stops reading
- * while its input buffer is full. It owns both buffers until {@link #close}, which the owner must call even if the
- * other side has closed first. Event loop only.
- */
-@SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel, and the owner is notified.
-public final class Link extends ChannelInboundHandlerAdapter {
+/** A connection from which its owner pulls PostgreSQL messages. Event loop only. */
+public final class Link extends BufferedChannel {
     /** The largest body that {@link #poll} returns whole. */
     public static final int HEAD_BYTES = 16 << 10;
 
-    private static final Logger log = LoggerFactory.getLogger(Link.class);
-    private static final int OUTPUT_BYTES = 32 << 10;
-    private static final int LINGER_SECONDS = 2;
-
-    private final Channel channel;
-    private Runnable listener = () -> {};
-    private ByteBuf input = Unpooled.EMPTY_BUFFER;
-    private @Nullable ByteBuf output;
-    private long receivedBytes;
     private int tailBytes;
-    private boolean holding;
-    private boolean closed;
 
     /** Creates a link as the last handler of {@code channel}. */
     public Link(Channel channel) {
-        this.channel = channel;
-        channel.config().setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(512, 2048, 2 * HEAD_BYTES));
+        super(channel, Message.HEADER_BYTES + HEAD_BYTES);
         channel.pipeline().addLast(this);
-    }
-
-    public Channel channel() {
-        return channel;
-    }
-
-    /** Sets the action that runs when input has arrived, output has drained, or the connection has ended. */
-    public void onEvent(Runnable action) {
-        listener = action;
     }
 
     /** Encrypts everything after the output that has been written so far. */
     public void startTls(SslContext context) {
-        if (input.isReadable()) {
+        if (input().isReadable()) {
             throw new MalformedMessageException("received unencrypted data after the request for TLS");
         }
         flush();
-        channel.pipeline().addFirst(context.newHandler(channel.alloc()));
-    }
-
-    /** Returns the unread input, which stays this link's. */
-    public ByteBuf input() {
-        return input;
-    }
-
-    public long receivedBytes() {
-        return receivedBytes;
-    }
-
-    public long consumedBytes() {
-        return receivedBytes - input.readableBytes();
+        channel().pipeline().addFirst(context.newHandler(channel().alloc()));
     }
 
     /** Returns the next message without consuming it, or null if its head is incomplete. Drops any unread tail. */
@@ -83,20 +35,20 @@ public final class Link extends ChannelInboundHandlerAdapter {
         if (tailBytes > 0) {
             readTail();
         }
-        if (input.readableBytes() < Message.HEADER_BYTES) {
+        if (input().readableBytes() < Message.HEADER_BYTES) {
             return null;
         }
-        int bodyBytes = Message.peekBodyBytes(input, Message.MAX_BODY_BYTES);
+        int bodyBytes = Message.peekBodyBytes(input(), Message.MAX_BODY_BYTES);
         int headBytes = Math.min(bodyBytes, HEAD_BYTES);
-        int start = input.readerIndex();
-        return input.readableBytes() - Message.HEADER_BYTES < headBytes
+        int start = input().readerIndex();
+        return input().readableBytes() - Message.HEADER_BYTES < headBytes
                 ? null
-                : new Frame(input.getByte(start), bodyBytes, input.slice(start + Message.HEADER_BYTES, headBytes));
+                : new Frame(input().getByte(start), bodyBytes, input().slice(start + Message.HEADER_BYTES, headBytes));
     }
 
     /** Consumes the result of {@link #peek}. */
     public void consume(Frame frame) {
-        input.skipBytes(Message.HEADER_BYTES + frame.head().readableBytes());
+        input().skipBytes(Message.HEADER_BYTES + frame.head().readableBytes());
         tailBytes = frame.bodyBytes() - frame.head().readableBytes();
     }
 
@@ -116,148 +68,8 @@ public final class Link extends ChannelInboundHandlerAdapter {
 
     /** Consumes the part of the tail that has arrived, and returns a view of it. */
     public ByteBuf readTail() {
-        int bytes = Math.min(tailBytes, input.readableBytes());
+        int bytes = Math.min(tailBytes, input().readableBytes());
         tailBytes -= bytes;
-        return input.readSlice(bytes);
-    }
-
-    /** Returns the buffer that the next {@link #flush} sends. It stays this link's. */
-    public ByteBuf output() {
-        if (closed) {
-            return Unpooled.buffer();
-        }
-        if (output == null) {
-            output = channel.alloc().ioBuffer(1024);
-        }
-        return output;
-    }
-
-    /** Returns whether the owner may produce more output. Sends a full buffer, which ends a {@link #hold}. */
-    public boolean hasRoom() {
-        if (output != null && output.readableBytes() >= OUTPUT_BYTES) {
-            holding = false;
-            send();
-        }
-        return channel.isWritable();
-    }
-
-    /** Withholds the following output until {@link #endHold}, or until the buffer is full. */
-    public void hold() {
-        send();
-        holding = true;
-    }
-
-    public boolean isHolding() {
-        return holding;
-    }
-
-    public void endHold() {
-        holding = false;
-    }
-
-    /** Drops the withheld output, if there is any. */
-    public void discardHeld() {
-        if (holding) {
-            output().clear();
-            holding = false;
-        }
-    }
-
-    /** Sends the output unless it is withheld, and resumes reading. Invalidates all frames. */
-    public void flush() {
-        if (!input.isReadable()) {
-            releaseInput();
-        }
-        updateReading();
-        if (!holding) {
-            send();
-        }
-    }
-
-    private void send() {
-        ByteBuf ready = output;
-        output = null;
-        if (ready != null) {
-            channel.writeAndFlush(ready, channel.voidPromise());
-        }
-    }
-
-    private void updateReading() {
-        boolean wanted = input.readableBytes() < Message.HEADER_BYTES + HEAD_BYTES;
-        if (wanted != channel.config().isAutoRead()) {
-            channel.config().setAutoRead(wanted);
-        }
-    }
-
-    /** Returns whether the owner has closed this link. */
-    public boolean isClosed() {
-        return closed;
-    }
-
-    /** Returns whether more input can arrive. */
-    public boolean isOpen() {
-        return !closed && channel.isActive();
-    }
-
-    /** Sends the output, and closes the connection. Idempotent. */
-    public void close() {
-        if (finish()) {
-            channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
-        }
-    }
-
-    /** Sends the output, and lets the other side close first, so that a reset cannot destroy the last message. */
-    public void closeAfterPeer() {
-        finish();
-    }
-
-    private boolean finish() {
-        if (closed) {
-            return false;
-        }
-        closed = true;
-        holding = false;
-        releaseInput();
-        flush();
-        if (channel.isOpen()) {
-            Future<?> timer = channel.eventLoop().schedule(() -> channel.close(), LINGER_SECONDS, TimeUnit.SECONDS);
-            channel.closeFuture().addListener(done -> timer.cancel(false));
-        }
-        return true;
-    }
-
-    private void releaseInput() {
-        input.release();
-        input = Unpooled.EMPTY_BUFFER;
-    }
-
-    @Override
-    public void channelRead(ChannelHandlerContext ctx, Object message) {
-        ByteBuf bytes = (ByteBuf) message;
-        if (closed) {
-            bytes.release();
-            return;
-        }
-        receivedBytes += bytes.readableBytes();
-        ByteBuf unread = input.isReadable() && input.refCnt() == 1 ? input.discardSomeReadBytes() : input;
-        input = ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(ctx.alloc(), unread, bytes);
-        listener.run();
-        updateReading();
-    }
-
-    @Override
-    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
-        listener.run();
-    }
-
-    @Override
-    public void channelInactive(ChannelHandlerContext ctx) {
-        listener.run();
-    }
-
-    @Override
-    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        log.debug("closing the connection with {}: {}", channel.remoteAddress(), cause.toString());
-        channel.close();
+        return input().readSlice(bytes);
     }
 }

@@ -1,4 +1,4 @@
-package io.shareddb.proxy.postgresql.link;
+package io.shareddb.proxy.endpoint;
 
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
