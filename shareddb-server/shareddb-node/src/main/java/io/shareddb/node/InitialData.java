@@ -65,6 +65,9 @@ final class InitialData implements AutoCloseable {
         this.proxy = proxy;
         this.onFailure = onFailure;
         this.scripts = listScripts(config.access().initialScripts());
+        if (!scripts.isEmpty()) {
+            proxy.initialLoader().checkScripts(scripts);
+        }
         boolean configured = config.access().initialDatabase().isPresent() || !scripts.isEmpty();
         this.state = new AtomicReference<>(configured ? State.WAITING : State.DONE);
         this.executor = Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory("initial-data"));

@@ -21,6 +21,9 @@ public interface InitialLoader {
         return seq == 0;
     }
 
+    /** Fails if the family cannot run {@code scripts}. The proxy need not be listening. */
+    default void checkScripts(List<Path> scripts) throws IOException {}
+
     /** Returns whether {@link #MARKER_DATABASE} exists. */
     boolean hasMarker() throws IOException;
 

@@ -84,7 +84,7 @@ public final class MemberTunnels implements AutoCloseable {
         return port.loop();
     }
 
-    NodeId self() {
+    public NodeId self() {
         return settings.self();
     }
 

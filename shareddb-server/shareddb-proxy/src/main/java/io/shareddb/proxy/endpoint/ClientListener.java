@@ -52,7 +52,7 @@ public final class ClientListener implements AutoCloseable {
      */
     public synchronized void listen(Consumer<Channel> acceptor) throws IOException {
         if (listener == null && !closed) {
-            listener = bind(acceptor);
+            listener = bind(config.host(), config.port(), acceptor);
             log.info(
                     "listening for clients: address={} maxConnections={} sockets={}",
                     listener.localAddress(),
@@ -61,7 +61,12 @@ public final class ClientListener implements AutoCloseable {
         }
     }
 
-    private Channel bind(Consumer<Channel> acceptor) throws IOException {
+    /** Opens an additional, free port on 127.0.0.1 until this listener is closed, and returns its address. */
+    public InetSocketAddress listenOnLoopback(Consumer<Channel> acceptor) throws IOException {
+        return (InetSocketAddress) bind("127.0.0.1", 0, acceptor).localAddress();
+    }
+
+    private Channel bind(String host, int port, Consumer<Channel> acceptor) throws IOException {
         var bound = new ServerBootstrap()
                 .group(loops)
                 .channel(EventLoops.serverChannel(loops))
@@ -78,11 +83,11 @@ public final class ClientListener implements AutoCloseable {
                         acceptor.accept(channel);
                     }
                 })
-                .bind(new InetSocketAddress(config.host(), config.port()))
+                .bind(new InetSocketAddress(host, port))
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
             throw new IOException(
-                    "cannot listen for clients on " + config.host() + ":" + config.port() + ": "
+                    "cannot listen for clients on " + host + ":" + port + ": "
                             + bound.cause().getMessage(),
                     bound.cause());
         }

@@ -27,6 +27,7 @@ public enum ProxyCounter {
     ROLLBACKS(Shown.EVERYWHERE, "Transactions rolled back because the leader was lost"),
     UNKNOWN_OUTCOMES(Shown.EVERYWHERE, "Commits reported to the client with an unknown outcome"),
     RESOLVED_COMMITS(Shown.IN_STATUS, "Commits in flight at the end of an epoch whose outcome the Raft log determined"),
+    WEAK_WRITES(Shown.IN_METRICS, "MongoDB writes that requested a write concern below a majority"),
     LEADER_TIMEOUTS(Shown.EVERYWHERE, "Statements that timed out waiting for a leader");
 
     private enum Shown {

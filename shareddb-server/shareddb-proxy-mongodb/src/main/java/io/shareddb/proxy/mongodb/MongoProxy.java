@@ -1,0 +1,147 @@
+package io.shareddb.proxy.mongodb;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.epoll.EpollChannelOption;
+import io.netty.handler.ssl.SslContext;
+import io.shareddb.engine.role.Clients;
+import io.shareddb.proxy.ClientEndpoint;
+import io.shareddb.proxy.SessionMonitor;
+import io.shareddb.proxy.Topology;
+import io.shareddb.proxy.config.ProxyConfig;
+import io.shareddb.proxy.endpoint.ClientListener;
+import io.shareddb.proxy.endpoint.ManagedSession;
+import io.shareddb.proxy.endpoint.SessionClients;
+import io.shareddb.proxy.mongodb.session.Link;
+import io.shareddb.proxy.mongodb.session.Origin;
+import io.shareddb.proxy.mongodb.session.ProxyNode;
+import io.shareddb.proxy.mongodb.session.Session;
+import io.shareddb.proxy.stats.ProxyMetrics;
+import io.shareddb.proxy.stats.StatementStatistics;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** The MongoDB endpoint of a node. Thread-safe. */
+@SuppressWarnings("FutureReturnValueIgnored") // The timer ends with the event loops.
+final class MongoProxy implements ClientEndpoint {
+    private static final int PEER_KEEPALIVE_SECONDS = 3;
+
+    private final ProxyNode node;
+    private final ClientListener listener;
+    private final Topology.Registration registration;
+    private @Nullable InetSocketAddress apiAddress; // Guarded by this.
+
+    MongoProxy(ProxyNode node) {
+        this.node = node;
+        this.listener = new ClientListener(node.config(), node.sessions());
+        this.registration = node.host().onChange(role -> node.sessions().forEach(ManagedSession::roleChanged));
+        listener.loops()
+                .scheduleWithFixedDelay(
+                        () -> node.sessions().forEach(session -> session.checkIdle(System.nanoTime(), false)),
+                        1,
+                        1,
+                        TimeUnit.SECONDS);
+    }
+
+    @Override
+    public void listen() throws IOException {
+        listener.listen(channel -> {
+            SslContext tls = node.config().tls().context();
+            if (tls != null) {
+                channel.pipeline().addLast(new TlsDetector(tls));
+            }
+            Session.accept(node, new Link(channel), Origin.CLIENT);
+        });
+    }
+
+    /** Returns the loopback port for the management API, which the first call opens. */
+    synchronized InetSocketAddress apiAddress() {
+        try {
+            if (apiAddress == null) {
+                apiAddress = listener.listenOnLoopback(channel -> Session.accept(node, new Link(channel), Origin.API));
+            }
+            return apiAddress;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Moves a follower's tunnel to the proxy's event loops, so that clients cannot delay the log's heartbeats. */
+    void acceptTunnel(Channel channel) {
+        channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
+        channel.config().setOption(EpollChannelOption.TCP_KEEPIDLE, PEER_KEEPALIVE_SECONDS);
+        channel.config().setOption(EpollChannelOption.TCP_KEEPINTVL, 1);
+        channel.config().setWriteBufferWaterMark(WriteBufferWaterMark.DEFAULT);
+        Link link = new Link(channel);
+        if (listener.loops().isShuttingDown()) {
+            link.close();
+            return;
+        }
+        channel.deregister()
+                .addListener(left -> listener.loops().register(channel).addListener(moved -> {
+                    if (moved.isSuccess()) {
+                        Session.accept(node, link, Origin.PEER);
+                    } else {
+                        link.close();
+                    }
+                }));
+    }
+
+    @Override
+    public int port() {
+        return listener.port();
+    }
+
+    @Override
+    public void reconfigure(ProxyConfig other) {
+        node.currentConfig()
+                .updateAndGet(previous -> previous.with(other.limits()).with(other.timeouts()));
+    }
+
+    @Override
+    public Clients clients() {
+        return new SessionClients(node.sessions(), node.metrics()) {
+            @Override
+            public CompletionStage<Activity> activity() {
+                // A commit that starts during the poll has left the count, but may not appear as executing.
+                int before = node.transactions().count();
+                return super.activity()
+                        .thenApply(polled -> new Activity(
+                                polled.executing(),
+                                Math.max(before, node.transactions().count())));
+            }
+        };
+    }
+
+    @Override
+    public int clientCount() {
+        return node.sessions().clientCount();
+    }
+
+    @Override
+    public SessionMonitor monitor() {
+        return new MongoSessionMonitor(node);
+    }
+
+    @Override
+    public StatementStatistics statistics() {
+        return node.statistics();
+    }
+
+    @Override
+    public ProxyMetrics metrics() {
+        return node.metrics();
+    }
+
+    @Override
+    public void close() {
+        registration.close();
+        listener.close();
+        node.engine().close();
+    }
+}

@@ -1,0 +1,168 @@
+package io.shareddb.proxy.mongodb.admin;
+
+import com.mongodb.MongoCommandException;
+import com.mongodb.MongoCredential;
+import com.mongodb.MongoException;
+import com.mongodb.WriteConcern;
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.admin.Caller;
+import io.shareddb.engine.admin.DatabaseAccounts;
+import io.shareddb.engine.admin.Problem;
+import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.admin.Scope;
+import io.shareddb.engine.mongodb.process.KeyFile;
+import io.shareddb.engine.mongodb.process.Mongod;
+import io.shareddb.engine.role.RoleView;
+import io.shareddb.log.io.DaemonThreads;
+import io.shareddb.proxy.ProxyHost;
+import io.shareddb.proxy.mongodb.command.ProxyError;
+import io.shareddb.proxy.mongodb.session.ProxyNode;
+import io.shareddb.proxy.stats.ProxyCounter;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+import org.bson.Document;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Verifies API logins as users of the database {@code admin}, by logging in to an engine. Thread-safe. */
+public final class UserAccounts implements DatabaseAccounts, AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(UserAccounts.class);
+    private static final Duration RESET_TIMEOUT = Duration.ofSeconds(10);
+
+    private final ProxyNode node;
+    private final int proxyPort;
+    private final ScheduledExecutorService poller =
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory("api-users"));
+    private final AtomicLong usersHash = new AtomicLong();
+    private final AtomicLong version = new AtomicLong();
+
+    UserAccounts(ProxyNode node, int proxyPort) {
+        this.node = node;
+        this.proxyPort = proxyPort;
+    }
+
+    /** Implements {@link io.shareddb.proxy.NodeProxy#resetPassword}. A new user gets the role {@code root}. */
+    public static boolean resetPassword(Mongod server, String user, String password) {
+        if (user.equals(KeyFile.USER)) {
+            throw new EngineException("cannot reset the password of " + user + ": the account is internal");
+        }
+        boolean created = server.admin(new Document("usersInfo", user), RESET_TIMEOUT)
+                .getArray("users")
+                .isEmpty();
+        Document command = created
+                ? new Document("createUser", user).append("roles", List.of("root"))
+                : new Document("updateUser", user);
+        command.append("pwd", password).append("writeConcern", WriteConcern.MAJORITY.asDocument());
+        if (server.admin(command, RESET_TIMEOUT).containsKey("writeConcernError")) {
+            throw new EngineException("no majority has confirmed the new password; the outcome is unknown");
+        }
+        return created;
+    }
+
+    /** Grants the admin scope to users with the role {@code root}. */
+    @Override
+    public Scope authenticate(Caller.Login login, InetAddress client) {
+        try {
+            TimeUnit.NANOSECONDS.sleep(
+                    node.failedLogins().remainingDelay(client, login.user()).toNanos());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ProblemException(Problem.loginUnavailable(e));
+        }
+        boolean admitted = node.admits(login.user())
+                && !login.user().isEmpty()
+                && !login.password().isEmpty();
+        Optional<Scope> scope = admitted ? verify(login) : Optional.empty();
+        if (scope.isEmpty()) {
+            node.metrics().increment(ProxyCounter.DENIED_LOGINS);
+            node.failedLogins().recordFailure(client, login.user());
+            throw new ProblemException(
+                    Problem.wrongPassword(new EngineException("authentication failed for " + login.user())));
+        }
+        node.failedLogins().recordSuccess(client, login.user());
+        return scope.get();
+    }
+
+    /** Asks this node's engine, which needs no quorum, and then the primary, which may have a newer password. */
+    private Optional<Scope> verify(Caller.Login login) {
+        RoleView role = node.host().role();
+        Optional<ProxyHost.LocalServer> local = node.host()
+                .localServer()
+                .filter(server -> node.host().runningEngine().isPresent());
+        if (local.isPresent() && (role.readable() || role.leader().isEmpty())) {
+            try {
+                Optional<Scope> scope = logIn(local.get().port(), login);
+                poll(); // A user who is created and dropped between two polls would otherwise leave no trace.
+                boolean hasUsers = usersHash.get() != 0;
+                if (scope.isPresent() || role.writable() || (role.leader().isEmpty() && hasUsers)) {
+                    return scope;
+                }
+            } catch (ProblemException e) {
+                log.debug("this node's engine cannot verify a login: {}", e.toString());
+            }
+        }
+        return logIn(proxyPort, login);
+    }
+
+    private static Optional<Scope> logIn(int port, Caller.Login login) {
+        MongoCredential credential = MongoCredential.createCredential(
+                login.user(), "admin", login.password().toCharArray());
+        try (LoopbackClient client = LoopbackClient.open(port, credential)) {
+            List<Document> roles = client.driver()
+                    .getDatabase("admin")
+                    .runCommand(new Document("connectionStatus", 1))
+                    .get("authInfo", Document.class)
+                    .getList("authenticatedUserRoles", Document.class);
+            return Optional.of(
+                    roles.contains(new Document("role", "root").append("db", "admin")) ? Scope.ADMIN : Scope.WRITE);
+        } catch (IllegalArgumentException e) {
+            return Optional.empty(); // SCRAM prohibits a character of the password.
+        } catch (MongoException e) {
+            if (e.getCause() instanceof MongoCommandException cause
+                    && cause.getCode() == ProxyError.WRONG_PASSWORD.code()) {
+                return Optional.empty();
+            }
+            throw new ProblemException(Problem.loginUnavailable(e));
+        }
+    }
+
+    /** Counts the changes of users and roles on this node's engine, with a delay of about a second. */
+    @Override
+    public long version() {
+        return version.get();
+    }
+
+    void start() {
+        var unused = poller.scheduleWithFixedDelay(this::poll, 0, 1, TimeUnit.SECONDS);
+    }
+
+    private void poll() {
+        try {
+            LongAdder hash = new LongAdder();
+            for (String collection : List.of("system.users", "system.roles")) {
+                node.engine()
+                        .database("admin")
+                        .getCollection(collection)
+                        .find()
+                        .forEach(entry -> hash.add(entry.hashCode()));
+            }
+            if (usersHash.getAndSet(hash.sum()) != hash.sum()) {
+                version.incrementAndGet();
+            }
+        } catch (MongoException | EngineException | IllegalStateException e) {
+            log.debug("cannot read the users: {}", e.toString());
+        }
+    }
+
+    @Override
+    public void close() {
+        poller.shutdownNow();
+    }
+}

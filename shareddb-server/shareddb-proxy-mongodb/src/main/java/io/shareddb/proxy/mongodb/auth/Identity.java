@@ -1,0 +1,33 @@
+package io.shareddb.proxy.mongodb.auth;
+
+import io.shareddb.engine.mongodb.wire.BsonCursor;
+import java.util.Optional;
+import org.bson.BsonDocument;
+import org.bson.Document;
+
+/**
+ * The state of a client's connection that the proxy restores on each new connection to a primary.
+ *
+ * @param client the driver's description of itself, once an engine has accepted it
+ * @param login a conversation that includes the client's proof
+ */
+public record Identity(Optional<BsonDocument> client, Optional<Conversation> login) {
+    /** Reads the result of {@link #write}. */
+    public static Identity read(BsonCursor command) {
+        return new Identity(
+                nested(command, "client").map(BsonCursor::decode),
+                nested(command, "login").map(Conversation::read));
+    }
+
+    static Optional<BsonCursor> nested(BsonCursor document, String field) {
+        return Optional.of(document.find(field)).filter(BsonCursor::exists).map(BsonCursor::children);
+    }
+
+    /** Returns the first command in a tunnel. The leader replies as an engine does to the last step of a login. */
+    public Document write() {
+        Document command = new Document("saslContinue", 1).append("$db", "admin");
+        client.ifPresent(description -> command.append("client", description));
+        login.ifPresent(conversation -> command.append("login", conversation.write()));
+        return command;
+    }
+}

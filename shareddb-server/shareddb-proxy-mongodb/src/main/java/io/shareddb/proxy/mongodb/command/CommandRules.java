@@ -1,0 +1,122 @@
+package io.shareddb.proxy.mongodb.command;
+
+import io.shareddb.engine.mongodb.wire.BsonCursor;
+import io.shareddb.engine.mongodb.wire.MalformedMessageException;
+import io.shareddb.engine.mongodb.wire.Message;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Refuses commands that would take the replica set or its metadata away from the operators. Stateless. */
+public final class CommandRules {
+    private static final Set<String> ALLOWED_SET_COMMANDS =
+            Set.of("replSetGetStatus", "replSetGetConfig", "replSetResizeOplog");
+    private static final Pattern ALLOWED_PARAMETERS =
+            Pattern.compile("setParameter|\\$.*|lsid|comment|maxTimeMS|api(Version|Strict|DeprecationErrors)"
+                    + "|logLevel|logComponentVerbosity|quiet|cursorTimeoutMillis|ttlMonitor.*|internalQuery.*"
+                    + "|transactionLifetimeLimitSeconds|maxTransactionLockRequestTimeoutMillis"
+                    + "|maxIndexBuildMemoryUsageMegabytes|allowDiskUseByDefault");
+    private static final int MAX_NESTING = 10;
+
+    private CommandRules() {}
+
+    /** Returns the error for a command that clients may not run. Throws {@link MalformedMessageException}. */
+    public static Optional<ProxyError> check(Command command, Message request) {
+        return Optional.ofNullable(reason(command, request)).map(reason -> ProxyError.refused(command.name(), reason));
+    }
+
+    private static @Nullable String reason(Command command, Message request) {
+        String name = command.name();
+        if (command.envelope().legacy() && !command.isHello()) {
+            return "OP_QUERY is supported only for hello; use a newer driver";
+        }
+        if (command.mayAuthenticate() && !command.envelope().expectsReply()) {
+            return "a handshake needs a reply";
+        }
+        if (name.startsWith("_")
+                || (command.isHello() && request.body().find("internalClient").exists())) {
+            return "it is reserved for the members of the replica set";
+        }
+        if (command.kind() != Command.Kind.WRITE) {
+            return null;
+        }
+        if (name.startsWith("replSet") && !ALLOWED_SET_COMMANDS.contains(name)) {
+            return "the operators manage the replica set; use 'shareddb cluster'";
+        }
+        return switch (name) {
+            case "shutdown", "dropConnections" -> "the operators manage the engines and their connections";
+            case "setDefaultRWConcern" -> "failovers rely on the majority defaults; set a concern in the client";
+            case "authenticate", "logout" -> "a connection logs in once, with SCRAM";
+            case "fsync", "fsyncUnlock" ->
+                name.equals("fsyncUnlock") || isSet(request.body().find("lock"))
+                        ? "a locked primary stops the cluster; use 'shareddb backup'"
+                        : null;
+            case "setParameter" -> checkParameters(request.body());
+            default ->
+                isReserved(command.database()) || hasReservedTarget(name, request)
+                        ? "the databases local and config are read-only, because they hold the cluster's state"
+                        : null;
+        };
+    }
+
+    private static boolean isSet(BsonCursor flag) {
+        return flag.exists() && flag.number(1) != 0;
+    }
+
+    private static @Nullable String checkParameters(BsonCursor field) {
+        while (field.next()) {
+            if (!ALLOWED_PARAMETERS.matcher(field.name()).matches()) {
+                return "set " + field.name() + " in ENGINE_OPTIONS, so that it applies to every engine";
+            }
+        }
+        return null;
+    }
+
+    private static boolean hasReservedTarget(String name, Message request) {
+        BsonCursor body = request.body();
+        return switch (name) {
+            case "renameCollection", "internalRenameIfOptionsAndIndexesMatch" -> renamesReserved(body);
+            case "bulkWrite" ->
+                request.anyMatch("nsInfo", info -> isReserved(info.find("ns").string()));
+            case "mapReduce", "mapreduce" -> namesReservedDatabase(body.find("out"));
+            case "aggregate" ->
+                request.anyMatch(
+                        "pipeline",
+                        stage -> namesReservedDatabase(stage.find("$out"))
+                                || namesReservedDatabase(
+                                        stage.find("$merge").children().find("into")));
+            case "applyOps" -> appliesToReserved(body, 0);
+            default -> false;
+        };
+    }
+
+    private static boolean appliesToReserved(BsonCursor command, int depth) {
+        if (depth > MAX_NESTING) {
+            throw new MalformedMessageException("applyOps is nested more than " + MAX_NESTING + " times");
+        }
+        return command.find("applyOps").anyChild(element -> {
+            BsonCursor entry = element.children();
+            BsonCursor nested = entry.find("o").children();
+            return isReserved(entry.find("ns").string())
+                    || (entry.find("op").string().equals("c")
+                            && (renamesReserved(nested) || appliesToReserved(nested, depth + 1)));
+        });
+    }
+
+    private static boolean renamesReserved(BsonCursor command) {
+        return Stream.of("renameCollection", "from", "to")
+                .anyMatch(field -> isReserved(command.find(field).string()));
+    }
+
+    private static boolean namesReservedDatabase(BsonCursor target) {
+        return isReserved(target.children().find("db").string());
+    }
+
+    private static boolean isReserved(String namespace) {
+        int dot = namespace.indexOf('.');
+        String database = dot < 0 ? namespace : namespace.substring(0, dot);
+        return database.equals("local") || database.equals("config");
+    }
+}

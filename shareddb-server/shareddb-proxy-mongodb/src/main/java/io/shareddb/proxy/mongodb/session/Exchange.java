@@ -1,0 +1,148 @@
+package io.shareddb.proxy.mongodb.session;
+
+import io.shareddb.engine.mongodb.wire.Message;
+import io.shareddb.proxy.mongodb.command.Command;
+import io.shareddb.proxy.mongodb.command.ReplyStatus;
+import java.time.Duration;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The progress of one request and its reply, across all attempts. Event loop only. */
+final class Exchange {
+    private static final int CHUNK_BYTES = 32 << 10;
+
+    /** Limits the number of primaries that a command can crash. */
+    private static final int MAX_LOST_CONNECTIONS = 3;
+
+    enum Phase {
+        WAITING,
+        SENDING,
+        EXECUTING,
+        /** The client has received the beginning of a large reply. */
+        RELAYING,
+        DONE,
+        /** No reply is possible, so the client's connection must end. */
+        BROKEN
+    }
+
+    private final Command command;
+    private final long receivedNanos;
+    private final long dueNanos;
+    private @Nullable Message request;
+    private @Nullable Message reply;
+    private ReplyStatus status = ReplyStatus.OK;
+    private Phase phase = Phase.WAITING;
+    private int remainingBytes;
+    private long waitingSinceNanos;
+    private int lostConnections;
+    private boolean possiblyExecuted;
+
+    /** Creates an exchange whose first attempt starts after {@code delay}. */
+    Exchange(Command command, Message request, Duration delay) {
+        this.command = command;
+        this.request = request;
+        this.receivedNanos = System.nanoTime();
+        this.dueNanos = receivedNanos + delay.toNanos();
+        this.waitingSinceNanos = dueNanos;
+    }
+
+    Command command() {
+        return command;
+    }
+
+    Phase phase() {
+        return phase;
+    }
+
+    long receivedNanos() {
+        return receivedNanos;
+    }
+
+    Message request() {
+        return Objects.requireNonNull(request);
+    }
+
+    /** Returns the reply of a finished exchange; null if it was relayed, or if the client expects none. */
+    @Nullable
+    Message reply() {
+        return command.envelope().expectsReply() ? reply : null;
+    }
+
+    boolean succeeded() {
+        return status == ReplyStatus.OK;
+    }
+
+    /** Returns whether an earlier attempt has an unknown outcome. */
+    boolean possiblyExecuted() {
+        return possiblyExecuted;
+    }
+
+    boolean isDue() {
+        return dueNanos == receivedNanos || System.nanoTime() - dueNanos >= 0;
+    }
+
+    boolean hasWaited(Duration limit) {
+        return System.nanoTime() - waitingSinceNanos >= limit.toNanos();
+    }
+
+    void startSending() {
+        phase = Phase.SENDING;
+        remainingBytes = request().length();
+    }
+
+    /** Writes as much of the request as {@code backend} accepts. */
+    void send(Link backend) {
+        while (remainingBytes > 0 && backend.hasRoom()) {
+            int count = Math.min(remainingBytes, CHUNK_BYTES);
+            backend.output().writeBytes(request().bytes(), request().length() - remainingBytes, count);
+            remainingBytes -= count;
+        }
+        if (remainingBytes == 0) {
+            phase = command.envelope().expectsReply() ? Phase.EXECUTING : Phase.DONE;
+        }
+    }
+
+    /** Frees a request that has been sent. Only the driver can retry it afterwards. */
+    void discardRequest() {
+        request = null;
+    }
+
+    void startRelaying(int replyBytes) {
+        phase = Phase.RELAYING;
+        remainingBytes = replyBytes;
+    }
+
+    /** Passes on the part of the reply that has arrived, unless the client is not reading. */
+    void relay(Link backend, Link client) {
+        if (client.hasRoom() && backend.input().isReadable()) {
+            int count = Math.min(remainingBytes, backend.input().readableBytes());
+            client.output().writeBytes(backend.input(), count);
+            remainingBytes -= count;
+            phase = remainingBytes == 0 ? Phase.DONE : phase;
+        }
+    }
+
+    void countLostConnection() {
+        lostConnections++;
+    }
+
+    /** Ends the current attempt, which an engine has received if {@code delivered}. Returns whether a retry is safe. */
+    boolean endAttempt(boolean delivered) {
+        if (delivered && !possiblyExecuted) {
+            possiblyExecuted = true;
+            waitingSinceNanos = System.nanoTime();
+        }
+        phase = Phase.WAITING;
+        return request != null && lostConnections < MAX_LOST_CONNECTIONS && (!delivered || command.isRepeatable());
+    }
+
+    void complete(Message result, ReplyStatus resultStatus) {
+        reply = result;
+        status = resultStatus;
+        phase = Phase.DONE;
+    }
+
+    void abort() {
+        phase = Phase.BROKEN;
+    }
+}

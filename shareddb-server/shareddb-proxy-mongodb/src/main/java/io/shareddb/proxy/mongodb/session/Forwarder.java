@@ -1,0 +1,295 @@
+package io.shareddb.proxy.mongodb.session;
+
+import io.shareddb.engine.backup.RestoreFence;
+import io.shareddb.engine.mongodb.wire.Message;
+import io.shareddb.engine.role.RoleView;
+import io.shareddb.log.NodeId;
+import io.shareddb.proxy.endpoint.Pump;
+import io.shareddb.proxy.mongodb.auth.Login;
+import io.shareddb.proxy.mongodb.auth.LoginReplay;
+import io.shareddb.proxy.mongodb.command.Command;
+import io.shareddb.proxy.mongodb.command.ProxyError;
+import io.shareddb.proxy.mongodb.command.ReplyStatus;
+import io.shareddb.proxy.stats.ProxyCounter;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delivers a session's requests to the current primary, and repeats them after a failover where that is safe. A peer's
+ * forwarder uses one connection to this node's engine, and leaves all retries to the peer. Event loop only.
+ */
+final class Forwarder {
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+
+    /** The time in which a deposed leader may still report the outcome of a command that cannot be repeated. */
+    private static final Duration DEPOSED_GRACE = Duration.ofSeconds(1);
+
+    private final ProxyNode node;
+    private final Link client;
+    private final Login login;
+    private final Pump pump;
+    private final boolean peer;
+    private @Nullable Backend backend;
+    private boolean established; // A backend has been ready.
+    private long reconnectNanos = System.nanoTime();
+    private OptionalLong suspectSinceNanos = OptionalLong.empty();
+    private long seenBytes;
+
+    Forwarder(ProxyNode node, Link client, Login login, Pump pump, Origin origin) {
+        this.node = node;
+        this.client = client;
+        this.login = login;
+        this.pump = pump;
+        this.peer = origin == Origin.PEER;
+    }
+
+    /** Does all work on {@code exchange} that is possible without waiting. */
+    void advance(Exchange exchange) {
+        if (exchange.phase() == Exchange.Phase.WAITING) {
+            route(exchange);
+        }
+        Backend current = backend;
+        if (current != null && isInFlight(exchange)) {
+            transfer(exchange, current.link());
+            if (isInFlight(exchange) && isLost(exchange, current)) {
+                onLost(exchange);
+            }
+        }
+        if (exchange.phase() == Exchange.Phase.WAITING) {
+            pollLater();
+        }
+    }
+
+    private static boolean isInFlight(Exchange exchange) {
+        return switch (exchange.phase()) {
+            case SENDING, EXECUTING, RELAYING -> true;
+            case WAITING, DONE, BROKEN -> false;
+        };
+    }
+
+    private void route(Exchange exchange) {
+        RoleView role = node.host().role();
+        NodeId leader = node.tunnels().isDone() ? role.leader().orElse(null) : null;
+        releaseUnusable(role);
+        if (peer && (leader == null || !node.isSelf(leader) || (established && backend == null))) {
+            giveUp(exchange, "this node has lost the primary");
+        } else if (leader == null || !exchange.isDue() || isHeld(exchange.command(), role, leader)) {
+            checkDeadline(exchange);
+        } else if (backend != null) {
+            dispatch(exchange, backend);
+        } else if (System.nanoTime() - reconnectNanos >= 0) {
+            backend =
+                    new Backend(node, leader, login.identity(), client.channel().eventLoop(), pump::run);
+        } else {
+            checkDeadline(exchange);
+        }
+    }
+
+    /** A switchover holds new work, but lets open transactions finish. */
+    private boolean isHeld(Command command, RoleView role, NodeId leader) {
+        return node.isSelf(leader)
+                && (!role.writable() || (role.switching() && command.scope() != Command.Scope.OPEN_TRANSACTION));
+    }
+
+    private void checkDeadline(Exchange exchange) {
+        Duration limit = node.config().timeouts().leaderWait();
+        if (exchange.hasWaited(limit)) {
+            node.metrics().increment(ProxyCounter.LEADER_TIMEOUTS);
+            giveUp(exchange, "no primary was reachable within " + limit.toMillis() + "ms (LEADER_WAIT)");
+        }
+    }
+
+    private void dispatch(Exchange exchange, Backend target) {
+        Command command = exchange.command();
+        if (target.state() == Backend.State.DENIED) {
+            close();
+            if (login.isLoggedIn()) {
+                exchange.abort(); // The password has changed. The driver logs in again on a new connection.
+            } else {
+                exchange.complete(ProxyError.WRONG_PASSWORD.replyTo(command.envelope()), ReplyStatus.FAILED);
+            }
+        } else if (target.state() == Backend.State.READY) {
+            boolean opensTunnel = peer && !established;
+            established = true;
+            if (opensTunnel
+                    || (command.kind() == Command.Kind.LOGIN_CONTINUE
+                            && !target.serverFinal().isEmpty())) {
+                exchange.complete(
+                        command.envelope().reply(LoginReplay.completion(target.serverFinal())), ReplyStatus.OK);
+            } else {
+                start(exchange);
+            }
+        }
+    }
+
+    private void start(Exchange exchange) {
+        Command command = exchange.command();
+        Optional<String> refusal = isLocal() && command.writes() ? writeRefusal() : Optional.empty();
+        if (refusal.isPresent()) {
+            fail(exchange, ProxyError.refused(command.name(), refusal.get()));
+            return;
+        }
+        if (isLocal() && command.isInTransaction() && login.isLoggedIn()) {
+            node.transactions().record(command, exchange.request());
+        }
+        suspectSinceNanos = OptionalLong.empty();
+        exchange.startSending();
+    }
+
+    private Optional<String> writeRefusal() {
+        return node.host().restoreFence().filter(RestoreFence::isClosed).isPresent() && !login.isSystem()
+                ? Optional.of("a restore is in progress or unfinished")
+                : node.host().writeRefusalReason();
+    }
+
+    private void transfer(Exchange exchange, Link link) {
+        if (exchange.phase() == Exchange.Phase.SENDING) {
+            exchange.send(link);
+        }
+        if (exchange.phase() == Exchange.Phase.EXECUTING && link.hasHeader()) {
+            Message reply = link.pollReply();
+            if (reply != null) {
+                onReply(exchange, reply);
+            } else if (link.nextLength(Message.MAX_BYTES) > Link.SMALL_MESSAGE_BYTES) {
+                exchange.startRelaying(link.nextLength(Message.MAX_BYTES));
+            }
+        }
+        if (exchange.phase() == Exchange.Phase.RELAYING) {
+            exchange.relay(link, client);
+        }
+    }
+
+    private void onReply(Exchange exchange, Message reply) {
+        ReplyStatus status = ReplyStatus.of(reply);
+        if (!peer && (status == ReplyStatus.NOT_PRIMARY || status == ReplyStatus.NOT_DELIVERED)) {
+            retry(exchange, status == ReplyStatus.NOT_PRIMARY);
+        } else if (status == ReplyStatus.REJECTED && exchange.possiblyExecuted()) {
+            fail(exchange, ProxyError.unknownOutcome(exchange.command()));
+        } else {
+            exchange.complete(reply, status);
+        }
+    }
+
+    /** A stalled or partitioned leader closes no connection, so the role decides when to stop waiting for it. */
+    private boolean isLost(Exchange exchange, Backend current) {
+        boolean relaying = exchange.phase() == Exchange.Phase.RELAYING;
+        boolean waitsForClient = relaying && current.link().input().isReadable();
+        if (!current.link().isOpen()) {
+            return !waitsForClient;
+        }
+        RoleView role = node.host().role();
+        boolean deposed = current.isDeposed(role);
+        if (waitsForClient || (role.leader().isPresent() && !deposed)) {
+            suspectSinceNanos = OptionalLong.empty();
+            return false;
+        }
+        if (suspectSinceNanos.isEmpty() || seenBytes != current.link().receivedBytes()) {
+            suspectSinceNanos = OptionalLong.of(System.nanoTime());
+            seenBytes = current.link().receivedBytes();
+        }
+        pollLater();
+        Duration grace = exchange.command().isRepeatable() && !relaying ? Duration.ZERO : DEPOSED_GRACE;
+        Duration patience = deposed ? grace : node.config().timeouts().leaderWait();
+        return System.nanoTime() - suspectSinceNanos.getAsLong() >= patience.toNanos();
+    }
+
+    private void onLost(Exchange exchange) {
+        if (backend != null && backend.state() == Backend.State.CLOSED) {
+            exchange.countLostConnection();
+            if (isWorking(exchange)) {
+                node.metrics().engineConnectionLosses.increment();
+            }
+        }
+        if (peer || exchange.phase() == Exchange.Phase.RELAYING) {
+            exchange.abort();
+        } else {
+            retry(exchange, exchange.phase() == Exchange.Phase.EXECUTING);
+        }
+    }
+
+    private void retry(Exchange exchange, boolean delivered) {
+        disconnect(node.host().role());
+        if (exchange.endAttempt(delivered)) {
+            node.metrics().increment(ProxyCounter.RETRIED_STATEMENTS);
+            pump.run();
+        } else {
+            giveUp(exchange, "the primary has changed");
+        }
+    }
+
+    /** Ends an exchange that waits for a primary. */
+    void giveUp(Exchange exchange, String reason) {
+        if (exchange.command().envelope().expectsReply()) {
+            fail(exchange, ProxyError.notExecuted(exchange.command(), reason));
+        } else {
+            exchange.abort(); // The sender of unacknowledged writes would otherwise never notice.
+        }
+    }
+
+    /** Reports {@code error}, unless an earlier attempt may have succeeded. */
+    private void fail(Exchange exchange, ProxyError error) {
+        Command command = exchange.command();
+        if (exchange.possiblyExecuted() && command.writes()) {
+            boolean uncommitted = command.isInTransaction() && !command.endsTransaction();
+            node.metrics().increment(uncommitted ? ProxyCounter.ROLLBACKS : ProxyCounter.UNKNOWN_OUTCOMES);
+        }
+        if (command.mayAuthenticate()) {
+            close(); // The backend may be restoring a login that has now failed.
+        }
+        ProxyError reported = exchange.possiblyExecuted() ? ProxyError.unknownOutcome(command) : error;
+        exchange.complete(reported.replyTo(command.envelope()), ReplyStatus.FAILED);
+    }
+
+    private void pollLater() {
+        if (!pump.isWaiting()) {
+            pump.pause(RETRY_DELAY);
+        }
+    }
+
+    /** Closes a backend that has failed or whose node no longer leads. No request may be in flight. */
+    void releaseUnusable(RoleView role) {
+        if (backend != null && (backend.state() == Backend.State.CLOSED || backend.isDeposed(role))) {
+            disconnect(role);
+        }
+    }
+
+    private void disconnect(RoleView role) {
+        reconnectNanos = System.nanoTime() + (backend != null && backend.isDeposed(role) ? 0 : RETRY_DELAY.toNanos());
+        close();
+    }
+
+    /** Ends the delay before the next connection attempt. */
+    void roleChanged() {
+        reconnectNanos = System.nanoTime();
+    }
+
+    /** Returns whether this node's engine executes {@code exchange}. Commands that wait for events do not count. */
+    boolean isWorking(Exchange exchange) {
+        Command command = exchange.command();
+        return isLocal()
+                && isInFlight(exchange)
+                && exchange.phase() != Exchange.Phase.RELAYING
+                && !command.isHello()
+                && command.kind() != Command.Kind.GET_MORE;
+    }
+
+    boolean isLocal() {
+        return backend != null && backend.isLocal();
+    }
+
+    void flush() {
+        if (backend != null) {
+            backend.flush();
+        }
+    }
+
+    /** Closes the current backend. The next request opens another one. */
+    void close() {
+        if (backend != null) {
+            backend.close();
+            backend = null;
+        }
+    }
+}

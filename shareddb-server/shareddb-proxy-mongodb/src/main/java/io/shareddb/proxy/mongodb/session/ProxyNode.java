@@ -1,0 +1,74 @@
+package io.shareddb.proxy.mongodb.session;
+
+import io.shareddb.engine.mongodb.process.KeyFile;
+import io.shareddb.engine.mongodb.wire.Message;
+import io.shareddb.log.NodeId;
+import io.shareddb.log.transport.MemberTunnels;
+import io.shareddb.proxy.ProxyHost;
+import io.shareddb.proxy.WireProtocol;
+import io.shareddb.proxy.config.ProxyConfig;
+import io.shareddb.proxy.core.FailedLogins;
+import io.shareddb.proxy.core.NodeMemory;
+import io.shareddb.proxy.endpoint.ManagedSession;
+import io.shareddb.proxy.endpoint.SessionTable;
+import io.shareddb.proxy.mongodb.auth.LocalEngine;
+import io.shareddb.proxy.stats.ProxyMetrics;
+import io.shareddb.proxy.stats.StatementStatistics;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** The services that all sessions of one proxy share. Thread-safe. */
+public record ProxyNode(
+        AtomicReference<ProxyConfig> currentConfig,
+        WireProtocol.LoginPolicy logins,
+        ProxyHost host,
+        CompletableFuture<MemberTunnels> tunnels,
+        SessionTable<ManagedSession> sessions,
+        LocalEngine engine,
+        KeyFile keyFile,
+        FailedLogins failedLogins,
+        OpenTransactions transactions,
+        NodeMemory memory,
+        ProxyMetrics metrics,
+        StatementStatistics statistics) {
+    /** The name of the tunnels from a follower's proxy to the leader's. */
+    public static final String TUNNEL_SERVICE = "mongodb-clients";
+
+    private static final int MAX_DIGESTS = 1_000;
+
+    public static ProxyNode create(ProxyConfig config, WireProtocol.LoginPolicy logins, ProxyHost host) {
+        return new ProxyNode(
+                new AtomicReference<>(config),
+                logins,
+                host,
+                new CompletableFuture<>(),
+                new SessionTable<>(new SecureRandom()),
+                new LocalEngine(host),
+                KeyFile.derive(logins.peerKeys()),
+                new FailedLogins(System::nanoTime),
+                new OpenTransactions(),
+                new NodeMemory(Runtime.getRuntime().maxMemory()),
+                new ProxyMetrics(List.of()),
+                new StatementStatistics(MAX_DIGESTS, (digest, escapes) -> digest, System::currentTimeMillis));
+    }
+
+    public ProxyConfig config() {
+        return Objects.requireNonNull(currentConfig.get());
+    }
+
+    /** Returns whether a client or a caller of the API may log in as {@code user}. */
+    public boolean admits(String user) {
+        return !user.equals(KeyFile.USER) && logins.admitsUser().test(user);
+    }
+
+    boolean isSelf(NodeId node) {
+        return tunnels.isDone() && tunnels.join().self().equals(node);
+    }
+
+    int maxMessageBytes() {
+        return (int) Math.min(Message.MAX_BYTES, config().limits().maxPayloadBytes());
+    }
+}

@@ -1,0 +1,341 @@
+package io.shareddb.proxy.mongodb.session;
+
+import io.netty.channel.EventLoop;
+import io.netty.util.NetUtil;
+import io.shareddb.engine.mongodb.wire.MalformedMessageException;
+import io.shareddb.engine.mongodb.wire.Message;
+import io.shareddb.proxy.core.SessionMemory;
+import io.shareddb.proxy.endpoint.ManagedSession;
+import io.shareddb.proxy.endpoint.OutputProgress;
+import io.shareddb.proxy.endpoint.Pump;
+import io.shareddb.proxy.mongodb.auth.Identity;
+import io.shareddb.proxy.mongodb.auth.Login;
+import io.shareddb.proxy.mongodb.command.Command;
+import io.shareddb.proxy.mongodb.command.CommandRules;
+import io.shareddb.proxy.mongodb.command.Hello;
+import io.shareddb.proxy.mongodb.command.ProxyError;
+import io.shareddb.proxy.stats.Observation;
+import io.shareddb.proxy.stats.ProxyCounter;
+import io.shareddb.proxy.stats.SessionActivity;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One connection of a client or a peer, which outlives changes of the primary. Event loop only, except as noted in
+ * {@link ManagedSession}.
+ */
+public final class Session implements ManagedSession {
+    private static final Logger log = LoggerFactory.getLogger(Session.class);
+
+    /** Drivers never log in on their monitoring connections, and send a heartbeat every 10 to 60 seconds. */
+    private static final Duration MONITOR_IDLE_TIMEOUT = Duration.ofMinutes(3);
+
+    /** The time for which an incomplete request may keep other requests waiting for memory. */
+    private static final Duration SLOW_SENDER_TIMEOUT = Duration.ofSeconds(30);
+
+    private final ProxyNode node;
+    private final Link client;
+    private final Origin origin;
+    private final InetSocketAddress address;
+    private final long id;
+    private final Pump pump;
+    private final Login login;
+    private final Admission admission;
+    private final SessionMemory memory;
+    private final RequestReader reader;
+    private final Forwarder forwarder;
+    private final CommandRecorder recorder;
+    private final OutputProgress output = new OutputProgress();
+    private volatile @Nullable Exchange exchange;
+    private @Nullable Command lastCommand;
+    private long idleSinceNanos = System.nanoTime();
+    private boolean stopping;
+
+    private Session(ProxyNode node, Link client, Origin origin) {
+        this.node = node;
+        this.client = client;
+        this.origin = origin;
+        this.address = (InetSocketAddress) client.channel().remoteAddress();
+        this.id = node.sessions().nextId(node.host().nodeNumber());
+        this.pump = new Pump(client.channel().eventLoop(), this::advance);
+        this.login = new Login(user -> origin != Origin.CLIENT || node.admits(user));
+        this.admission = new Admission(node, origin, address.getAddress());
+        this.memory = new SessionMemory(node.memory(), pump::runLater);
+        this.reader = new RequestReader(client, memory);
+        this.forwarder = new Forwarder(node, client, login, pump, origin);
+        this.recorder = new CommandRecorder(node, id, login);
+    }
+
+    /** Serves a new connection, and owns {@code client} from now on. */
+    public static void accept(ProxyNode node, Link client, Origin origin) {
+        Session session = new Session(node, client, origin);
+        if (!session.admission.register(session)) {
+            client.close();
+        }
+        client.onEvent(session.pump::run);
+        session.pump.run();
+    }
+
+    private void advance() {
+        try {
+            boolean progress = true;
+            while (progress && client.isOpen()) {
+                progress = step();
+            }
+            forwarder.flush();
+            client.flush();
+            limitStalledOutput();
+        } catch (MalformedMessageException e) {
+            log.debug("session {} ends: {}", id, e.getMessage());
+            if (exchange == null) {
+                end(ProxyError.malformed(e));
+            }
+            client.close();
+        } catch (RuntimeException | OutOfMemoryError e) {
+            log.error("session {} failed", id, e);
+            client.close();
+        }
+        if (!client.isOpen()) {
+            release();
+        }
+    }
+
+    /** Returns false if the session must wait for an event. */
+    private boolean step() {
+        Exchange current = exchange;
+        if (current == null) {
+            return readRequest();
+        }
+        forwarder.advance(current);
+        if (stopping && current.phase() == Exchange.Phase.WAITING) {
+            forwarder.giveUp(current, "the node is stopping");
+        }
+        recorder.setWaiting(origin == Origin.CLIENT && current.phase() == Exchange.Phase.WAITING);
+        switch (current.phase()) {
+            case DONE -> finish(current);
+            case BROKEN -> client.close();
+            case EXECUTING, RELAYING -> {
+                // The command may wait for a lock whose owner needs the memory for its next request.
+                if (isPeer() || memory.blocksOthersLongerThan(Duration.ZERO, System.nanoTime())) {
+                    current.discardRequest();
+                    memory.releaseCommand();
+                }
+            }
+            case WAITING, SENDING -> {}
+        }
+        return exchange == null;
+    }
+
+    private boolean readRequest() {
+        if (stopping) {
+            client.close();
+            return false;
+        }
+        int maxBytes = login.isLoggedIn() ? node.maxMessageBytes() : Link.SMALL_MESSAGE_BYTES;
+        Message request = client.hasRoom() ? reader.poll(maxBytes) : null;
+        if (request == null) {
+            return false;
+        }
+        Command command = Command.of(request);
+        if (!login.isLoggedIn()) {
+            admission.checkAnonymous(client.channel()).ifPresent(this::end);
+        }
+        Optional<ProxyError> refusal = inspect(command, request);
+        lastCommand = command;
+        if (refusal.isEmpty()) {
+            exchange = new Exchange(command, request, admission.delay(command, login));
+        } else {
+            memory.releaseCommand();
+            if (command.envelope().expectsReply()) {
+                client.write(refusal.get().replyTo(command.envelope()));
+            }
+        }
+        return true;
+    }
+
+    private Optional<ProxyError> inspect(Command command, Message request) {
+        if (isPeer() && lastCommand == null) {
+            login.adopt(Identity.read(request.body()));
+            return Optional.empty();
+        }
+        Optional<ProxyError> refusal =
+                isPeer() || login.isSystem() ? Optional.empty() : CommandRules.check(command, request);
+        return refusal.isEmpty() && command.mayAuthenticate() ? login.onRequest(command, request.body()) : refusal;
+    }
+
+    private void finish(Exchange finished) {
+        Command command = finished.command();
+        Message reply = finished.reply();
+        exchange = null;
+        idleSinceNanos = System.nanoTime();
+        memory.releaseCommand();
+        if (command.mayAuthenticate()) {
+            finishHandshake(finished);
+            return;
+        }
+        if (reply != null) {
+            client.write(reply);
+        }
+        if (command.writes() && forwarder.isLocal()) {
+            recorder.recordLocalWrite();
+        }
+        if (origin == Origin.CLIENT && login.isLoggedIn()) {
+            recorder.record(finished, idleSinceNanos);
+        }
+    }
+
+    private void finishHandshake(Exchange finished) {
+        Command command = finished.command();
+        Message reply = finished.reply();
+        if (reply == null) {
+            client.close(); // The reply was too large to inspect, so the state of the login is unknown.
+            return;
+        }
+        admission
+                .onLogin(id, login.user(), login.onReply(command, reply.body()))
+                .ifPresent(this::end);
+        boolean rewrites = command.kind() == Command.Kind.HANDSHAKE && finished.succeeded() && !isPeer();
+        client.write(rewrites ? command.envelope().reply(Hello.rewrite(reply, node.maxMessageBytes())) : reply);
+    }
+
+    private void limitStalledOutput() {
+        if (client.channel().isWritable()) {
+            memory.responseDrained();
+        } else if (client.isOpen() && !memory.responseStalled()) {
+            cut(ProxyCounter.SLOW_READERS_CUT);
+        }
+    }
+
+    private void end(ProxyError error) {
+        client.write(error.replyTo(reader.envelope()));
+        client.closeAfterPeer();
+    }
+
+    private void cut(ProxyCounter reason) {
+        node.metrics().increment(reason);
+        close();
+    }
+
+    /** Closes the connection without a reply. */
+    public void close() {
+        client.close();
+        pump.run();
+    }
+
+    private void release() {
+        client.close();
+        forwarder.close();
+        pump.abandonWait();
+        exchange = null;
+        reader.discard();
+        recorder.setWaiting(false);
+        memory.releaseCommand();
+        memory.responseDrained();
+        node.sessions().remove(this);
+    }
+
+    @Override
+    public void checkIdle(long nowNanos, boolean underPressure) {
+        if (output.stuckNanos(client.channel(), nowNanos)
+                > node.config().timeouts().slowReader().toNanos()) {
+            cut(ProxyCounter.SLOW_READERS_CUT);
+        } else if (exchange != null) {
+            pump.run();
+        } else if (memory.blocksOthersLongerThan(SLOW_SENDER_TIMEOUT, nowNanos)
+                || (!isPeer() && nowNanos - idleSinceNanos > idleTimeout().toNanos())) {
+            cut(ProxyCounter.IDLE_CUT);
+        } else {
+            forwarder.releaseUnusable(node.host().role());
+        }
+    }
+
+    private Duration idleTimeout() {
+        if (login.isLoggedIn()) {
+            return node.config().timeouts().idle();
+        }
+        boolean monitors = lastCommand != null && lastCommand.isHello() && !login.awaitsProof();
+        return monitors ? MONITOR_IDLE_TIMEOUT : node.config().timeouts().handshake();
+    }
+
+    @Override
+    public long id() {
+        return id;
+    }
+
+    @Override
+    public EventLoop eventLoop() {
+        return client.channel().eventLoop();
+    }
+
+    @Override
+    public boolean isPeer() {
+        return origin == Origin.PEER;
+    }
+
+    @Override
+    public boolean isExecutingLongerThan(long nanos) {
+        Exchange current = exchange;
+        return current != null
+                && current.command().kind() != Command.Kind.GET_MORE
+                && System.nanoTime() - current.receivedNanos() > nanos;
+    }
+
+    @Override
+    public Optional<SessionActivity> activity() {
+        if (lastCommand == null || !login.isLoggedIn() || origin != Origin.CLIENT) {
+            return Optional.empty();
+        }
+        Exchange current = exchange;
+        SessionActivity.Phase phase = SessionActivity.Phase.IDLE;
+        if (current != null) {
+            phase = current.phase() == Exchange.Phase.WAITING
+                    ? SessionActivity.Phase.WAITING_FOR_NODE
+                    : SessionActivity.Phase.EXECUTING;
+        }
+        long nanos = System.nanoTime() - (current == null ? idleSinceNanos : current.receivedNanos());
+        return Optional.of(new SessionActivity(
+                id,
+                false,
+                login.user(),
+                NetUtil.toSocketAddressString(address),
+                login.program(),
+                lastCommand.database(),
+                phase,
+                TimeUnit.NANOSECONDS.toMillis(nanos),
+                lastCommand.digest(),
+                List.of(),
+                -1,
+                0,
+                forwarder.isLocal()));
+    }
+
+    @Override
+    public WorkState workState() {
+        Exchange current = exchange;
+        return current != null && forwarder.isWorking(current) ? WorkState.EXECUTING : WorkState.NONE;
+    }
+
+    @Override
+    public void observe(LongFunction<@Nullable Observation> engine) {
+        // This family reports no lock waits.
+    }
+
+    @Override
+    public void roleChanged() {
+        forwarder.roleChanged();
+        pump.run();
+    }
+
+    @Override
+    public void shutDown() {
+        stopping = true;
+        pump.run();
+    }
+}
