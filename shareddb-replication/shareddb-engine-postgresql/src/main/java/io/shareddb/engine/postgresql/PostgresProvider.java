@@ -56,7 +56,7 @@ public final class PostgresProvider implements EngineProvider {
 
     @Override
     public Set<Feature> features() {
-        return EnumSet.of(Feature.SQL, Feature.BACKUPS);
+        return EnumSet.of(Feature.SQL, Feature.BACKUPS, Feature.COMMIT_LATENCY);
     }
 
     @Override

@@ -17,7 +17,9 @@ public enum Feature {
     HISTORY,
     UNDO,
     CHANGE_STREAM,
-    SELF_CHECK;
+    SELF_CHECK,
+    /** The latency of commits, which a node can measure only if they wait for its log. */
+    COMMIT_LATENCY;
 
     /** Returns the name that the API uses, such as {@code self-check}. */
     @JsonValue

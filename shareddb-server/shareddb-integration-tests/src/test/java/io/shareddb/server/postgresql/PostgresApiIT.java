@@ -73,7 +73,7 @@ class PostgresApiIT {
     void familyNamesItsFeaturesAndRefusesTheOthers() throws Exception {
         assertThat(ok(api.get("/v1/engine")).path("features"))
                 .extracting(JsonNode::asText)
-                .containsExactly("sql", "backups");
+                .containsExactly("sql", "backups", "commit-latency");
         assertProblem(api.get("/v1/transactions"), "not-supported");
         assertProblem(api.get("/v1/changes"), "not-supported");
         assertProblem(api.send("POST", "/v1/transactions/1/undo", "{}"), "not-supported");

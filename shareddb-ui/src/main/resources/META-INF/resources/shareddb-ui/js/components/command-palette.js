@@ -3,7 +3,7 @@ import { createStore, html, useEffect, useId, useLayoutEffect, useRef, useState,
 import * as actions from '../actions.js';
 import { live, may, send } from '../api.js';
 import { databases } from '../endpoints.js';
-import { pathOf } from '../engine.js';
+import { pathOf, supports } from '../engine.js';
 import { visible } from '../format.js';
 import { supportedPages } from '../pages.js';
 import { toggleTheme } from '../preferences.js';
@@ -63,6 +63,7 @@ function Palette({ onClose }) {
   const [tables, setTables] = useState([]);
   useLayoutEffect(() => {
     dialog.current.showModal();
+    if (!supports('sql')) return;
     send(databases()).then(
       ({ items }) =>
         setTables(
@@ -104,7 +105,8 @@ function Palette({ onClose }) {
         <${Icon} name="search" />
         <input role="combobox" aria-label="Search or run a command" aria-expanded="true" aria-controls=${id}
             aria-activedescendant=${found.length ? `${id}-${active}` : undefined}
-            placeholder="Page, action or table" autocomplete="off" spellcheck=${false} value=${text}
+            placeholder=${supports('sql') ? 'Page, action or table' : 'Page or action'}
+            autocomplete="off" spellcheck=${false} value=${text}
             onInput=${(event) => {
               setText(event.target.value);
               setActive(0);

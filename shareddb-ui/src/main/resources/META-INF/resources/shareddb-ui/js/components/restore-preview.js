@@ -122,7 +122,7 @@ function Preview({ title, action, request, only }) {
         <div class="actions">
           <${Button} kind="danger" icon="history" onClick=${ask}
               disabled=${!allowed || !cluster || tables.length + definitions.length === 0}>${action} …</${Button}>
-          ${toSeq && html`<a class="button" href=${href('query', { at: toSeq })}>Query that state</a>`}
+          ${toSeq && supports('sql') && html`<a class="button" href=${href('query', { at: toSeq })}>Query that state</a>`}
         </div>
       </${Panel}>
     </div>

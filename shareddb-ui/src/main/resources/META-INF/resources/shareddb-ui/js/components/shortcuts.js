@@ -1,10 +1,13 @@
 // "?": what the keyboard can do.
 import { createStore, html, useStore } from '../preact.js';
+import { supports } from '../engine.js';
 import { Dialog } from './dialog.js';
 
 const SHORTCUTS = [
-  ['Ctrl K', 'Find a page, a table or an action'],
+  ['Ctrl K', 'Search, or start an action'],
   ['?', 'Show this list'],
+];
+const SQL_SHORTCUTS = [
   ['Ctrl Enter', 'Run the selection, or the statement at the cursor'],
   ['Ctrl Space', 'Complete a name in the query'],
   ['↑ ↓ ← →', 'Move between cells (also Page Up, Page Down, Home and End)'],
@@ -23,7 +26,8 @@ addEventListener('keydown', ({ key, target }) => {
 export function Shortcuts() {
   return useStore(isOpen) && html`<${Dialog} title="Keyboard shortcuts" onClose=${() => isOpen.set(false)}>
     <dl class="shortcuts">
-      ${SHORTCUTS.map(([keys, text]) => html`<div key=${keys}><dt><kbd>${keys}</kbd></dt><dd>${text}</dd></div>`)}
+      ${SHORTCUTS.concat(supports('sql') ? SQL_SHORTCUTS : [])
+        .map(([keys, text]) => html`<div key=${keys}><dt><kbd>${keys}</kbd></dt><dd>${text}</dd></div>`)}
     </dl>
   </${Dialog}>`;
 }

@@ -5,7 +5,7 @@ import { Chart } from '../components/chart.js';
 import { Empty, Facts, Loaded, Page, Panel, Segmented, Skeleton, Status, TimeAgo } from '../components/common.js';
 import { Topology } from '../components/topology.js';
 import * as endpoints from '../endpoints.js';
-import { clientCommand, engine } from '../engine.js';
+import { clientCommand, engine, supports } from '../engine.js';
 import { compact } from '../format.js';
 import { href, setQuery } from '../router.js';
 import { EventList } from './events.js';
@@ -53,7 +53,7 @@ function Charts({ cluster, range = '1h' }) {
             markers=${markers} format=${format} lines=${lines} />`;
         return html`<div class="charts">
           ${chart('Writes', 'transactions/s', rounded, [{ name: 'now', values: series.writes, color: 'accent', area: true }])}
-          ${chart('Commit latency', 'ms', millis, [
+          ${supports('commit-latency') && chart('Commit latency', 'ms', millis, [
             { name: 'p50', values: series.p50, color: 'accent' },
             { name: 'p99', values: series.p99, color: 'second', dashed: true },
           ])}
@@ -110,12 +110,20 @@ function Protection({ cluster }) {
 
 const NEW_CLUSTER_TRANSACTIONS = 1000; // the cluster writes some by itself
 
+function connectCommand(cluster) {
+  const [, host, port] = cluster.nodes.find(({ id }) => id === cluster.answeredBy).clientAddress.match(/^(.*):(\d+)$/);
+  return clientCommand({ host, port, user: engine.defaultUser });
+}
+
+const Connect = ({ cluster }) => html`<${Panel} title="Connect to any node">
+  <pre class="code-block">${connectCommand(cluster)}</pre>
+</${Panel}>`;
+
 /** Until there is a table. */
 function GettingStarted({ cluster }) {
   const { data } = useApi(endpoints.databases());
   if (!data || data.items.some(({ tables }) => tables.length)) return null;
-  const [, host, port] = cluster.nodes.find(({ id }) => id === cluster.answeredBy).clientAddress.match(/^(.*):(\d+)$/);
-  const connect = clientCommand({ host, port, user: engine.defaultUser });
+  const connect = connectCommand(cluster);
   return html`<${Panel} title="Getting started">
     <ol class="steps">
       <li>
@@ -143,7 +151,8 @@ export default function Overview({ query }) {
   return html`
     <div class="health ${connected === false ? 'unknown' : level}"><${Page} title=${sentence} lead=${advice} request=${endpoints.cluster()} /></div>
     <${Topology} cluster=${cluster} rates=${rates} />
-    ${Number(cluster.committedSeq) < NEW_CLUSTER_TRANSACTIONS && html`<${GettingStarted} cluster=${cluster} />`}
+    ${Number(cluster.committedSeq) < NEW_CLUSTER_TRANSACTIONS
+      && html`<${supports('sql') ? GettingStarted : Connect} cluster=${cluster} />`}
     <${Charts} cluster=${cluster} range=${query.range} />
     <div class="columns main-side"><${RecentEvents} /><${Protection} cluster=${cluster} /></div>
   `;
