@@ -43,6 +43,7 @@ final class ReplicaSetLeader {
     private final BackOff backOff;
     private @Nullable Tenure tenure;
     private boolean maintaining;
+    private boolean removing;
     private String problem = "";
 
     ReplicaSetLeader(
@@ -160,9 +161,13 @@ final class ReplicaSetLeader {
 
     private void removeBefore(long deadlineNanos, NodeId node, CompletableFuture<Void> removed) {
         String refusal = "cannot remove " + node + " from the replica set: ";
-        if (tenure != null && isOpen()) {
+        if (removing) {
+            removed.completeExceptionally(new OperationException(refusal + "another removal is in progress"));
+        } else if (tenure != null && isOpen()) {
+            removing = true;
             ReplicaSetTerm work = tenure.work();
             context.runBlocking(() -> work.remove(node), failure -> {
+                removing = false;
                 if (failure == null) {
                     removed.complete(null);
                 } else {

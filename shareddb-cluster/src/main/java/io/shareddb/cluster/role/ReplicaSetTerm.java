@@ -65,6 +65,10 @@ final class ReplicaSetTerm implements AutoCloseable {
      * engine while the replica set may still need that engine's vote.
      */
     synchronized void remove(NodeId node) {
+        Members members = context.dependencies().log().state().committedMembers();
+        if (leavingSinceNanos.keySet().stream().anyMatch(other -> !other.equals(node) && members.contains(other))) {
+            throw new EngineException("another node is being removed"); // Each removal was checked alone.
+        }
         leavingSinceNanos.put(node, context.nanoTime());
         try {
             reconfigure();
