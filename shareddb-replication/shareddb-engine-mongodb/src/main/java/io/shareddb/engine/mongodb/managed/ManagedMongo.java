@@ -47,7 +47,8 @@ public final class ManagedMongo implements ReplicaSetProcess, DataDirectory {
     private static final Pattern RESERVED_OPTIONS =
             Pattern.compile("dbpath|port|bind-ip.*|replset|keyfile|config.*|fork|noauth"
                     + "|transitiontoauth|clusterauthmode|tls.*|ssl.*"
-                    + "|shardsvr|repair|logpath|syslog|pidfilepath|quiet|nounixsocket|wiredtigercachesize.*|storageengine"
+                    + "|shardsvr|repair"
+                    + "|logpath|syslog|pidfilepath|quiet|nounixsocket|wiredtigercachesize.*|storageengine"
                     + "|directoryperdb|wiredtigerdirectoryforindexes|networkmessagecompressors");
 
     private final EngineInstallation.Resources resources;

@@ -1,0 +1,147 @@
+package io.shareddb.server.mongodb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoCollection;
+import io.shareddb.junit.NodeMode;
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.FileTrees;
+import io.shareddb.junit.internal.Poll;
+import io.shareddb.node.config.Setting;
+import io.shareddb.server.endtoend.Launcher;
+import io.shareddb.testing.Tags;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.bson.Document;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests losses and changes that need a cluster of their own. */
+@Tag(Tags.MONGODB)
+class MongoTopologyIT {
+    private static TestCluster.Builder builder() {
+        return TestCluster.builder()
+                .mode(NodeMode.PROCESS)
+                .set(Setting.ENGINE_FAMILY, "mongodb")
+                .set(Setting.LEADER_TIMEOUT, "3s")
+                .set(Setting.CLIENT_TLS, "off");
+    }
+
+    @Test
+    void onlyARecoveryForcesTheConfigurationAndTheSetThenGrowsAndShrinks() throws Exception {
+        try (TestCluster cluster = builder().start()) {
+            ReplicaSet set = new ReplicaSet(cluster);
+            TestNode survivor = cluster.node(0);
+            set.add(survivor, "before");
+            set.assertEverywhere("before");
+            for (TestNode lost : cluster.nodes().subList(1, 3)) {
+                lost.kill();
+                FileTrees.delete(lost.layout().directory());
+            }
+            survivor.await(
+                    "reports the lost quorum",
+                    status -> status.path("reason").asText().contains("no leader"));
+            assertThat(ReplicaSet.votes(survivor)).containsExactly(1, 1, 1);
+
+            survivor.kill();
+            Launcher.Outcome recovery =
+                    Launcher.run(cluster.directory(), survivor.environment(), "cluster", "recover", "--yes");
+            assertThat(recovery.exitCode()).as(recovery.output()).isZero();
+            survivor.start();
+            cluster.awaitHealthy();
+            set.add(survivor, "alone");
+
+            TestNode added = cluster.node(1).start();
+            set.awaitVotes(1, 1);
+            cluster.awaitHealthy();
+            // Both votes are needed for this change, so the removed engine must outlive it.
+            ReplicaSet.run(added, "node", "remove", survivor.name(), "--yes", "--wait");
+            survivor.kill();
+            set.add(added, "moved");
+            set.assertEverywhere("before", "alone", "moved");
+        }
+    }
+
+    @Test
+    @Tag(Tags.COMPAT)
+    void oldestVersionReplacesLostFilesAndAStaleEngine() throws Exception {
+        try (TestCluster cluster = builder()
+                .set(Setting.ENGINE_BINARY, oldestServer())
+                .set(Setting.ENGINE_OPTIONS, "--oplogSize=1 --syncdelay=1")
+                .start()) {
+            ReplicaSet set = new ReplicaSet(cluster);
+            set.add(cluster.leader(), "kept");
+            TestNode founder = cluster.node(0);
+            for (Path lost : List.of(founder.layout().data(), founder.layout().directory())) {
+                founder.kill();
+                FileTrees.delete(lost);
+                founder.start();
+                set.assertEverywhere("kept");
+                set.awaitVotes(1, 1, 1);
+            }
+
+            founder.kill();
+            overwriteOplog(cluster);
+            Path marker = Files.createFile(founder.layout().data().resolve("marker"));
+            founder.start();
+            set.assertEverywhere("kept");
+            assertThat(marker).doesNotExist();
+        }
+    }
+
+    private static String oldestServer() {
+        return Stream.of(System.getenv().getOrDefault("PATH", "").split(":", -1))
+                .map(directory -> Path.of(directory, "mongod-7"))
+                .filter(Files::isExecutable)
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("mongod-7 is not on the PATH"))
+                .toString();
+    }
+
+    private static void overwriteOplog(TestCluster cluster) {
+        try (MongoClient client = Mongo.connect(cluster.leader());
+                MongoClient leader = Mongo.connectEngine(cluster.leader());
+                MongoClient follower = Mongo.connectEngine(cluster.follower())) {
+            MongoCollection<Document> filler = client.getDatabase("members").getCollection("filler");
+            filler.insertOne(new Document("_id", "first"));
+            Poll.until("both oplogs have dropped the first filler", ReplicaSet.TIMEOUT, () -> {
+                filler.insertOne(new Document("text", "x".repeat(200_000)));
+                return Stream.of(leader, follower)
+                        .allMatch(engine -> engine.getDatabase("local")
+                                        .getCollection("oplog.rs")
+                                        .countDocuments(new Document("o._id", "first"))
+                                == 0);
+            });
+        }
+    }
+
+    @Test
+    @Tag(Tags.COMPAT)
+    void clusterSecretRotatesWithRollingRestarts() throws Exception {
+        String former = "key:" + "a".repeat(64);
+        String next = "key:" + "b".repeat(64);
+        try (TestCluster cluster =
+                builder().nodes(2).set(Setting.CLUSTER_SECRET, former).start()) {
+            ReplicaSet set = new ReplicaSet(cluster);
+            List<String> notes = new ArrayList<>();
+            for (List<String> secrets : List.of(List.of(former, next), List.of(next, former), List.of(next, ""))) {
+                for (TestNode node : cluster.nodes()) {
+                    node.stop();
+                    node.set(Setting.CLUSTER_SECRET, secrets.get(0))
+                            .set(Setting.CLUSTER_SECRET_PREVIOUS, secrets.get(1))
+                            .start();
+                    cluster.awaitHealthy();
+                    String note = "restart " + notes.size();
+                    set.add(node, note);
+                    notes.add(note);
+                }
+            }
+            set.assertEverywhere(notes.toArray(String[]::new));
+        }
+    }
+}
