@@ -32,6 +32,9 @@ public record Diagnostics(NodeLayout layout, List<String> secrets) implements Di
     /** Matches passwords in statements and settings that log messages may quote. */
     private static final Pattern PASSWORD = Pattern.compile(
             "(?i)(identified\\s+(?:by|with\\s+\\S+\\s+(?:by|as))|password\\s*[=:(]?)\\s*(?:'[^']*'|\"[^\"]*\")");
+    /** Matches a log line in JSON with attributes, which may quote documents unless the component handles none. */
+    private static final Pattern JSON_ATTRIBUTES = Pattern.compile(
+            "(?md)^(\\{\"t\":[^}]*},\"s\":\"\\w+\", *\"c\":\"(?!CONTROL|ELECTION|REPL_HB|WT).*?\"attr\":).*$");
 
     public Diagnostics {
         secrets = secrets.stream().filter(secret -> !secret.isEmpty()).toList();
@@ -77,16 +80,19 @@ public record Diagnostics(NodeLayout layout, List<String> secrets) implements Di
     private static String readTail(Path file) {
         try (RandomAccessFile log = new RandomAccessFile(file.toFile(), "r")) {
             log.seek(Math.max(0, log.length() - LOG_TAIL_BYTES));
+            boolean isTruncated = log.getFilePointer() > 0;
             byte[] bytes = new byte[(int) Math.min(LOG_TAIL_BYTES, log.length() - log.getFilePointer())];
             log.readFully(bytes);
-            return new String(bytes, StandardCharsets.UTF_8);
+            String tail = new String(bytes, StandardCharsets.UTF_8);
+            // Redaction cannot recognize a line that lacks its beginning.
+            return isTruncated ? tail.substring(tail.indexOf('\n') + 1) : tail;
         } catch (IOException e) {
             return "cannot be read: " + FailureText.of(e);
         }
     }
 
     String redact(String text) {
-        String redacted = text;
+        String redacted = JSON_ATTRIBUTES.matcher(text).replaceAll("$1\"***\"}");
         for (String secret : secrets) {
             redacted = redacted.replace(secret, "***");
         }

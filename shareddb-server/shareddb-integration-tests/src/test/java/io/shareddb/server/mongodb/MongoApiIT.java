@@ -1,0 +1,181 @@
+package io.shareddb.server.mongodb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.microsoft.playwright.Page;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoClients;
+import com.mongodb.client.MongoCollection;
+import com.mongodb.client.model.Filters;
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestDatabase;
+import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Poll;
+import io.shareddb.server.endtoend.ApiClient;
+import io.shareddb.server.endtoend.ApiClient.Response;
+import io.shareddb.server.endtoend.Browser;
+import io.shareddb.server.endtoend.Launcher;
+import io.shareddb.testing.Tags;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.bson.Document;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the management API, the CLI and the web UI of a MongoDB cluster through a follower. */
+@OnMongoCluster
+class MongoApiIT {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private final TestCluster cluster;
+    private final TestNode follower;
+    private final ApiClient api;
+
+    MongoApiIT(TestCluster cluster) {
+        this.cluster = cluster;
+        this.follower = cluster.follower();
+        this.api = new ApiClient(follower.uiPort(), ApiClient.basic(cluster.user(), cluster.password()));
+    }
+
+    private static JsonNode ok(Response response) {
+        assertThat(response.status()).as(response.text()).isBetween(200, 299);
+        return response.json();
+    }
+
+    private static MongoCollection<Document> notes(MongoClient client, TestDatabase database) {
+        return client.getDatabase(database.name()).getCollection("notes");
+    }
+
+    @Test
+    void featuresThatNeedSqlAreNotSupported() throws Exception {
+        assertThat(ok(api.get("/v1/engine")).path("features"))
+                .extracting(JsonNode::asText)
+                .isSubsetOf("backups");
+        assertThat(List.of(
+                        api.query("{'sql': 'SELECT 1'}"),
+                        api.query("{'sql': 'SELECT 1', 'atSeq': '1'}"),
+                        api.get("/v1/databases"),
+                        api.get("/v1/databases/shop/tables/orders"),
+                        api.get("/v1/databases/shop/tables/orders/rows"),
+                        api.get("/v1/transactions"),
+                        api.get("/v1/changes"),
+                        api.send("POST", "/v1/check", "{}"),
+                        api.send("POST", "/v1/transactions/1/undo", "{}")))
+                .extracting(Response::status)
+                .containsOnly(501);
+        assertThat(Launcher.run(follower, "query", "SELECT 1").output())
+                .containsIgnoringCase("not supported for this engine");
+    }
+
+    @Test
+    void tokensSecretsAndTheAuditLogAreReplicated() throws Exception {
+        JsonNode token = ok(api.send("POST", "/v1/tokens", "{'name': 'deploy', 'scope': 'admin'}"));
+        ok(api.send("PUT", "/v1/secrets/mail", "{'value': 'one'}"));
+        ApiClient leader = new ApiClient(
+                cluster.leader().uiPort(), "Bearer " + token.path("token").asText());
+
+        assertThat(ok(leader.get("/v1/secrets/mail")).path("value").asText()).isEqualTo("one");
+        Poll.until(
+                "the audit entry", TIMEOUT, () -> leader.get("/v1/audit").text().contains("mail"));
+    }
+
+    @Test
+    void nodeReportsItsEngineAndSessions(TestDatabase database) throws Exception {
+        try (MongoClient client = Mongo.connect(follower, "&appName=inventory")) {
+            notes(client, database).insertOne(new Document());
+            assertThat(ok(api.get("/v1/sessions")).findValuesAsText("program")).contains("inventory");
+        }
+        assertThat(api.get("/v1/nodes/node1").text()).contains("MongoDB", "cacheSizeBytes");
+        assertThat(ok(api.get("/v1/events")).path("items")).isNotEmpty();
+        for (String metric : List.of("uptime", "statements", "sent", "buffer_pool_requests", "fsyncs")) {
+            Poll.until(metric + " is positive", TIMEOUT, () -> follower.send("GET", "/metrics", "")
+                    .body()
+                    .lines()
+                    .anyMatch(line -> line.matches("shareddb_engine_" + metric + "\\S* [1-9].*")));
+        }
+    }
+
+    @Test
+    void supportBundleContainsNeitherTheKeyNorDocuments(TestDatabase database) throws Exception {
+        TestNode leader = cluster.leader();
+        try (MongoClient client = Mongo.connect(leader)) {
+            notes(client, database).insertOne(new Document("text", "confidential"));
+            // The engine logs a query that takes more than 100 ms.
+            assertThat(notes(client, database)
+                            .find(Filters.where("sleep(200) || this.text == 'confidential'"))
+                            .first())
+                    .isNotNull();
+        }
+        String key = Files.readString(leader.layout().directory().resolve("engine.key"))
+                .split("'", -1)[1];
+
+        assertThat(leader.layout().engineLog()).content().contains("confidential");
+        assertThat(api.get("/v1/nodes/" + leader.name() + "/diagnostics").text())
+                .contains("Slow query")
+                .doesNotContain("confidential", key);
+    }
+
+    @Test
+    void passwordResetCreatesAnAdministratorAndChangesItsPassword(@TempDir Path directory) throws Exception {
+        assertThat(resetPassword(directory, "first")).contains("Created the account");
+        assertThat(resetPassword(directory, "second")).contains("Changed the password");
+
+        ApiClient rescuer = new ApiClient(api.port(), ApiClient.basic("rescuer", "second"));
+        assertThat(ok(rescuer.get("/v1/login")).path("scope").asText()).isEqualTo("admin");
+    }
+
+    private String resetPassword(Path directory, String password) throws Exception {
+        Path file = Files.writeString(directory.resolve("password"), password);
+        Path node = follower.layout().directory();
+        return Launcher.run(
+                        directory,
+                        "account",
+                        "reset-password",
+                        "--dir=" + node,
+                        "--user=rescuer",
+                        "--password-file=" + file)
+                .output();
+    }
+
+    @Test
+    void extensionComparesDocumentsAndIndexesAndRefusesJdbc(TestDatabase database) throws Exception {
+        String namespace = database.name() + ".notes";
+        try (MongoClient client = MongoClients.create(database.connectionString())) {
+            notes(client, database).createIndex(new Document("text", 1));
+            String emptyHash = cluster.leader().engineContent().get("documents of " + namespace);
+            notes(client, database).insertOne(new Document());
+            cluster.awaitApplied();
+
+            assertThat(follower.engineContent())
+                    .containsKeys("documents of " + namespace, "index text_1 of " + namespace)
+                    .doesNotContainEntry("documents of " + namespace, emptyHash);
+        }
+        assertThatThrownBy(database::connect).hasMessageContaining("MongoDB has no JDBC");
+    }
+
+    @Test
+    @Tag(Tags.BROWSER)
+    void pagesHideTheFeaturesThatNeedSql() {
+        String base = Browser.baseUrl(follower);
+        try (Browser browser = Browser.start()) {
+            Page page = browser.page();
+            browser.logIn(base, cluster.user(), cluster.password());
+            for (String view : List.of("overview", "nodes/node1", "sessions", "statements?view=slow", "backups")) {
+                browser.open(base + view);
+                assertThat(page.locator("body").innerText())
+                        .as(view)
+                        .doesNotContainPattern("(?i)sql|\\b(table|row)s?\\b");
+                assertThat(page.locator("a[href^='#/data'], a[href^='#/query'], .dropzone, .message.error")
+                                .count())
+                        .as(view)
+                        .isZero();
+            }
+            assertThat(browser.problems()).isEmpty();
+        }
+    }
+}
