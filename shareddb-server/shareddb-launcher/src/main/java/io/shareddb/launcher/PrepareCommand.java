@@ -4,6 +4,7 @@ import io.shareddb.engine.spi.EngineProvider;
 import io.shareddb.launcher.terminal.CommandException;
 import io.shareddb.launcher.terminal.ExitCodes;
 import io.shareddb.log.io.Folders;
+import io.shareddb.node.config.NodeConfig;
 import io.shareddb.node.config.NodeConfig.LoggingConfig;
 import io.shareddb.node.config.Setting;
 import io.shareddb.node.training.TrainingCluster;
@@ -28,7 +29,7 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         description = "Runs two temporary nodes, so that the start script can record the loaded classes.",
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:done", "1:a node did not start"})
+        exitCodeList = {"0:done", "1:a node did not start", "3:an engine is missing"})
 final class PrepareCommand implements Callable<Integer> {
 
     @Option(
@@ -52,6 +53,9 @@ final class PrepareCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        if (engineBinary.isEmpty()) {
+            families.forEach(this::requireEngine);
+        }
         Path directory = Files.createTempDirectory("shareddb-prepare");
         try {
             LoggingSetup.apply(new LoggingConfig(Optional.of(directory.resolve("operator.log")), "INFO", false));
@@ -68,6 +72,13 @@ final class PrepareCommand implements Callable<Integer> {
         } finally {
             Folders.delete(directory);
         }
+    }
+
+    /** Fails before any node starts, so that {@code up} can report a missing engine without delay. */
+    private void requireEngine(String family) {
+        Map<Setting, String> settings =
+                Map.of(Setting.ENGINE_FAMILY, Preflight.findFamily(family).name(), Setting.DB_INIT_PASS, "unused");
+        distribution.defaultEngine(NodeConfig.read(Map.of(), settings).engine());
     }
 
     private Map<Setting, String> engineSettings(EngineProvider family) {
