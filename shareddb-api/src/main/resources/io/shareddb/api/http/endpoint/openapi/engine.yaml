@@ -17,7 +17,8 @@ components:
         features:
           type: array
           description: The optional features that the family supports.
-          items: {enum: [sql, backups, partial-restore, dump-import, history, undo, change-stream, self-check, commit-latency]}
+          items:
+            enum: [sql, backups, partial-restore, dump-import, history, undo, change-stream, self-check, commit-latency]
         defaultUser: {type: string, description: The family's default for DB_USER.}
         clientCommand: {type: string, description: "A shell command with the placeholders {host}, {port} and {user}."}
         clientCommandWithPassword: {type: string, description: "The same command, with the placeholder {password}."}

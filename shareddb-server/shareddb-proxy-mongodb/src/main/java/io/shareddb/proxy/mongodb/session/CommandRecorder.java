@@ -37,6 +37,9 @@ final class CommandRecorder {
     void record(Exchange exchange, long nowNanos) {
         Command command = exchange.command();
         node.metrics().increment(ProxyCounter.LEADER_STATEMENTS);
+        if (command.writes()) {
+            node.metrics().increment(ProxyCounter.PASSED_COMMITS); // The node counts all other commands as reads.
+        }
         if (command.writes()
                 && command.acknowledgements().isPresent()
                 && 2L * command.acknowledgements().getAsInt()
