@@ -36,7 +36,7 @@ public record ProxyStatementSource(String node, StatementStatistics statistics, 
         if (!rights.mayViewAll(caller)) {
             throw new ProblemException(
                     Problem.forbidden(caller.name() + " may not see the statements of other accounts")
-                            .withRemedy("GRANT PROCESS ON *.* TO the account"));
+                            .withRemedy("Use an administrator's account. On MySQL, GRANT PROCESS ON *.* is enough."));
         }
         List<Interval> intervals = statistics.since(range);
         long startMillis = intervals.get(intervals.size() - 1).endMillis() - range.toMillis();
