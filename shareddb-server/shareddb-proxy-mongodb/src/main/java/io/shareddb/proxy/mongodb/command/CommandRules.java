@@ -20,6 +20,9 @@ public final class CommandRules {
                     + "|maxIndexBuildMemoryUsageMegabytes|allowDiskUseByDefault");
     private static final int MAX_NESTING = 10;
 
+    /** The internal command with which mongorestore restores users and roles. */
+    private static final String RESTORE_USERS = "_mergeAuthzCollections";
+
     private CommandRules() {}
 
     /** Returns the error for a command that clients may not run. Throws {@link MalformedMessageException}. */
@@ -35,7 +38,7 @@ public final class CommandRules {
         if (command.mayAuthenticate() && !command.envelope().expectsReply()) {
             return "a handshake needs a reply";
         }
-        if (name.startsWith("_")
+        if ((name.startsWith("_") && !name.equals(RESTORE_USERS))
                 || (command.isHello() && request.body().find("internalClient").exists())) {
             return "it is reserved for the members of the replica set";
         }
