@@ -8,6 +8,7 @@ import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.member.RecoveryPlan;
 import io.shareddb.cluster.member.StateStore;
 import io.shareddb.cluster.role.reconcile.PersistentRoleState;
+import io.shareddb.cluster.role.reconcile.ReplicaCopy;
 import io.shareddb.log.LogCorruptException;
 import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
@@ -122,6 +123,9 @@ public final class Survivor implements AutoCloseable {
 
     /** Returns why neither the node's engine nor its log has all the data, or empty if the data is complete. */
     public Optional<String> incompleteReason() {
+        if (ReplicaCopy.read(store).filter(copy -> !copy.complete()).isPresent()) {
+            return Optional.of("its engine has not finished copying the data");
+        }
         boolean witness = knownMembers().stream()
                 .anyMatch(member -> member.id().equals(id()) && member.kind() == NodeKind.WITNESS);
         Optional<String> engineProblem = witness

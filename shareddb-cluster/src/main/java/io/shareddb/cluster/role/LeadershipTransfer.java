@@ -7,6 +7,7 @@ import io.shareddb.cluster.role.loop.RoleExecutor;
 import io.shareddb.cluster.role.loop.RoleInputs;
 import io.shareddb.cluster.role.reconcile.Adoption;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.ReplicaSetProcess;
 import io.shareddb.engine.role.Clients;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.io.FailureText;
@@ -239,6 +240,17 @@ final class LeadershipTransfer {
         }
     }
 
+    /** Transfers leadership to a ready node, if any. Successive values of {@code turn} select each one in turn. */
+    void stepDownInTurn(RoleInputs.Snapshot inputs, String reason, int turn) {
+        List<PeerStatus> peers = dependencies.peers().get();
+        List<NodeId> ready = candidates().stream()
+                .filter(candidate -> SuccessorSelector.isReady(candidate, peers))
+                .toList();
+        if (!ready.isEmpty()) {
+            stepDown(inputs, reason, List.of(ready.get(turn % ready.size())));
+        }
+    }
+
     /** Returns whether both nodes still wait for the first start of their engines, so that a transfer cannot help. */
     private boolean areBothStarting(NodeId candidate, List<PeerStatus> peers) {
         return !supervisor.startAttempted() && !SuccessorSelector.hasStartedEngine(candidate, peers);
@@ -435,7 +447,12 @@ final class LeadershipTransfer {
                 quiescedMillis,
                 (executor.nanoTime() - phaseSinceNanos) / 1_000_000,
                 closedCleanly);
-        transferToNextSuccessor("no other node can lead now");
+        if (!closedCleanly && mode == Mode.IF_QUIET && dependencies.engine() instanceof ReplicaSetProcess) {
+            // The log does not carry such an engine's latest writes to the successor.
+            fail("the other engines did not catch up: this node remains the leader");
+        } else {
+            transferToNextSuccessor("no other node can lead now");
+        }
     }
 
     private void transferToNextSuccessor(String problem) {

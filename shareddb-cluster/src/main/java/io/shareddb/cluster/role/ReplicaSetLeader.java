@@ -127,7 +127,7 @@ final class ReplicaSetLeader {
         close();
         backOff.recordFailure();
         report("the engine did not become the primary: " + FailureText.of(failure));
-        transfer.stepDownWithoutEngine(context.inputs().snapshot(), "its engine lost the election");
+        transfer.stepDownInTurn(context.inputs().snapshot(), "its engine lost the election", backOff.failures() - 1);
     }
 
     /** Forgets earlier failures, because some node's engine has won an election since. */

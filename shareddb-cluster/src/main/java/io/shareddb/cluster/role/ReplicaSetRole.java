@@ -1,7 +1,6 @@
 package io.shareddb.cluster.role;
 
 import io.shareddb.cluster.peer.NodeStatus;
-import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.cluster.role.health.AppliedSeq;
 import io.shareddb.cluster.role.loop.Lifecycle;
 import io.shareddb.cluster.role.loop.RoleExecutor;
@@ -16,16 +15,11 @@ import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.RemovedException;
 import io.shareddb.log.archive.LeadershipListener;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The role of a node whose engine is a member of its own replica set. The node accepts writes while it leads the log
@@ -35,10 +29,6 @@ import org.slf4j.LoggerFactory;
  * loop, because the engines elect and commit by their own majority.
  */
 public final class ReplicaSetRole implements Role {
-    private static final Logger log = LoggerFactory.getLogger(ReplicaSetRole.class);
-
-    /** A stale engine may only be out of reach of the member with the longest history, so its reseed waits. */
-    private static final Duration STALE_TIMEOUT = Duration.ofSeconds(10);
 
     private final ReplicaSetProcess process;
     private final RoleContext context;
@@ -50,12 +40,10 @@ public final class ReplicaSetRole implements Role {
     private final ReplicaSetMonitor monitor;
     private final ReplicaSetFormation formation;
     private final ReplicaSetLeader leader;
+    private final ReplicaSetRepair repair;
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
-    // Role thread only.
-    private Lifecycle lifecycle = Lifecycle.NEW;
-    private @Nullable String reseedReason;
-    private long notStaleNanos;
+    private Lifecycle lifecycle = Lifecycle.NEW; // Role thread only.
 
     /**
      * Creates the role, which stays inactive until {@link #start} is called.
@@ -82,17 +70,17 @@ public final class ReplicaSetRole implements Role {
                 dependencies, settings, executor, supervisor, adoption, this::wake, this::publish);
         this.monitor = new ReplicaSetMonitor(context);
         this.formation = new ReplicaSetFormation(context, monitor, formerClusters);
+        this.repair = new ReplicaSetRepair(context, process, monitor);
         this.leader = new ReplicaSetLeader(context, process, monitor, transfer);
     }
 
     @Override
     public void start() {
         context.executor().execute(() -> {
-            supervisor.start();
+            repair.advance(inputs.snapshot()); // The engine starts while the log recovers.
             context.startLog();
             lifecycle = Lifecycle.RUNNING;
             poll();
-            step();
         });
     }
 
@@ -115,6 +103,8 @@ public final class ReplicaSetRole implements Role {
             monitor.poll(process.administer());
             formation.poll(process.administer(), current);
             leader.maintain();
+        } else {
+            step();
         }
     }
 
@@ -129,10 +119,10 @@ public final class ReplicaSetRole implements Role {
         } else if (current.fatalError() instanceof RemovedException) {
             supervisor.stop(context.settings().stopTimeout());
         } else {
-            superviseEngine(current); // Even without a log, because the replica set may need the engine's vote.
+            repair.advance(current);
             if (leads(current)) {
                 leader.advance(current);
-            } else if (followsWritableLeader(current)) {
+            } else if (repair.followsWritableLeader(current)) {
                 leader.onPrimaryKnown();
             }
         }
@@ -155,43 +145,6 @@ public final class ReplicaSetRole implements Role {
         lifecycle = Lifecycle.STOPPED;
         publish();
         stopped.complete(null);
-    }
-
-    private void superviseEngine(RoleInputs.Snapshot current) {
-        boolean canCopy = followsWritableLeader(current);
-        if (!monitor.is(MemberState.STALE) || !canCopy) {
-            notStaleNanos = context.nanoTime();
-        }
-        if (supervisor.condition() == EngineSupervisor.Condition.DOWN) {
-            supervisor.corruptionReason().filter(reason -> canCopy).ifPresentOrElse(this::wipe, supervisor::start);
-        } else if (monitor.isHung()) {
-            log.warn("{}: the engine does not respond; killing it", context.selfId());
-            supervisor.kill();
-            wake();
-        } else if (context.millisSince(notStaleNanos) > STALE_TIMEOUT.toMillis()) {
-            wipe("no other engine retains the changes that this one lacks");
-        } else if (monitor.isConsistent()) {
-            supervisor.markServing();
-            reseedReason = null;
-        }
-    }
-
-    /** Returns whether another node reports that its engine is the primary, and so has every acknowledged write. */
-    private boolean followsWritableLeader(RoleInputs.Snapshot current) {
-        return current.fatalError() == null
-                && context.dependencies().peers().get().stream()
-                        .filter(peer -> peer.reachable()
-                                && current.leader()
-                                        .equals(Optional.of(peer.member().id())))
-                        .flatMap(peer -> Stream.ofNullable(peer.lastKnown()))
-                        .anyMatch(status -> status.writable() && status.epoch() == current.term());
-    }
-
-    /** Restarts the engine without data. The engine then copies the data from another member by itself. */
-    private void wipe(String reason) {
-        log.warn("{} reseeds its engine: {}", context.selfId(), reason);
-        reseedReason = reason;
-        supervisor.reload(supervisor::wipeAndStart, failure -> {});
     }
 
     private void publish() {
@@ -220,7 +173,7 @@ public final class ReplicaSetRole implements Role {
             return NodeState.LEADING;
         }
         if (!monitor.isConsistent()) {
-            return reseedReason == null ? NodeState.STARTING : NodeState.RESEEDING;
+            return repair.status().isEmpty() ? NodeState.STARTING : NodeState.RESEEDING;
         }
         return current.draining() ? NodeState.DRAINING : NodeState.FOLLOWING;
     }
@@ -230,7 +183,7 @@ public final class ReplicaSetRole implements Role {
         return switch (state) {
             case FAILED -> fatal == null ? supervisor.failureReason() : RoleViewBuilder.describeLogFailure(fatal);
             case DRAINING -> RoleViewBuilder.describeDrain(current);
-            case RESEEDING -> String.valueOf(reseedReason);
+            case RESEEDING -> repair.status().orElse("");
             case STARTING ->
                 monitor.state()
                         .map(this::describe)
@@ -252,7 +205,7 @@ public final class ReplicaSetRole implements Role {
                                 .strip();
             case SYNCING -> "the engine copies the data from another node";
             case RECOVERING -> "the engine is recovering";
-            case STALE -> "the engine is too far behind, and is reseeded once the cluster has a leader";
+            case STALE -> "the engine is too far behind, and is reseeded once enough other nodes are healthy";
             case SECONDARY, PRIMARY -> "";
         };
     }
@@ -320,24 +273,8 @@ public final class ReplicaSetRole implements Role {
 
     @Override
     public CompletionStage<Void> reseed(String reason) {
-        return CompletableFuture.runAsync(
-                () -> {
-                    RoleInputs.Snapshot current = inputs.snapshot();
-                    if (current.isLeader()) {
-                        throw new OperationException(
-                                context.selfId() + " is the leader: run 'shareddb cluster switchover' first");
-                    }
-                    if (current.stopping() || supervisor.condition() == EngineSupervisor.Condition.BUSY) {
-                        throw new OperationException(context.selfId() + " cannot be reseeded while it starts or stops");
-                    }
-                    if (!followsWritableLeader(current)) {
-                        throw new OperationException(
-                                context.selfId() + " cannot be reseeded while no other node accepts writes");
-                    }
-                    wipe(reason);
-                    publish();
-                },
-                context.executor()::execute);
+        return CompletableFuture.completedFuture(reason)
+                .thenComposeAsync(cause -> repair.request(cause, inputs.snapshot()), context.executor()::execute);
     }
 
     @Override

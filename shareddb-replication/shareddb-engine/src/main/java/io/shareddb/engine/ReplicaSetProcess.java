@@ -11,6 +11,9 @@ public interface ReplicaSetProcess extends EngineProcess {
      */
     Path socketOf(NodeId node);
 
+    /** Returns whether the engine would start without data. Reads the disk. */
+    boolean isEmpty();
+
     @Override
     ReplicaSetEngine administer();
 }

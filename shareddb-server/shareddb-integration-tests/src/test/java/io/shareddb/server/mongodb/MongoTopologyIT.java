@@ -11,6 +11,7 @@ import io.shareddb.junit.internal.FileTrees;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.node.config.Setting;
 import io.shareddb.server.endtoend.Launcher;
+import io.shareddb.testing.ExpectedLog;
 import io.shareddb.testing.Tags;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +34,7 @@ class MongoTopologyIT {
     }
 
     @Test
+    @ExpectedLog("was removed from the cluster")
     void onlyARecoveryForcesTheConfigurationAndTheSetThenGrowsAndShrinks() throws Exception {
         try (TestCluster cluster = builder().start()) {
             ReplicaSet set = new ReplicaSet(cluster);
@@ -91,6 +93,34 @@ class MongoTopologyIT {
             founder.start();
             set.assertEverywhere("kept");
             assertThat(marker).doesNotExist();
+        }
+    }
+
+    /** The empty engine would vote for the lagging one, which would then roll the write back on the former leader. */
+    @Test
+    @Tag(Tags.COMPAT)
+    void engineThatLostItsFilesDoesNotElectALaggingOne() throws Exception {
+        try (TestCluster cluster = builder().start()) {
+            ReplicaSet set = new ReplicaSet(cluster);
+            TestNode leader = cluster.leader();
+            TestNode lagging = cluster.follower();
+            lagging.kill();
+            TestNode emptied = cluster.follower();
+            set.add(leader, "acknowledged");
+            leader.kill();
+            emptied.kill();
+            FileTrees.delete(emptied.layout().data());
+
+            emptied.start();
+            lagging.start();
+            lagging.await(
+                    "loses its election",
+                    status -> status.path("reason").asText().contains("did not become"));
+            assertThat(emptied.state()).isEqualTo("RESEEDING");
+            assertThat(emptied.layout().data()).doesNotExist();
+
+            leader.start();
+            set.assertEverywhere("acknowledged");
         }
     }
 

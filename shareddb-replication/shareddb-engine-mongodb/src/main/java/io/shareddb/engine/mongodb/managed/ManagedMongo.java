@@ -110,7 +110,7 @@ public final class ManagedMongo implements ReplicaSetProcess, DataDirectory {
     public boolean start() throws InterruptedException {
         kill();
         Mongod.killOrphans(home.data());
-        boolean empty = !Files.exists(home.data().resolve("WiredTiger"));
+        boolean empty = isEmpty();
         try {
             EngineFiles.call("cannot start the engine", this::launch).awaitReady();
         } catch (BrokenEngineException e) {
@@ -138,6 +138,11 @@ public final class ManagedMongo implements ReplicaSetProcess, DataDirectory {
         server = launched;
         Files.writeString(pidFile(), launched.process().pid() + "\n");
         return launched;
+    }
+
+    @Override
+    public boolean isEmpty() {
+        return Files.notExists(home.data().resolve("WiredTiger"));
     }
 
     private Path pidFile() {

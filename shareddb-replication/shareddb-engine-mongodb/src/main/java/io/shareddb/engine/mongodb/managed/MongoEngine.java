@@ -30,9 +30,11 @@ import org.slf4j.LoggerFactory;
 final class MongoEngine implements ReplicaSetEngine {
     private static final Logger log = LoggerFactory.getLogger(MongoEngine.class);
     private static final Set<String> UNCONFIGURED_ERRORS = Set.of("NotYetInitialized", "InvalidReplicaSetConfig");
+    private static final Set<String> HEALTHY_STATES = Set.of("PRIMARY", "SECONDARY");
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
     private static final Duration ELECTION_RETRY_DELAY = Duration.ofMillis(50);
     private static final int STEP_DOWN_SECONDS = 10;
+    private static final int MIN_CATCH_UP_SECONDS = 3;
 
     private final Mongod server;
     private final String cluster;
@@ -123,14 +125,17 @@ final class MongoEngine implements ReplicaSetEngine {
     @Override
     public boolean reconfigure(Members members) {
         while (true) {
-            Set<String> secondaries = members(server.admin("replSetGetStatus"))
-                    .filter(member -> stateName(member).equals("SECONDARY"))
+            Set<String> healthy = members(server.admin("replSetGetStatus"))
+                    .filter(member -> HEALTHY_STATES.contains(stateName(member)))
                     .map(member -> member.getString("name").getValue())
                     .collect(Collectors.toSet());
             ReplicaSetConfig config = readConfig();
-            Optional<ReplicaSetConfig> next = config.next(members, secondaries);
+            Optional<ReplicaSetConfig> next = config.next(members, healthy);
             if (next.isEmpty()) {
                 return config.matches(members);
+            }
+            if (!next.get().hasQuorum(healthy)) {
+                throw new EngineException("no majority of " + next.get() + " would have the data and be reachable");
             }
             server.admin(new Document("replSetReconfig", next.get().document()), LEADER_READ_TIMEOUT);
             log.info("changed the replica set: members={}", next.get());
@@ -167,7 +172,12 @@ final class MongoEngine implements ReplicaSetEngine {
             }
         }
         // The winner first applies all changes that it has received.
+        long deadlineNanos = System.nanoTime() + READ_TIMEOUT.toNanos();
         while (!flag(server.admin("hello"), "isWritablePrimary")) {
+            if (System.nanoTime() - deadlineNanos > 0) {
+                throw new EngineException(
+                        "the engine is still applying changes after " + READ_TIMEOUT.toSeconds() + "s");
+            }
             if (server.awaitExit(POLL_INTERVAL) || memberState() != MemberState.PRIMARY) {
                 throw new EngineException("the engine stepped down before it accepted writes");
             }
@@ -177,7 +187,7 @@ final class MongoEngine implements ReplicaSetEngine {
     /** Steps down once a majority has all writes, so that even those with a weaker write concern survive. */
     @Override
     public boolean closeForWrites(Duration timeout) {
-        long seconds = Math.max(1, timeout.toSeconds());
+        long seconds = Math.max(MIN_CATCH_UP_SECONDS, timeout.toSeconds());
         if (members(server.admin("replSetGetStatus"))
                 .noneMatch(member -> stateName(member).equals("SECONDARY"))) {
             return false;

@@ -69,9 +69,9 @@ record ReplicaSetConfig(BsonDocument document) {
      * Returns the configuration after one removal, addition or promotion, or empty if none is possible now. The engine
      * allows only one voter to change at a time.
      *
-     * @param secondaries the hosts that have copied the data, and may therefore receive a vote
+     * @param healthy the hosts that have copied the data, and may therefore receive a vote
      */
-    Optional<ReplicaSetConfig> next(Members wanted, Set<String> secondaries) {
+    Optional<ReplicaSetConfig> next(Members wanted, Set<String> healthy) {
         List<BsonDocument> members = new ArrayList<>(members());
         List<BsonDocument> kept =
                 wanted.all().stream().flatMap(node -> find(node).stream()).toList();
@@ -87,7 +87,7 @@ record ReplicaSetConfig(BsonDocument document) {
                 members.add(member(unusedId(), node, cluster(), false));
                 return Optional.of(with(members));
             }
-            if (wanted.isVoter(node) && !votes(member) && secondaries.contains(host(node)) && hasFreeVote(members)) {
+            if (wanted.isVoter(node) && !votes(member) && healthy.contains(host(node)) && hasFreeVote(members)) {
                 members.set(members.indexOf(member), member(id(member), node, cluster(), true));
                 return Optional.of(with(members));
             }
@@ -99,6 +99,18 @@ record ReplicaSetConfig(BsonDocument document) {
     boolean matches(Members wanted) {
         return next(wanted, wanted.all().stream().map(ReplicaSetConfig::host).collect(Collectors.toSet()))
                 .isEmpty();
+    }
+
+    /** Returns whether the given hosts are a majority of the voters. */
+    boolean hasQuorum(Set<String> hosts) {
+        List<BsonDocument> voters =
+                members().stream().filter(ReplicaSetConfig::votes).toList();
+        return 2
+                        * voters.stream()
+                                .filter(voter ->
+                                        hosts.contains(voter.getString("host").getValue()))
+                                .count()
+                > voters.size();
     }
 
     private List<BsonDocument> members() {
