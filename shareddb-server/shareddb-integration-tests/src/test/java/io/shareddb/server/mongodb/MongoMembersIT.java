@@ -2,17 +2,26 @@ package io.shareddb.server.mongodb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.mongodb.client.MongoClient;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.node.config.Setting;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the replica set follows the cluster's leadership and membership. */
 @OnMongoFaultCluster
 class MongoMembersIT {
+    @AfterEach
+    void dropNotes(TestCluster cluster) {
+        try (MongoClient client = Mongo.connect(cluster.leader())) {
+            ReplicaSet.notes(client).drop();
+        }
+    }
+
     @Test
     void leaderTakesThePrimaryBackAndADrainMovesIt(TestCluster cluster) throws Exception {
         ReplicaSet set = new ReplicaSet(cluster);

@@ -22,7 +22,7 @@ record ReplicaSet(TestCluster cluster) {
         }
     }
 
-    private static MongoCollection<Document> notes(MongoClient client) {
+    static MongoCollection<Document> notes(MongoClient client) {
         return client.getDatabase("members").getCollection("notes");
     }
 
