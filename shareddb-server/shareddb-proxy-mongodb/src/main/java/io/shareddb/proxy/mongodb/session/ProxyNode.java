@@ -38,6 +38,7 @@ public record ProxyNode(
     public static final String TUNNEL_SERVICE = "mongodb-clients";
 
     private static final int MAX_DIGESTS = 1_000;
+    private static final int ONE_DOCUMENT_BYTES = 17 << 20;
 
     public static ProxyNode create(ProxyConfig config, WireProtocol.LoginPolicy logins, ProxyHost host) {
         return new ProxyNode(
@@ -68,7 +69,11 @@ public record ProxyNode(
         return tunnels.isDone() && tunnels.join().self().equals(node);
     }
 
+    /** Returns the size to which drivers split their batches. A small heap lowers it, but admits any one document. */
     int maxMessageBytes() {
-        return (int) Math.min(Message.MAX_BYTES, config().limits().maxPayloadBytes());
+        long affordable = Math.min(
+                Message.MAX_BYTES,
+                Math.max(ONE_DOCUMENT_BYTES, memory.commands().maxBytes()));
+        return (int) Math.min(affordable, config().limits().maxPayloadBytes());
     }
 }
