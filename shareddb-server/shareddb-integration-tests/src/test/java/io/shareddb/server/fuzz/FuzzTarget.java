@@ -136,6 +136,14 @@ enum FuzzTarget {
             PostgresInputs.parseSql(in);
         }
     },
+    /** Input: requests of MongoDB's protocol. */
+    MONGODB_CODEC {
+        @Override
+        void parse(ByteBuf in) {
+            MongoInputs.parseRequests(in);
+        }
+    },
+
     /** Input: a script as the {@code mariadb} program reads it. */
     DUMP {
         @Override

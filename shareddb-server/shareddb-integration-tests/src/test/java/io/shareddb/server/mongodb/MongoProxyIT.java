@@ -1,0 +1,142 @@
+package io.shareddb.server.mongodb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.mongodb.ReadConcern;
+import com.mongodb.WriteConcern;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoClients;
+import com.mongodb.client.MongoCollection;
+import com.mongodb.client.MongoDatabase;
+import io.shareddb.engine.mongodb.wire.Message;
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestNode;
+import java.io.EOFException;
+import java.util.ArrayList;
+import java.util.List;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.bson.Document;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests the client port of a follower, whose requests pass through two proxies. */
+@OnMongoCluster
+class MongoProxyIT {
+    private final TestCluster cluster;
+    private final TestNode entry;
+    private final MongoClient client;
+    private final MongoDatabase admin;
+    private final MongoCollection<Document> items;
+
+    MongoProxyIT(TestCluster cluster) {
+        this.cluster = cluster;
+        this.entry = cluster.follower();
+        this.client = Mongo.connect(entry);
+        this.admin = client.getDatabase("admin");
+        this.items = client.getDatabase("proxy").getCollection("items");
+    }
+
+    @AfterEach
+    void close() {
+        try (client) {
+            items.drop();
+        }
+    }
+
+    @Test
+    void onlyDriversSeeAMongos() throws Exception {
+        try (WireClient wire = new WireClient(entry)) {
+            assertThat(wire.call("hello: 1, compression: ['zlib']"))
+                    .containsEntry("msg", new BsonString("isdbgrid"))
+                    .doesNotContainKeys("setName", "hosts", "topologyVersion", "compression");
+        }
+        assertThat(admin.runCommand(new Document("hello", 1))).containsKey("setName");
+    }
+
+    @Test
+    void largeBatchPassesThroughASmallHeap() {
+        List<Document> batch = List.of(
+                new Document("text", "0123456789abcde".repeat(1 << 20)), new Document("text", "xyz".repeat(1 << 20)));
+        items.insertMany(batch);
+        assertThat(items.find().map(batch::indexOf).into(new ArrayList<>())).containsExactly(0, 1);
+    }
+
+    @Test
+    void unacknowledgedWritesArriveAndAreCounted() throws Exception {
+        items.withWriteConcern(WriteConcern.UNACKNOWLEDGED).insertOne(new Document());
+        assertThat(items.withReadConcern(ReadConcern.LOCAL).countDocuments()).isOne();
+        assertThat(entry.send("GET", "/metrics", "").body()).containsPattern("weak_writes_total\\S* [1-9]");
+    }
+
+    @Test
+    void refusalsNameTheirReason() throws Exception {
+        assertThatThrownBy(() -> admin.runCommand(new Document("replSetStepDown", 60)))
+                .hasMessageContaining("the operators manage the replica set");
+        assertThatThrownBy(() -> client.getDatabase("config")
+                        .getCollection("shareddb_tokens")
+                        .drop())
+                .hasMessageContaining("read-only");
+        String start = "saslStart: 1, mechanism: 'SCRAM-SHA-256', " + WireClient.payload("n,,n=__system,r=x");
+        try (WireClient wire = new WireClient(entry)) {
+            assertThat(wire.call(start + ", $db: 'local'").toJson()).contains("does not admit");
+            assertThat(wire.call("hello: 1, speculativeAuthenticate: {" + start + ", db: 'local'}")
+                            .toJson())
+                    .contains("does not admit");
+            assertThat(wire.code(wire.startLogin(cluster.user(), "wrong").command()))
+                    .isEqualTo(18);
+            assertThat(wire.code("find: 'system.users'")).isEqualTo(13);
+        }
+    }
+
+    @Test
+    void malformedFramesGetAnError() throws Exception {
+        // The offsets of the message's length, its sign, the operation, the flags, the section and the body's length.
+        for (int offset : List.of(2, 3, 12, 16, 20, 21)) {
+            byte[] request = Message.request(BsonDocument.parse("{ping: 1, $db: 'admin'}"))
+                    .bytes();
+            request[offset] = (byte) 0x80;
+            try (WireClient wire = new WireClient(entry)) {
+                assertThat(wire.call(request).toJson()).contains("ProtocolError");
+            }
+        }
+    }
+
+    @Test
+    void loginsSurviveASwitchoverOnlyWithTheCurrentPassword() throws Exception {
+        admin.runCommand(Document.parse("{createUser: 'changed', pwd: 'old', roles: []}"));
+        MongoDatabase home = client.getDatabase("proxy");
+        home.runCommand(Document.parse("{createUser: 'é,=', pwd: 'p', roles: ['read'], mechanisms: ['SCRAM-SHA-1']}"));
+        String uri = "mongodb://%C3%A9%2C%3D:p@" + entry.host() + ":" + entry.clientPort() + "/proxy?appName=reader";
+        try (WireClient halfway = new WireClient(cluster.leader());
+                WireClient guessing = new WireClient(entry);
+                WireClient replaying = new WireClient(entry);
+                WireClient outdated = new WireClient(entry);
+                MongoClient reader = MongoClients.create(uri)) {
+            Document status = new Document("connectionStatus", 1);
+            Object rights = reader.getDatabase("proxy").runCommand(status).get("authInfo");
+            outdated.finishLogin(outdated.startLogin("changed", "old"));
+            admin.runCommand(Document.parse("{updateUser: 'changed', pwd: 'new'}"));
+            WireClient.Proof right = halfway.startLogin(cluster.user(), cluster.password());
+            WireClient.Proof wrong = guessing.startLogin(cluster.user(), "wrong");
+            replaying.startLogin(cluster.user(), "unknown");
+
+            cluster.switchover();
+
+            halfway.finishLogin(right);
+            assertThat(halfway.code("find: 'system.users'")).isZero();
+            assertThat(guessing.code(wrong.command())).isEqualTo(18);
+            assertThat(guessing.code("find: 'system.users'")).isEqualTo(13);
+            assertThat(replaying.code(right.command())).isEqualTo(18);
+            assertThatThrownBy(() -> outdated.call("ping: 1")).isInstanceOf(EOFException.class);
+            assertThat(reader.getDatabase("proxy").runCommand(status)).containsEntry("authInfo", rights);
+            assertThat(halfway.call("currentOp: 1, $all: true, appName: 'reader'")
+                            .getArray("inprog"))
+                    .isNotEmpty();
+        } finally {
+            admin.runCommand(new Document("dropUser", "changed"));
+            home.runCommand(new Document("dropAllUsersFromDatabase", 1));
+        }
+    }
+}

@@ -1,0 +1,76 @@
+package io.shareddb.proxy.mongodb.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.engine.mongodb.wire.Message;
+import org.bson.BsonDocument;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class CommandTest {
+    private static Message message(String fields) {
+        return Message.request(BsonDocument.parse("{" + fields + "}"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            true  | replSetReconfig: {}
+            true  | replSetStepDown: 5
+            false | replSetGetStatus: 1
+            true  | _configsvrAddShard: 1
+            true  | hello: 1, internalClient: {}
+            true  | fsync: 1, lock: 'yes'
+            false | fsync: 1, lock: false
+            true  | setParameter: 1, logLevel: 1, enableElectionHandoff: true
+            false | setParameter: 1, logLevel: 1, $db: 'admin'
+            true  | findandmodify: 'system.replset', $db: 'local'
+            false | find: 'oplog.rs', $db: 'local'
+            true  | dropDatabase: 1, $db: 'config'
+            false | insert: 'config', $db: 'locale'
+            true  | renameCollection: 'a.b', to: {$symbol: 'config.shareddb_tokens'}
+            true  | bulkWrite: 1, nsInfo: [{ns: 'a.b'}, {ns: 'local.x'}]
+            true  | aggregate: 'a', pipeline: [{$merge: {into: {db: 'config', coll: 'x'}}}]
+            true  | mapreduce: 'a', out: {replace: 'x', db: 'local'}
+            true  | applyOps: [{op: 'c', ns: 'admin.$cmd', o: {applyOps: [{op: 'i', ns: 'config.x'}]}}]
+            false | applyOps: [{op: 'i', ns: 'a.b', o: {to: 'config.x'}}]
+            """)
+    void rulesProtectTheReplicaSet(boolean refused, String fields) {
+        Message request = message(fields);
+        assertThat(CommandRules.check(Command.of(request), request).isPresent()).isEqualTo(refused);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            true  | ''                         | aggregate: 'a', pipeline: [{$changeStream: {}}]
+            false | ''                         | aggregate: 'a', pipeline: [{$out: 'b'}]
+            false | ''                         | update: 'a'
+            false | ''                         | futureCommand: 1
+            true  | RetryableWriteError        | update: 'a', txnNumber: 1
+            false | TransientTransactionError  | update: 'a', txnNumber: 1, autocommit: false
+            true  | RetryableWriteError        | commitTransaction: 1, txnNumber: 1, autocommit: false
+            false | RetryableWriteError        | commitTransaction: 1, autocommit: false, writeConcern: {w: 1}
+            false | ResumableChangeStreamError | getMore: 1
+            """)
+    void interruptedCommandIsRepeatedOrLabeled(boolean repeatable, String label, String fields) {
+        Command command = Command.of(message(fields));
+        assertThat(command.isRepeatable()).isEqualTo(repeatable);
+        assertThat(String.join(",", ProxyError.unknownOutcome(command).labels()))
+                .isEqualTo(label);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            OK            | n: 1, ok: 1
+            FAILED        | writeErrors: [{code: 11000}], ok: 1
+            FAILED        | ok: 0, code: 6
+            NOT_DELIVERED | ok: 0, code: 6, errorLabels: ['NoWritesPerformed']
+            REJECTED      | ok: 0, code: 20, errorLabels: ['NoWritesPerformed']
+            NOT_PRIMARY   | ok: 0, code: 10107
+            NOT_PRIMARY   | writeConcernError: {code: 189}, ok: 0, code: 251
+            NOT_PRIMARY   | writeErrors: [{code: 11000}, {code: 11602}], ok: 1
+            NOT_PRIMARY   | isWritablePrimary: false, ok: 1
+            """)
+    void replyRevealsALostPrimary(ReplyStatus status, String fields) {
+        assertThat(ReplyStatus.of(message(fields))).isEqualTo(status);
+    }
+}
