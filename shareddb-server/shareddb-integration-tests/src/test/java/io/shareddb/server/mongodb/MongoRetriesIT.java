@@ -13,13 +13,18 @@ import com.mongodb.event.CommandFailedEvent;
 import com.mongodb.event.CommandListener;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Poll;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.bson.BsonInt32;
@@ -44,8 +49,8 @@ class MongoRetriesIT {
         try {
             cluster.nodes().forEach(node -> workers.add(new Worker(node)));
             awaitProgress();
-            cluster.switchover();
-            cluster.switchover();
+            switchOver();
+            switchOver();
             awaitProgress();
             cluster.leader().killEngine();
             awaitProgress();
@@ -57,6 +62,32 @@ class MongoRetriesIT {
             assertThat(worker.failedCommands).doesNotContain("update", "find", "aggregate");
         }
         cluster.awaitReady();
+    }
+
+    @Test
+    void concurrentChangesOfOneSecretGetDistinctVersions() throws Exception {
+        List<Callable<String>> changes = new ArrayList<>();
+        for (TestNode node : cluster.nodes()) {
+            changes.addAll(Collections.nCopies(2, () -> node.send("PUT", "/v1/secrets/raced", "{\"value\":\"x\"}")
+                    .body()));
+        }
+        ExecutorService threads = Executors.newCachedThreadPool();
+        threads.invokeAll(changes);
+        threads.shutdown();
+
+        assertThat(cluster.follower().send("GET", "/v1/secrets/raced", "").body())
+                .contains("\"version\":" + changes.size());
+    }
+
+    /** Does not wait until the followers have caught up, which never happens under load. */
+    private void switchOver() {
+        Poll.until(
+                "a switchover succeeds",
+                TIMEOUT,
+                () -> cluster.leader()
+                                .send("POST", "/v1/cluster/switchover", "{\"force\":true}")
+                                .statusCode()
+                        == 200);
     }
 
     private void awaitProgress() throws InterruptedException {

@@ -93,7 +93,8 @@ class MessageTest {
                 {a: 1.5, b: 'x', c: {d: 1}, e: [1], f: BinData(0, 'AQI='), g: undefined, h: true, i: null, j: /a/i,
                  k: ObjectId('000000000000000000000001'), l: {$date: 1}, m: {$code: 'f'}, n: {$symbol: 's'},
                  o: {$code: 'f', $scope: {}}, p: Timestamp(1, 1), q: NumberDecimal('1'), r: MinKey, s: MaxKey,
-                 t: {$dbPointer: {$ref: 'a', $id: {$oid: '000000000000000000000001'}}}, last: NumberLong(-5)}"""));
+                 t: {$dbPointer: {'$ref': 'a', '$id': {'$oid': '000000000000000000000001'}}},
+                 last: NumberLong(-5)}"""));
         assertThat(request.body().find("last").number(0)).isEqualTo(-5);
         assertThat(request.body().find("f").binary()).containsExactly(1, 2);
         for (int length = 4; length < request.length(); length++) {
