@@ -14,6 +14,7 @@ import com.mongodb.event.CommandListener;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Poll;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -80,14 +81,16 @@ class MongoRetriesIT {
     }
 
     /** Does not wait until the followers have caught up, which never happens under load. */
-    private void switchOver() {
-        Poll.until(
-                "a switchover succeeds",
-                TIMEOUT,
-                () -> cluster.leader()
-                                .send("POST", "/v1/cluster/switchover", "{\"force\":true}")
-                                .statusCode()
-                        == 200);
+    private void switchOver() throws IOException {
+        TestNode former = cluster.leader();
+        Poll.until("a switchover is allowed", TIMEOUT, () -> former.send(
+                        "POST", "/v1/cluster/switchover?dryRun=true", "{}")
+                .body()
+                .contains("\"allowed\":true"));
+        String response = former.send("POST", "/v1/cluster/switchover", "{\"force\":true}")
+                .body();
+        Poll.until("another node leads; " + response, TIMEOUT, () -> !cluster.leader()
+                .equals(former));
     }
 
     private void awaitProgress() throws InterruptedException {
