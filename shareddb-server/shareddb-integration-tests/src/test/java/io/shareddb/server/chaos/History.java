@@ -74,7 +74,8 @@ final class History implements AutoCloseable {
 
         /** Records a failure whose outcome the caller has determined, and returns that outcome. */
         Outcome failed(MongoException e, Outcome outcome) {
-            String message = String.valueOf(e.getMessage()).replaceFirst(" (The full response|Client view).*", "");
+            String message = String.valueOf(e.getMessage())
+                    .replaceFirst(" (The full response|Client view|on session|for ServerId).*", "");
             recordOutcome(outcome, e.getCode() + " (" + e.getClass().getSimpleName() + ") " + message);
             return outcome;
         }
