@@ -56,7 +56,16 @@ public final class RestorePointResolver {
     }
 
     public RestorePoint latest() throws InterruptedException {
+        awaitArchived();
         return atSeq(host.archive().committed().seq());
+    }
+
+    private void awaitArchived() {
+        try {
+            host.backupEngine().awaitArchived();
+        } catch (EngineException e) {
+            throw new ProblemException(Problem.unavailable("cannot determine the latest state: " + e.getMessage()));
+        }
     }
 
     public RestorePoint ofBackup(StoredBackup stored) {
@@ -79,8 +88,13 @@ public final class RestorePointResolver {
         if (time.isAfter(Instant.now()) || time.isBefore(Instant.EPOCH)) {
             throw new ProblemException(Problem.badRequest("time: " + text + " (expected: a time in the past)"));
         }
-        long seq = readOnSeparateThread(
-                () -> TransactionHistory.firstSeqSince(host.archive(), time.toEpochMilli() + 1) - 1);
+        Callable<Long> search = () -> TransactionHistory.firstSeqSince(host.archive(), time.toEpochMilli() + 1) - 1;
+        long last = host.archive().committed().seq();
+        long seq = readOnSeparateThread(search);
+        if (seq >= last) {
+            awaitArchived();
+            seq = readOnSeparateThread(search);
+        }
         if (seq < host.archive().firstSeq()) {
             throw notCovered("the transaction history starts after " + text);
         }
@@ -123,11 +137,11 @@ public final class RestorePointResolver {
             if (seqOf(backup) == seq && seq < host.archive().firstSeq()) {
                 return ofBackup(base);
             }
-            if (seqOf(backup) <= seq && historyContinuesFrom(positionOf(backup), seqOf(backup))) {
+            if (seqOf(backup) <= seq && canReplay(positionOf(backup), seqOf(backup), seq)) {
                 return withReplay(Optional.of(base), positionOf(backup), seq);
             }
         }
-        if (host.startedEmpty() && historyContinuesFrom("", 0)) {
+        if (host.startedEmpty() && canReplay("", 0, seq)) {
             return withReplay(Optional.empty(), "", seq);
         }
         if (seq + 1 >= host.archive().firstSeq()) {
@@ -146,13 +160,13 @@ public final class RestorePointResolver {
     }
 
     public Optional<Coverage> coverage(BackupCatalog.Listing listing) throws InterruptedException {
-        if (host.startedEmpty() && historyContinuesFrom("", 0)) {
+        if (host.startedEmpty() && canReplayToEnd("", 0)) {
             return Optional.of(new Coverage(timeOf(1).toString(), "1"));
         }
         List<StoredBackup> bases = usableBackups(listing);
         for (int i = bases.size() - 1; i >= 0; i--) {
             Backup backup = bases.get(i).backup();
-            if (historyContinuesFrom(positionOf(backup), seqOf(backup))) {
+            if (canReplayToEnd(positionOf(backup), seqOf(backup))) {
                 return Optional.of(new Coverage(backup.at(), String.valueOf(seqOf(backup))));
             }
         }
@@ -191,6 +205,23 @@ public final class RestorePointResolver {
         return seq + 1 >= history.firstSeq()
                 && readOnSeparateThread(() -> history.parsePosition(position).map(history::resolve))
                         .equals(Optional.of(new PositionResolution(seq + 1, false, false)));
+    }
+
+    private boolean canReplay(String position, long seq, long toSeq) throws InterruptedException {
+        return historyContinuesFrom(position, seq)
+                && leadsTo(position, readOnSeparateThread(() -> host.archive().positionAt(toSeq)));
+    }
+
+    private boolean canReplayToEnd(String position, long seq) throws InterruptedException {
+        return historyContinuesFrom(position, seq)
+                && leadsTo(position, host.archive().committed().position());
+    }
+
+    private boolean leadsTo(String position, EnginePosition later) {
+        return host.archive()
+                .parsePosition(position)
+                .filter(from -> from.leadsTo(later))
+                .isPresent();
     }
 
     private Instant timeOf(long seq) throws InterruptedException {

@@ -43,6 +43,14 @@ public interface BackupEngine {
     String fileSuffix();
 
     /**
+     * Waits until this node's history includes the writes that were acknowledged before the call. A family whose
+     * commits do not wait for the log must override this method.
+     *
+     * @throws EngineException if the history does not catch up
+     */
+    default void awaitArchived() {}
+
+    /**
      * Writes all databases at one position, while clients keep writing.
      *
      * @param progress receives estimates from 0 to 100

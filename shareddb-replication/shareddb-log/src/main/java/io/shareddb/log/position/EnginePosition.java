@@ -18,6 +18,14 @@ public interface EnginePosition {
     EnginePosition plus(TransactionId gtid);
 
     /**
+     * Returns whether the history has every change between this position and {@code later}. Only a family that archives
+     * its changes asynchronously can have gaps.
+     */
+    default boolean leadsTo(EnginePosition later) {
+        return true;
+    }
+
+    /**
      * Returns whether an engine at this position has applied a part of {@code next}, and can continue from there. Only
      * a family that replicates bytes has such positions.
      *
