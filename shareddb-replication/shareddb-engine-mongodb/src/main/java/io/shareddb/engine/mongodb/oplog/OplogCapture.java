@@ -1,11 +1,10 @@
 package io.shareddb.engine.mongodb.oplog;
 
-import com.mongodb.CursorType;
-import com.mongodb.ReadConcern;
-import com.mongodb.client.MongoCursor;
-import com.mongodb.client.model.Filters;
+import static io.shareddb.engine.mongodb.process.Commands.document;
+
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mongodb.process.Mongod;
+import io.shareddb.engine.mongodb.process.RawCursor;
 import io.shareddb.engine.role.CaptureSession;
 import io.shareddb.engine.spi.EngineReplication;
 import io.shareddb.log.archive.EpochWriter;
@@ -20,6 +19,11 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.bson.BsonBinaryReader;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.bson.BsonTimestamp;
+import org.bson.BsonType;
 import org.bson.RawBsonDocument;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,7 +51,8 @@ public final class OplogCapture implements CaptureSession, EpochWriter.Listener<
         this.context = context;
         this.epoch = epoch;
         this.onFailure = onFailure;
-        this.writer = new EpochWriter<>(context.log(), context.archive(), this);
+        this.writer =
+                new EpochWriter<>(context.log(), context.archive(), this, 1, EpochWriter.DEFAULT_MAX_QUEUED_BYTES);
     }
 
     @Override
@@ -66,23 +71,11 @@ public final class OplogCapture implements CaptureSession, EpochWriter.Listener<
     }
 
     private void run(OplogPosition base) {
-        try (MongoCursor<RawBsonDocument> cursor = server.client()
-                .getDatabase("local")
-                .getCollection("oplog.rs", RawBsonDocument.class)
-                .withReadConcern(ReadConcern.MAJORITY)
-                .find(Filters.gte("ts", base.timestamp()))
-                .cursorType(CursorType.Tailable)
-                .cursor()) {
-            RawBsonDocument first = next(cursor);
-            long chain = base.chain();
-            if (!OplogPosition.of(chain, first).equals(base)) {
-                if (chain > 0) {
-                    log.warn(
-                            "the oplog does not continue the archive at {}; later states need a new backup",
-                            base.text());
-                }
-                append(++chain, first);
-            }
+        BsonDocument find = document("find", "oplog.rs", "tailable", true)
+                .append("filter", document("ts", document("$gte", base.timestamp())))
+                .append("readConcern", document("level", "majority"));
+        try (RawCursor cursor = new RawCursor(server.client(), "local", find)) {
+            long chain = resume(base, next(cursor));
             while (!ended.get()) {
                 append(chain, next(cursor));
             }
@@ -91,38 +84,70 @@ public final class OplogCapture implements CaptureSession, EpochWriter.Listener<
         }
     }
 
-    private RawBsonDocument next(MongoCursor<RawBsonDocument> cursor) throws InterruptedException {
+    /** Returns the chain to append to. Begins a new one with {@code first} unless that entry is the archive's last. */
+    private long resume(OplogPosition base, RawBsonDocument first) throws InterruptedException {
+        if (OplogPosition.of(base.chain(), first).equals(base)) {
+            return base.chain();
+        }
+        if (base.chain() > 0) {
+            log.warn("the oplog does not continue the archive at {}; later states need a new backup", base.text());
+        }
+        boolean complete = base.chain() == 0
+                && first.getString("op").getValue().equals("n")
+                && new BsonString("initiating set")
+                        .equals(first.getDocument("o").get("msg"));
+        long chain = complete ? OplogPosition.INITIAL_CHAIN : Math.max(base.chain(), OplogPosition.INITIAL_CHAIN) + 1;
+        append(chain, first);
+        return chain;
+    }
+
+    private RawBsonDocument next(RawCursor cursor) throws InterruptedException {
         while (true) {
-            if (cursor.available() == 0) {
+            if (cursor.isDrained()) {
                 writer.flush();
                 pause();
             }
-            RawBsonDocument entry = cursor.tryNext();
+            RawBsonDocument entry = cursor.next();
             if (entry != null) {
                 return entry;
             }
-            if (cursor.getServerCursor() == null) {
+            if (!cursor.isOpen()) {
                 throw new EngineException("the engine closed the cursor on its oplog");
             }
         }
     }
 
     private void append(long chain, RawBsonDocument entry) throws InterruptedException {
-        String id = OplogPosition.of(chain, entry).text();
-        long millis = entry.getDateTime("wall").getValue();
-        ByteBuffer bytes = entry.getByteBuffer().asNIO().slice();
+        BsonTimestamp timestamp = OplogPosition.START.timestamp();
+        long term = 0;
+        long millis = 0;
+        // One pass, because each lookup by name would scan the entry again.
+        try (BsonBinaryReader reader =
+                new BsonBinaryReader(entry.getByteBuffer().asNIO())) {
+            reader.readStartDocument();
+            while (reader.readBsonType() != BsonType.END_OF_DOCUMENT) {
+                switch (reader.readName()) {
+                    case "ts" -> timestamp = reader.readTimestamp();
+                    case "t" -> term = Math.max(0, reader.readInt64());
+                    case "wall" -> millis = reader.readDateTime();
+                    default -> reader.skipValue();
+                }
+            }
+        }
+        append(
+                new OplogPosition(chain, term, timestamp).text(),
+                millis,
+                entry.getByteBuffer().asNIO().slice());
+    }
+
+    private void append(String id, long millis, ByteBuffer bytes) throws InterruptedException {
         for (int offset = 0; offset < bytes.limit(); offset += Fragment.MAX_BYTES) {
             int length = Math.min(Fragment.MAX_BYTES, bytes.limit() - offset);
             boolean first = offset == 0;
-            writer.add(
-                    new Fragment(
-                                    first,
-                                    offset + length == bytes.limit(),
-                                    first ? id : "",
-                                    first ? millis : 0,
-                                    bytes.slice(offset, length))
-                            .compressed(),
-                    null);
+            // A queued slice would retain the whole reply of the engine.
+            ByteBuffer part = ByteBuffer.allocate(length).put(0, bytes, offset, length);
+            boolean last = offset + length == bytes.limit();
+            writer.add(new Fragment(first, last, first ? id : "", first ? millis : 0, part).compressed(), null);
             while (!writer.isWritable()) {
                 pause();
             }

@@ -2,8 +2,6 @@ package io.shareddb.engine.mongodb.oplog;
 
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.position.TransactionId;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonTimestamp;
@@ -18,7 +16,8 @@ public record OplogPosition(long chain, long term, BsonTimestamp timestamp) impl
     /** The position before the first entry, whose text is empty. */
     public static final OplogPosition START = new OplogPosition(0, 0, new BsonTimestamp());
 
-    private static final Pattern TEXT = Pattern.compile("(\\d+)-(\\d+)-(\\d+)\\.(\\d+)");
+    /** The chain that begins with the empty replica set. An archive that lacks this beginning skips the number. */
+    static final long INITIAL_CHAIN = 1;
 
     /** Returns the position of an oplog entry or an optime. */
     public static OplogPosition of(long chain, BsonDocument entry) {
@@ -31,14 +30,18 @@ public record OplogPosition(long chain, long term, BsonTimestamp timestamp) impl
         if (text.isEmpty()) {
             return START;
         }
-        Matcher parts = TEXT.matcher(text);
-        if (!parts.matches()) {
+        int term = text.indexOf('-') + 1;
+        int seconds = text.indexOf('-', term) + 1;
+        int increment = text.indexOf('.', seconds) + 1;
+        if (seconds == 0 || increment == 0) {
             throw new IllegalArgumentException("oplog position: " + text + " (expected: chain-term-seconds.increment)");
         }
         return new OplogPosition(
-                Long.parseLong(parts.group(1)),
-                Long.parseLong(parts.group(2)),
-                new BsonTimestamp(Integer.parseUnsignedInt(parts.group(3)), Integer.parseUnsignedInt(parts.group(4))));
+                Long.parseLong(text, 0, term - 1, 10),
+                Long.parseLong(text, term, seconds - 1, 10),
+                new BsonTimestamp(
+                        Integer.parseUnsignedInt(text, seconds, increment - 1, 10),
+                        Integer.parseUnsignedInt(text, increment, text.length(), 10)));
     }
 
     @Override
@@ -53,6 +56,11 @@ public record OplogPosition(long chain, long term, BsonTimestamp timestamp) impl
     public boolean contains(TransactionId id) {
         OplogPosition other = (OplogPosition) id;
         return chain == other.chain ? timestamp.compareTo(other.timestamp) >= 0 : chain > other.chain;
+    }
+
+    @Override
+    public boolean leadsTo(EnginePosition later) {
+        return later instanceof OplogPosition other && other.chain == Math.max(chain, INITIAL_CHAIN);
     }
 
     @Override

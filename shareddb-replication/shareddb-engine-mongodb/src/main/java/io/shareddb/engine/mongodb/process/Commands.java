@@ -1,0 +1,42 @@
+package io.shareddb.engine.mongodb.process;
+
+import java.util.List;
+import org.bson.BsonArray;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+
+/** Builds commands that contain users' documents. The driver's {@code Document} would decode and re-encode those. */
+public final class Commands {
+    private Commands() {}
+
+    /** Builds a document from alternating names and values. A value is BSON, a string, an int, a boolean or a list. */
+    public static BsonDocument document(Object... fields) {
+        BsonDocument document = new BsonDocument();
+        for (int i = 0; i < fields.length; i += 2) {
+            document.put((String) fields[i], toBson(fields[i + 1]));
+        }
+        return document;
+    }
+
+    /** Returns a modifiable copy that lacks the given fields. */
+    public static BsonDocument without(BsonDocument document, String... names) {
+        BsonDocument copy = new BsonDocument();
+        copy.putAll(document);
+        List.of(names).forEach(copy::remove);
+        return copy;
+    }
+
+    private static BsonValue toBson(Object value) {
+        if (value instanceof BsonValue bson) {
+            return bson;
+        } else if (value instanceof List<?> list) {
+            return new BsonArray(list.stream().map(Commands::toBson).toList());
+        } else if (value instanceof Integer number) {
+            return new BsonInt32(number);
+        }
+        return value instanceof Boolean flag ? BsonBoolean.valueOf(flag) : new BsonString((String) value);
+    }
+}
