@@ -5,6 +5,7 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineFamily;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineProcess;
+import io.shareddb.engine.mongodb.backup.ScratchMongod;
 import io.shareddb.engine.mongodb.managed.ManagedMongo;
 import io.shareddb.engine.mongodb.oplog.MongoFamily;
 import io.shareddb.engine.mongodb.process.MongodProgram;
@@ -13,10 +14,13 @@ import io.shareddb.engine.spi.EngineInstallation;
 import io.shareddb.engine.spi.EngineProvider;
 import io.shareddb.engine.spi.EngineReplication;
 import io.shareddb.engine.spi.ExternalServer;
+import io.shareddb.engine.spi.Feature;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Provides MongoDB servers as engines. Stateless. */
 public final class MongoProvider implements EngineProvider {
@@ -49,6 +53,16 @@ public final class MongoProvider implements EngineProvider {
     @Override
     public boolean supportsWitnesses() {
         return false;
+    }
+
+    @Override
+    public Set<Feature> features() {
+        return Set.of(Feature.BACKUPS, Feature.PARTIAL_RESTORE);
+    }
+
+    @Override
+    public void deleteScratchLeftovers(Path parent) throws IOException, InterruptedException {
+        ScratchMongod.deleteLeftovers(parent);
     }
 
     @Override

@@ -1,15 +1,22 @@
 package io.shareddb.engine.mongodb;
 
 import io.shareddb.engine.CommitTimings;
+import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.RelayAddress;
+import io.shareddb.engine.backup.BackupEngine;
+import io.shareddb.engine.backup.RestoreEngine;
+import io.shareddb.engine.mongodb.backup.MongoBackups;
+import io.shareddb.engine.mongodb.backup.MongoRestores;
 import io.shareddb.engine.mongodb.managed.ManagedMongo;
 import io.shareddb.engine.mongodb.oplog.OplogCapture;
 import io.shareddb.engine.monitor.StatusReader;
 import io.shareddb.engine.role.CaptureSession;
 import io.shareddb.engine.spi.AdminCapabilities;
+import io.shareddb.engine.spi.EngineConfig;
 import io.shareddb.engine.spi.EngineReplication;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Connects a node's MongoDB engine to its log and to the admin features. Thread-safe. */
 record MongoReplication(ManagedMongo engine, Context context) implements EngineReplication, AdminCapabilities {
@@ -35,6 +42,16 @@ record MongoReplication(ManagedMongo engine, Context context) implements EngineR
     @Override
     public AdminCapabilities capabilities() {
         return this;
+    }
+
+    @Override
+    public Optional<BackupEngine> backupEngine(EngineConfig config, Supplier<EngineProcess> readyEngine) {
+        return Optional.of(new MongoBackups(engine, context.archive()));
+    }
+
+    @Override
+    public Optional<RestoreEngine> restoreEngine(RestoreEngine.Cluster cluster) {
+        return Optional.of(new MongoRestores(cluster));
     }
 
     @Override

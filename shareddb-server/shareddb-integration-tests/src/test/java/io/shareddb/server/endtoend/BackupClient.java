@@ -13,34 +13,34 @@ import java.util.List;
 import java.util.Optional;
 
 /** A test client for the backup and restore routes. Request bodies use the quoting of {@link ApiClient#send}. */
-record BackupClient(ApiClient api) {
-    static final Duration TIMEOUT = Duration.ofMinutes(3);
+public record BackupClient(ApiClient api) {
+    public static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-    BackupClient(int port) {
+    public BackupClient(int port) {
         this(new ApiClient(port));
     }
 
     /** Starts an operation, waits for it to succeed, and returns its result. */
-    JsonNode run(String path, String body) throws Exception {
+    public JsonNode run(String path, String body) throws Exception {
         return awaitSuccess(api.send("POST", path, body));
     }
 
-    JsonNode awaitSuccess(ApiClient.Response started) {
+    public JsonNode awaitSuccess(ApiClient.Response started) {
         JsonNode operation = awaitCompletion(started);
         assertThat(operation.path("state").asText()).as("%s", operation).isEqualTo("done");
         return operation.path("result");
     }
 
-    String awaitFailure(ApiClient.Response started) {
+    public String awaitFailure(ApiClient.Response started) {
         JsonNode operation = awaitCompletion(started);
         assertThat(operation.path("state").asText()).as("%s", operation).isEqualTo("failed");
         return operation.at("/problem/detail").asText();
     }
 
-    JsonNode awaitCompletion(ApiClient.Response started) {
+    public JsonNode awaitCompletion(ApiClient.Response started) {
         assertThat(started.json().has("operation")).as(started.text()).isTrue();
         String path = "/v1/operations/" + started.json().at("/operation/id").asText();
         return Poll.value(() -> "the operation finishes: " + started.text(), TIMEOUT, () -> Optional.of(
@@ -48,7 +48,7 @@ record BackupClient(ApiClient api) {
                 .filter(operation -> operation.hasNonNull("endedAt")));
     }
 
-    JsonNode preview(String path, String body) throws Exception {
+    public JsonNode preview(String path, String body) throws Exception {
         ApiClient.Response response = api.send("POST", path + "?dryRun=true", body);
         return response.status() == 200
                 ? response.json()
@@ -56,15 +56,15 @@ record BackupClient(ApiClient api) {
                         .json();
     }
 
-    JsonNode rollBack(String seq, String only) throws Exception {
+    public JsonNode rollBack(String seq, String only) throws Exception {
         return run("/v1/restore", rollbackRequest(seq, only));
     }
 
-    static String rollbackRequest(String seq, String only) {
+    public static String rollbackRequest(String seq, String only) {
         return "{'toSeq':'" + seq + "','only':['" + only + "']}";
     }
 
-    static String path(JsonNode backup) {
+    public static String path(JsonNode backup) {
         return "/v1/backups/" + backup.path("id").asText();
     }
 
@@ -72,7 +72,7 @@ record BackupClient(ApiClient api) {
         return api.get("/v1/backups").json().path("items").valueStream().toList();
     }
 
-    ApiClient.Response upload(byte[] file) throws Exception {
+    public ApiClient.Response upload(byte[] file) throws Exception {
         return post("/v1/backups/upload?database=uploaded", "application/octet-stream", file);
     }
 
@@ -86,7 +86,7 @@ record BackupClient(ApiClient api) {
         return new ApiClient.Response(response.statusCode(), response.body());
     }
 
-    byte[] download(String path, long offset) throws Exception {
+    public byte[] download(String path, long offset) throws Exception {
         HttpResponse<byte[]> response = HTTP.send(
                 request(path).header("Range", "bytes=" + offset + "-").build(),
                 HttpResponse.BodyHandlers.ofByteArray());

@@ -55,7 +55,7 @@ class MongoApiIT {
     void featuresThatNeedSqlAreNotSupported() throws Exception {
         assertThat(ok(api.get("/v1/engine")).path("features"))
                 .extracting(JsonNode::asText)
-                .isSubsetOf("backups");
+                .containsExactlyInAnyOrder("backups", "partial-restore");
         assertThat(List.of(
                         api.query("{'sql': 'SELECT 1'}"),
                         api.query("{'sql': 'SELECT 1', 'atSeq': '1'}"),

@@ -5,6 +5,8 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.handler.ssl.SslContext;
+import io.shareddb.engine.EngineProcess;
+import io.shareddb.engine.mongodb.backup.MongoRestores;
 import io.shareddb.engine.role.Clients;
 import io.shareddb.proxy.ClientEndpoint;
 import io.shareddb.proxy.SessionMonitor;
@@ -106,6 +108,13 @@ final class MongoProxy implements ClientEndpoint {
     @Override
     public Clients clients() {
         return new SessionClients(node.sessions(), node.metrics()) {
+            @Override
+            public void beforeWrites(EngineProcess engine) {
+                node.host()
+                        .restoreFence()
+                        .ifPresent(fence -> fence.setUnfinished(MongoRestores.hasUnfinishedRestore(engine)));
+            }
+
             @Override
             public CompletionStage<Activity> activity() {
                 // A commit that starts during the poll has left the count, but may not appear as executing.

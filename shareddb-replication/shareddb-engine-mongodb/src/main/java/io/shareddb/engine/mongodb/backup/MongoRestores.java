@@ -1,0 +1,163 @@
+package io.shareddb.engine.mongodb.backup;
+
+import static io.shareddb.engine.mongodb.process.Commands.document;
+
+import io.shareddb.engine.EngineProcess;
+import io.shareddb.engine.backup.RestoreEngine;
+import io.shareddb.engine.backup.RestoreException;
+import io.shareddb.engine.backup.RestoreException.Outcome;
+import io.shareddb.engine.backup.ScratchInstance;
+import io.shareddb.engine.backup.TaskContext;
+import io.shareddb.engine.mongodb.managed.ManagedMongo;
+import io.shareddb.engine.mongodb.oplog.ArchiveBarrier;
+import io.shareddb.engine.mongodb.process.Commands;
+import io.shareddb.engine.mongodb.process.KeyFile;
+import io.shareddb.engine.mongodb.process.Mongod;
+import io.shareddb.engine.mongodb.process.RawCursor;
+import io.shareddb.log.io.Sha256;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import org.bson.BsonBinary;
+import org.bson.BsonDocument;
+import org.bson.RawBsonDocument;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Restores collections from a scratch server. A restore copies those that differ to staging collections while clients
+ * keep writing. It then closes the fence, compares the others again, commits its {@link RestoreJournal}, and renames
+ * the copies. Thread-safe.
+ */
+public record MongoRestores(RestoreEngine.Cluster cluster) implements RestoreEngine {
+    private static final Logger log = LoggerFactory.getLogger(MongoRestores.class);
+
+    private static final String CLIENT_WRITES = """
+            {$match: {lsid: {$exists: true}, 'effectiveUsers.user': {$ne: '__system'}, $or: [
+                {transaction: {$exists: true}}, {op: {$in: ['insert', 'update', 'remove']}}, {'locks.Global': 'w'},
+                {'command.createIndexes': {$exists: true}}, {'command.pipeline.$merge': {$exists: true}}]}}""";
+
+    /** Returns whether the new primary {@code engine} must complete or undo a restore before clients write. Blocks. */
+    public static boolean hasUnfinishedRestore(EngineProcess engine) {
+        return new RestoreJournal(new Storage(((ManagedMongo) engine).server().client())).exists();
+    }
+
+    private Mongod server() {
+        return ((ManagedMongo) cluster.engine().get()).server();
+    }
+
+    @Override
+    public Plan planRestore(ScratchInstance source, List<String> only, boolean exact, TaskContext task) {
+        Mongod server = server();
+        return new Plan() {
+            @Override
+            public RestorePreview preview() throws IOException {
+                return Storage.call(() -> new RestoreDiff(request(), Map.of()).preview());
+            }
+
+            @Override
+            public RestoreResult apply(TaskContext.Listener beforeCommit) throws IOException {
+                return restore(
+                        Storage.call(this::request), new ArchiveBarrier(server, cluster.archive()), beforeCommit);
+            }
+
+            private RestoreDiff.Request request() {
+                return new RestoreDiff.Request(
+                        ((ScratchMongod) source).settle(), new Storage(server.client()), only, exact, task);
+            }
+        };
+    }
+
+    private RestoreResult restore(
+            RestoreDiff.Request request, ArchiveBarrier barrier, TaskContext.Listener beforeCommit)
+            throws RestoreException {
+        RestoreJournal journal = new RestoreJournal(request.live());
+        Outcome outcome = Outcome.NOT_APPLIED;
+        try {
+            journal.begin();
+            RestoreDiff early = stage(request, Map.of());
+            barrier.await(); // The archive catches up with the copies while clients can still write.
+            cluster.fence().setApplying(true);
+            abortClientWrites(request.live());
+            RestoreDiff diff = stage(request, early.copies());
+            journal.prepare(diff.steps());
+            barrier.await();
+            long undoSeq = cluster.archive().committed().seq();
+            beforeCommit.onProgress("Replacing the collections");
+            outcome = Outcome.UNKNOWN;
+            journal.commit();
+            outcome = Outcome.APPLIED;
+            List<String> failures = journal.finish();
+            if (!failures.isEmpty()) {
+                outcome = Outcome.INCOMPLETE;
+                throw new IOException(String.join("; ", failures));
+            }
+            barrier.await();
+            RestorePreview changes = diff.preview();
+            return new RestoreResult(
+                    undoSeq, cluster.archive().committed().seq(), changes.tables(), changes.definitions());
+        } catch (IOException | RuntimeException e) {
+            if (outcome != Outcome.INCOMPLETE && !(outcome == Outcome.NOT_APPLIED && discard(journal))) {
+                cluster.fence().setUnfinished(true);
+            }
+            throw new RestoreException(outcome, new IOException(Storage.reason(e), e));
+        } finally {
+            cluster.fence().setApplying(false);
+        }
+    }
+
+    /** Copies the collections that differ and are not staged yet. */
+    private static RestoreDiff stage(RestoreDiff.Request request, Map<Namespace, RestoreDiff.Copy> staged)
+            throws IOException {
+        RestoreDiff diff = new RestoreDiff(request, staged);
+        if (!diff.preview().obstacles().isEmpty()) {
+            throw new IOException(String.join(" ", diff.preview().obstacles()));
+        }
+        Loader loader = new Loader(request.live());
+        for (RestoreDiff.Copy copy : diff.copies().values()) {
+            if (!copy.equals(staged.get(copy.collection().namespace()))) {
+                loader.load(copy.staging(), copy.collection(), sink -> request.source()
+                        .scan(copy.collection(), request.task(), "Copying", sink));
+            }
+        }
+        loader.applyCaps();
+        return diff;
+    }
+
+    /** Ends the writes that began before the fence closed. An open transaction would block the renames. */
+    private static void abortClientWrites(Storage live) {
+        BsonDocument all = document("$currentOp", document("allUsers", true, "idleSessions", true));
+        // An idle session names its user only by a digest.
+        byte[] operator = Sha256.newDigest().digest((KeyFile.USER + "@local").getBytes(StandardCharsets.UTF_8));
+        BsonDocument ofClients = document("$match", document("lsid.uid", document("$ne", new BsonBinary(operator))));
+        try (RawCursor cursor = live.aggregate(all, ofClients, BsonDocument.parse(CLIENT_WRITES))) {
+            for (RawBsonDocument next = cursor.next(); next != null; next = cursor.next()) {
+                BsonDocument session = Commands.without(next.getDocument("lsid"), "txnNumber", "txnUUID");
+                live.client().getDatabase("admin").runCommand(document("killSessions", List.of(session)));
+            }
+        }
+    }
+
+    /** Deletes the copies of an uncommitted restore, even if it was cancelled. Returns whether that succeeded. */
+    private static boolean discard(RestoreJournal journal) {
+        boolean interrupted = Thread.interrupted();
+        try {
+            return journal.finish().isEmpty();
+        } catch (RuntimeException e) {
+            log.debug("cannot delete the staging collections now", e);
+            return false;
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    @Override
+    public List<String> recover() throws IOException {
+        List<String> failures = Storage.call(new RestoreJournal(new Storage(server().client()))::finish);
+        cluster.fence().setUnfinished(false);
+        return failures;
+    }
+}

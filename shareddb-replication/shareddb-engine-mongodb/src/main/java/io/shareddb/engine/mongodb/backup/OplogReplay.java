@@ -1,0 +1,170 @@
+package io.shareddb.engine.mongodb.backup;
+
+import static io.shareddb.engine.mongodb.process.Commands.document;
+
+import io.shareddb.engine.backup.ScratchInstance;
+import io.shareddb.engine.backup.TaskContext;
+import io.shareddb.engine.mongodb.oplog.OplogPosition;
+import io.shareddb.engine.mongodb.process.Commands;
+import io.shareddb.log.archive.PositionResolution;
+import io.shareddb.log.archive.TransactionArchive;
+import io.shareddb.log.archive.TransactionCursor;
+import io.shareddb.log.archive.TransactionRecord;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongConsumer;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonValue;
+import org.bson.RawBsonDocument;
+
+/**
+ * Applies archived oplog entries to a scratch server. The server starts from the exact state before the first entry, so
+ * every operation must succeed. Single-use. Reads the log's files, so its thread must not be interrupted.
+ */
+final class OplogReplay {
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
+
+    private final Storage target;
+    private final Loader loader;
+    private final TaskContext task;
+    private final List<BsonDocument> batch = new ArrayList<>();
+    private int batchBytes;
+
+    OplogReplay(Storage target, Loader loader, TaskContext task) {
+        this.target = target;
+        this.loader = loader;
+        this.task = task;
+    }
+
+    void run(ScratchInstance.HistoryRange range, LongConsumer progress) throws IOException, InterruptedException {
+        TransactionArchive archive = range.archive();
+        OplogPosition from = OplogPosition.parse(range.from());
+        PositionResolution start = archive.resolve(from);
+        if (start.diverged() || start.dropped() || !from.leadsTo(range.to())) {
+            throw new IOException("the archived oplog has a gap before transaction " + range.toSeq());
+        }
+        long firstSeq = start.nextSeq() <= range.toSeq() && mayContinueTransaction(archive, start.nextSeq())
+                ? lastComplete(archive, start.nextSeq() - 1) + 1
+                : start.nextSeq();
+        long lastSeq = lastComplete(archive, range.toSeq());
+        try (TransactionCursor cursor = archive.read(firstSeq)) {
+            for (long seq = firstSeq; seq <= lastSeq; seq++) {
+                apply(next(cursor));
+                progress.accept(seq);
+            }
+        }
+        flush();
+    }
+
+    /** Avoids a needless read before the backup's position, where the history may have been deleted. */
+    private static boolean mayContinueTransaction(TransactionArchive archive, long seq)
+            throws IOException, InterruptedException {
+        try (TransactionCursor cursor = archive.read(seq)) {
+            BsonDocument entry = next(cursor);
+            return entry.containsKey("prevOpTime")
+                    && entry.getDocument("prevOpTime").getTimestamp("ts").getValue() != 0;
+        }
+    }
+
+    /**
+     * Moves a point within a large transaction to the entry before that transaction. The engine reserves the timestamps
+     * of a transaction's entries together, so no other entry lies between them.
+     */
+    private static long lastComplete(TransactionArchive archive, long seq) throws IOException, InterruptedException {
+        for (long candidate = seq; candidate > 0; candidate--) {
+            try (TransactionCursor cursor = archive.read(candidate)) {
+                BsonDocument entry = next(cursor);
+                if (!entry.getString("op").getValue().equals("c")
+                        || !entry.getDocument("o").containsKey("partialTxn")) {
+                    return candidate;
+                }
+            }
+        }
+        return 0;
+    }
+
+    private static RawBsonDocument next(TransactionCursor cursor) throws IOException, InterruptedException {
+        TransactionRecord entry = cursor.next(READ_TIMEOUT);
+        if (entry == null) {
+            throw new IOException("cannot read the transaction history");
+        }
+        ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(entry.eventBytes()));
+        entry.events().forEachRemaining(part -> bytes.put(part.duplicate()));
+        return new RawBsonDocument(bytes.array());
+    }
+
+    private void apply(RawBsonDocument entry) throws IOException {
+        String type = entry.getString("op").getValue();
+        if (type.equals("c")) {
+            applyCommand(Namespace.of(entry, "ns").database(), entry.getDocument("o"));
+        } else if (!type.equals("n") && Namespace.of(entry, "ns").isBackedUp()) {
+            int bytes = entry.getByteBuffer().remaining();
+            if (batchBytes + bytes > Storage.BATCH_BYTES) {
+                flush();
+            }
+            BsonDocument operation = document("op", type, "ns", entry.getString("ns"), "o", entry.getDocument("o"));
+            batch.add(type.equals("u") ? operation.append("o2", entry.getDocument("o2")) : operation);
+            batchBytes += bytes;
+        }
+    }
+
+    private void applyCommand(String database, BsonDocument command) throws IOException {
+        String name = command.getFirstKey();
+        switch (name) {
+            case "applyOps" -> {
+                if (command.containsKey("prepare")) {
+                    throw new IOException("the oplog contains a prepared transaction, which cannot be replayed");
+                }
+                for (BsonValue operation : command.getArray(name)) {
+                    apply((RawBsonDocument) operation);
+                }
+            }
+            // An index exists from its commit on. The collections of a dropped database have their own entries.
+            case "startIndexBuild", "abortIndexBuild", "dropDatabase", "dbCheck" -> {}
+            case "renameCollection" -> applyDdl(Namespace.of(command, name), command);
+            default ->
+                applyDdl(
+                        new Namespace(
+                                database,
+                                command.isString(name) ? command.getString(name).getValue() : ""),
+                        command);
+        }
+    }
+
+    private void applyDdl(Namespace namespace, BsonDocument command) throws IOException {
+        if (!namespace.isBackedUp()) {
+            return;
+        }
+        flush();
+        String name = command.getFirstKey();
+        switch (name) {
+            case "create" -> loader.create(namespace, Commands.without(command, name, "idIndex"));
+            case "drop" -> loader.drop(namespace);
+            case "collMod" -> loader.modify(namespace, command);
+            case "renameCollection" ->
+                loader.rename(namespace, Namespace.of(command, "to"), BsonBoolean.TRUE.equals(command.get("stayTemp")));
+            case "createIndexes" ->
+                loader.createIndexes(namespace, List.of(command.getDocument("spec", Commands.without(command, name))));
+            case "commitIndexBuild" ->
+                loader.createIndexes(
+                        namespace,
+                        command.getArray("indexes").stream()
+                                .map(BsonValue::asDocument)
+                                .toList());
+            default -> target.applyCommand(namespace.database(), command);
+        }
+    }
+
+    private void flush() throws IOException {
+        task.report("Replaying the oplog");
+        if (!batch.isEmpty()) {
+            target.apply(batch);
+        }
+        batch.clear();
+        batchBytes = 0;
+    }
+}

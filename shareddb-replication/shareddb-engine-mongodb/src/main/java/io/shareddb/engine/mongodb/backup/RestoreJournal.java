@@ -1,0 +1,140 @@
+package io.shareddb.engine.mongodb.backup;
+
+import static io.shareddb.engine.mongodb.process.Commands.document;
+
+import com.mongodb.MongoCommandException;
+import io.shareddb.engine.EngineException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.bson.BsonDocument;
+import org.bson.RawBsonDocument;
+
+/**
+ * The replicated record of a running restore, from which any leader can complete or undo it. Not thread-safe.
+ *
+ * <p>Document 0 exists from the start, and its field {@code committed} is the commit point. The other documents are
+ * the remaining steps. A step is deleted once it is done, so only the first one can run twice.
+ */
+final class RestoreJournal {
+    private static final int INDEX_BUILD_IN_PROGRESS = 12587;
+
+    /** The kinds of steps, in the order in which they must run to avoid conflicts between names. */
+    enum Action {
+        /** Deletes a definition. The argument holds its {@code _id}. */
+        DELETE,
+        DROP,
+        /** Replaces a collection. The argument's field {@code from} names the staged copy. */
+        RENAME,
+        /** Stores the argument as a definition. */
+        PUT
+    }
+
+    record Step(Action action, Namespace namespace, BsonDocument argument) {}
+
+    private final Storage storage;
+
+    RestoreJournal(Storage storage) {
+        this.storage = storage;
+    }
+
+    boolean exists() {
+        return storage.first(Namespace.JOURNAL, document()).isPresent();
+    }
+
+    void begin() {
+        insert(document("_id", 0));
+    }
+
+    void prepare(List<Step> steps) {
+        int number = 0;
+        for (Step step :
+                steps.stream().sorted(Comparator.comparing(Step::action)).toList()) {
+            insert(document(
+                    "_id",
+                    ++number,
+                    "action",
+                    step.action().name(),
+                    "ns",
+                    step.namespace().toString(),
+                    "argument",
+                    step.argument()));
+        }
+    }
+
+    private void insert(BsonDocument entry) {
+        storage.write("insert", Namespace.JOURNAL, "documents", List.of(entry));
+    }
+
+    void commit() throws IOException {
+        BsonDocument update = document("q", document("_id", 0), "u", document("committed", true));
+        if (storage.write("update", Namespace.JOURNAL, "updates", List.of(update))
+                        .getNumber("n")
+                        .intValue()
+                != 1) {
+            throw new IOException("another leader has undone the restore");
+        }
+    }
+
+    /** Runs the steps if they are committed, and deletes the rest. Returns the errors of the rejected steps. */
+    List<String> finish() {
+        List<String> failures = new ArrayList<>();
+        boolean committed =
+                storage.first(Namespace.JOURNAL, document("committed", true)).isPresent();
+        for (Optional<RawBsonDocument> next = nextStep(); committed && next.isPresent(); next = nextStep()) {
+            BsonDocument step = next.get();
+            Namespace namespace = Namespace.of(step, "ns");
+            try {
+                run(Action.valueOf(step.getString("action").getValue()), namespace, step.getDocument("argument"));
+            } catch (MongoCommandException e) {
+                if (Storage.isTransient(e)) {
+                    throw e;
+                }
+                failures.add("cannot restore " + namespace.visible() + ": " + e.getErrorMessage());
+            }
+            BsonDocument delete = document("q", document("_id", step.getInt32("_id")), "limit", 1);
+            storage.write("delete", Namespace.JOURNAL, "deletes", List.of(delete));
+        }
+        storage.catalog().keySet().stream().filter(Namespace::isStaging).forEach(storage::drop);
+        storage.drop(Namespace.JOURNAL);
+        return failures;
+    }
+
+    private Optional<RawBsonDocument> nextStep() {
+        return storage.first(Namespace.JOURNAL, document("_id", document("$gt", 0)));
+    }
+
+    private void run(Action action, Namespace namespace, BsonDocument argument) {
+        if (!namespace.isBackedUp() || namespace.equals(Namespace.JOURNAL)) { // The journal may come from an upload.
+            throw new EngineException("the journal of the restore names the internal collection " + namespace);
+        }
+        switch (action) {
+            case DELETE -> storage.apply(List.of(document("op", "d", "ns", namespace.toString(), "o", argument)));
+            case DROP -> storage.drop(namespace);
+            case RENAME -> replace(Namespace.of(argument, "from"), namespace);
+            case PUT -> {
+                if (!storage.exists(namespace)) {
+                    storage.create(namespace, document());
+                }
+                storage.put(namespace, argument);
+            }
+        }
+    }
+
+    private void replace(Namespace staged, Namespace namespace) {
+        if (!storage.exists(staged)) {
+            return; // The previous leader has renamed the collection.
+        }
+        try {
+            storage.rename(staged, namespace, false);
+        } catch (MongoCommandException e) {
+            if (e.getErrorCode() != INDEX_BUILD_IN_PROGRESS) {
+                throw e;
+            }
+            storage.drop(namespace); // Unlike a rename, a drop aborts the build.
+            storage.rename(staged, namespace, false);
+        }
+    }
+}

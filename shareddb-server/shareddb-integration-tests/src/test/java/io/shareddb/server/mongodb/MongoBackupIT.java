@@ -1,0 +1,395 @@
+package io.shareddb.server.mongodb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.mongodb.MongoException;
+import com.mongodb.client.ClientSession;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoClients;
+import com.mongodb.client.MongoCollection;
+import com.mongodb.client.MongoDatabase;
+import com.mongodb.client.model.Filters;
+import io.shareddb.junit.NodeMode;
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestDatabase;
+import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Poll;
+import io.shareddb.node.config.Setting;
+import io.shareddb.server.endtoend.BackupClient;
+import io.shareddb.testing.Tags;
+import java.io.ByteArrayInputStream;
+import java.nio.charset.StandardCharsets;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.zip.GZIPInputStream;
+import org.bson.BsonDocument;
+import org.bson.BsonTimestamp;
+import org.bson.Document;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests backups, branches and restores through the API, and compares the results with {@code dbHash}. */
+@OnMongoFaultCluster
+@SuppressWarnings("NullAway.Init") // Initialized by connect().
+class MongoBackupIT {
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    private static final String OBJECTS = """
+            {create: 'plain', collation: {locale: 'de', strength: 2}, validator: {n: {$gt: 0}}}
+            {insert: 'plain', documents: [{_id: 'a', n: 1}, {_id: 2.0, n: {$numberDecimal: '2.50'}, 'x.y': {$z: 1}}]}
+            {insert: 'plain', documents: [{_id: 3, n: -0.0}], bypassDocumentValidation: true}
+            {insert: 'plain', documents: [{_id: 4, n: 4, zero: Timestamp(0, 0)}], bypassEmptyTsReplacement: true}
+            {createIndexes: 'plain', indexes: [{name: 'n', key: {n: 1, a: -1}, unique: true}]}
+            {createIndexes: 'plain', indexes: [{name: 'text', key: {s: 'text'}, collation: {locale: 'simple'}}]}
+            {createIndexes: 'plain', indexes: [{name: 'a', key: {a: 1}, hidden: true}]}
+            {collMod: 'plain', index: {name: 'a', prepareUnique: true}}
+            {createIndexes: 'plain', indexes: [{name: 'w', key: {'$**': 1}}, {name: 'g', key: {g: '2dsphere'}}]}
+            {collMod: 'plain', changeStreamPreAndPostImages: {enabled: true}}
+            {create: 'capped', capped: true, size: 4096, max: 3}
+            {insert: 'capped', documents: [{_id: 9}, {_id: 3}, {_id: 7}, {_id: 1}]}
+            {collMod: 'capped', cappedMax: 2}
+            {create: 'clustered', clusteredIndex: {key: {_id: 1}, unique: true}}
+            {createIndexes: 'clustered', indexes: [{name: 'ttl', key: {at: 1}, expireAfterSeconds: 60}]}
+            {insert: 'clustered', documents: [{_id: 2}, {_id: 1}]}
+            {create: 'series', timeseries: {timeField: 't', metaField: 'm'}, collation: {locale: 'fr'}}
+            {insert: 'series', documents: [{t: {$date: 1700000000000}, m: 1, v: 1}, {t: {$date: -5000}, m: 2, v: 2}]}
+            {createIndexes: 'series', indexes: [{name: 'v', key: {v: 1}}]}
+            {create: 'encrypted', encryptedFields: {fields: [{path: 'a', bsonType: 'int', \
+            keyId: {$uuid: '00000000-0000-4000-8000-000000000001'}}]}}
+            {create: 'view', viewOn: 'plain', pipeline: [{$match: {n: 1}}], collation: {locale: 'de', strength: 2}}
+            {insert: 'system.js', documents: [{_id: 'f', value: {$code: 'function() {}'}}]}""";
+
+    private static final String CHANGES = """
+            {update: 'plain', updates: [{q: {_id: 'A'}, u: {$inc: {n: 10}, $push: {list: 1}}}]}
+            {delete: 'plain', deletes: [{q: {_id: 3}, limit: 1}]}
+            {dropIndexes: 'plain', index: 'text'}
+            {collMod: 'plain', index: {name: 'a', hidden: false}, validationLevel: 'moderate'}
+            {insert: 'capped', documents: [{_id: 5}]}
+            {insert: 'series', documents: [{t: {$date: 1700000001000}, m: 1, v: 3}]}
+            {collMod: 'series', timeseries: {granularity: 'hours'}}
+            {insert: 'series', documents: [{t: {$date: 1700000002000}, m: 1, v: 4}]}
+            {dropIndexes: 'series', index: 'v'}
+            {insert: 'encrypted', documents: [{_id: 1, __safeContent__: []}], bypassDocumentValidation: true}
+            {aggregate: 'plain', pipeline: [{$out: 'copy'}], cursor: {}}
+            {convertToCapped: 'copy', size: 8192}
+            {create: 'sorted', collation: {locale: 'sv'}}
+            {aggregate: 'plain', pipeline: [{$out: 'sorted'}], cursor: {}}
+            {collMod: 'clustered', index: {name: 'ttl', expireAfterSeconds: 70}}
+            {collMod: 'series', expireAfterSeconds: 'off'}
+            {collMod: 'view', viewOn: 'plain', pipeline: []}
+            {drop: 'view'}
+            {insert: 'view', documents: [{_id: 'now a collection'}]}
+            {createIndexes: 'view', indexes: [{name: 'u', key: {u: 1}}]}
+            {collMod: 'view', index: {name: 'u', prepareUnique: true}}
+            {collMod: 'view', index: {name: 'u', unique: true}}
+            {drop: 'clustered'}
+            {create: 'clustered', timeseries: {timeField: 't'}, expireAfterSeconds: 60}""";
+
+    private TestCluster cluster;
+    private BackupClient api;
+    private MongoClient client;
+    private MongoDatabase database;
+    private String name;
+
+    @BeforeEach
+    void connect(TestCluster shared, TestDatabase created) {
+        cluster = shared;
+        api = new BackupClient(cluster.follower().uiPort());
+        client = Mongo.connect(cluster);
+        name = created.name();
+        database = client.getDatabase(name);
+    }
+
+    @AfterEach
+    void disconnect() {
+        client.close();
+    }
+
+    @Test
+    void restoresEveryKindOfObjectExactly() throws Exception {
+        run(OBJECTS);
+        Map<String, String> backedUp = content(cluster);
+        JsonNode backup = api.run("/v1/backups", "{'verify':false}");
+        run(CHANGES);
+        Map<String, String> changed = content(cluster);
+
+        JsonNode restored = api.run(BackupClient.path(backup) + "/restore", "{}");
+        assertThat(content(cluster)).isEqualTo(backedUp);
+        run("{insert: 'series', documents: [{t: {$date: 1700000003000}, m: 1, v: 5}]}");
+        assertThat(database.getCollection("series").distinct("v", Integer.class))
+                .containsExactlyInAnyOrder(1, 2, 5);
+
+        database.drop();
+        api.run("/v1/restore", "{'toSeq':'" + restored.path("undoSeq").asText() + "'}");
+        assertThat(content(cluster)).isEqualTo(changed);
+
+        // Without the backup, the replay starts from the empty cluster and includes both restores.
+        api.api().send("DELETE", BackupClient.path(backup), "");
+        JsonNode preview =
+                api.preview("/v1/restore", "{'toTime':'" + Instant.now() + "','only':['" + name + "','missing']}");
+        assertThat(preview.path("tables")).isEmpty();
+        assertThat(preview.path("definitions")).isEmpty();
+        assertThat(preview.path("checks").toString()).contains("missing is not a database");
+    }
+
+    @Test
+    void backupUnderLoadHasAnExactPosition() throws Exception {
+        run("{create: 'capped', capped: true, size: 4096, max: 5}");
+        AtomicBoolean writing = new AtomicBoolean(true);
+        CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> {
+            for (int i = 0; writing.get(); i++) {
+                run("""
+                        {insert: 'capped', documents: [{}]}
+                        {insert: 'growing', documents: [{}]}
+                        {insert: 'c%d', documents: [{}]}
+                        {drop: 'c%d'}""".formatted(i, i - 1));
+            }
+        });
+        JsonNode backup;
+        try {
+            backup = api.run("/v1/backups", "{'verify':false}");
+        } finally {
+            writing.set(false);
+            writer.join();
+        }
+        api.run(BackupClient.path(backup) + "/restore", "{}");
+        api.api().send("DELETE", BackupClient.path(backup), "");
+        assertThat(api.preview("/v1/restore", "{'toSeq':'" + backup.path("seq").asText() + "'}")
+                        .get("tables"))
+                .isEmpty();
+    }
+
+    @Test
+    void branchOnAFollowerHasTheLatestWrite() throws Exception {
+        run("{insert: 'c', documents: [{_id: 1}]}");
+        inBranch(api, branch -> {
+            MongoCollection<Document> copy = branch.getDatabase(name).getCollection("c");
+            try (ClientSession session = branch.startSession()) {
+                assertThat(session.withTransaction(() -> copy.deleteMany(session, new Document()))
+                                .getDeletedCount())
+                        .isOne();
+            }
+        });
+        assertThat(database.getCollection("c").countDocuments()).isOne();
+    }
+
+    @Test
+    void newLeaderCompletesACommittedRestore() throws Exception {
+        run("{insert: 'a', documents: [{_id: 1}]}\n{insert: 'b', documents: [{_id: 1}]}");
+        run("{create: 'z', timeseries: {timeField: 't'}}");
+        String request = "{'toTime':'%s','only':['%s.a','%<s.b','%<s.z']}".formatted(Instant.now(), name);
+        run("{insert: 'unselected', documents: [{_id: 1}]}");
+        Map<String, String> expected = content(cluster);
+        run("{insert: 'a', documents: [{_id: 2}]}\n{insert: 'b', documents: [{_id: 2}]}");
+        run("{drop: 'z'}");
+        TestNode leader = cluster.leader();
+        try (MongoClient engine = Mongo.connectEngine(leader);
+                ClientSession aborted = client.startSession();
+                ClientSession blocking = engine.startSession()) {
+            // The restore aborts only the client's transaction. The other one blocks the second rename.
+            aborted.startTransaction();
+            database.getCollection("a").insertOne(aborted, new Document());
+            blocking.startTransaction();
+            engine.getDatabase(name).getCollection("b").insertOne(blocking, new Document());
+            api.api().send("POST", "/v1/restore", request);
+            Poll.until(
+                    "the first collection is replaced",
+                    TIMEOUT,
+                    () -> database.getCollection("a").countDocuments() == 1);
+            assertThatThrownBy(() -> run("{insert: 'a', documents: [{}]}")).hasMessageContaining("restore");
+            assertThat(database.getCollection("b").countDocuments()).isEqualTo(2);
+            leader.killEngine();
+            leader.kill();
+            awaitRecovery();
+            leader.start();
+            cluster.awaitHealthy();
+        }
+        assertThat(content(cluster)).isEqualTo(expected);
+    }
+
+    @Test
+    void newLeaderUndoesAnUncommittedRestore() throws Exception {
+        run("{insert: 'a', documents: [{_id: 1}]}");
+        Map<String, String> expected = content(cluster);
+        try (MongoClient engine = Mongo.connectEngine(cluster.leader())) {
+            engine.getDatabase(name).createCollection("shareddb_restore." + UUID.randomUUID());
+            journal(engine).insertOne(new Document("_id", 0));
+            journal(engine).insertOne(Document.parse("{_id: 1, action: 'DROP', ns: '" + name + ".a', argument: {}}"));
+        }
+        cluster.switchover();
+        awaitRecovery();
+        assertThat(content(cluster)).isEqualTo(expected);
+    }
+
+    @Test
+    void uploadRestoresAnotherCluster() throws Exception {
+        run("{insert: 'c', documents: [{_id: 'original'}]}\n{createUser: 'app', pwd: 'app', roles: ['read']}");
+        byte[] file = api.download(BackupClient.path(api.run("/v1/backups", "{'verify':false}")) + "/file", 0);
+        try (TestCluster other = singleNode()
+                .set(Setting.CLUSTER_SECRET, UUID.randomUUID().toString())
+                .start()) {
+            BackupClient otherApi = new BackupClient(other.leader().uiPort());
+            String path = BackupClient.path(otherApi.awaitSuccess(otherApi.upload(file)));
+            otherApi.run(path + "/restore", "{'only':['" + name + "','admin.system.users']}");
+            assertThat(content(other)).isEqualTo(content(cluster));
+            try (MongoClient app = MongoClients.create(
+                    "mongodb://app:app@127.0.0.1:" + other.leader().clientPort() + "/" + name)) {
+                assertThat(app.getDatabase(name).getCollection("c").countDocuments())
+                        .isOne();
+            }
+        }
+    }
+
+    @Test
+    @Tag(Tags.SOAK)
+    void damagedUploadsAreRefused() throws Exception {
+        run("{insert: 'c', documents: [{_id: 'original'}]}");
+        byte[] file = api.download(BackupClient.path(api.run("/v1/backups", "{'verify':true}")) + "/file", 0);
+        String text = new String(
+                new GZIPInputStream(new ByteArrayInputStream(file)).readAllBytes(), StandardCharsets.ISO_8859_1);
+        assertThat(refusalOf("CREATE TABLE t (n int);")).contains("mongorestore");
+        assertThat(refusalOf(text.substring(0, text.length() - 4))).contains("incomplete");
+        assertThat(refusalOf(text.replace("original", "tampered"))).contains("checksum");
+        assertThat(refusalOf(text.replace("admin.system.users", "local.system.users")))
+                .contains("internal");
+        assertThat(refusalOf(text.replace("\3options\0\5\0\0\0", "\5options\0\5\0\0\177")))
+                .isNotEmpty(); // 2 GB
+    }
+
+    @Test
+    @Tag(Tags.SOAK)
+    void pointWithinALargeTransactionLacksAllOfIt() throws Exception {
+        try (TestCluster single =
+                        singleNode().set(Setting.ENGINE_MEMORY, "1GiB").start();
+                MongoClient engine = Mongo.connectEngine(single.leader());
+                ClientSession session = engine.startSession()) {
+            MongoCollection<Document> large = engine.getDatabase(name).getCollection("c");
+            large.insertOne(new Document());
+            String value = "x".repeat((16 << 20) - 100);
+            session.withTransaction(
+                    () -> large.insertMany(session, List.of(new Document("v", value), new Document("v", value))));
+            MongoCollection<Document> oplog = engine.getDatabase("local").getCollection("oplog.rs");
+            BsonTimestamp partial = oplog.distinct("ts", Filters.exists("o.partialTxn"), BsonTimestamp.class)
+                    .first();
+            long seq = oplog.countDocuments(Filters.lte("ts", partial));
+            BackupClient singleApi = new BackupClient(single.leader().uiPort());
+            singleApi.run("/v1/backups", "{'verify':true}");
+            singleApi.rollBack(String.valueOf(seq), name);
+            assertThat(large.countDocuments()).isOne();
+            singleApi.rollBack(String.valueOf(seq + 1), name);
+            assertThat(large.countDocuments()).isEqualTo(3);
+        }
+    }
+
+    @Test
+    @Tag(Tags.SOAK)
+    void gapInTheArchiveNeedsANewBackup() throws Exception {
+        try (TestCluster single = singleNode()
+                        .set(Setting.ENGINE_OPTIONS, "--oplogSize=1 --syncdelay=1")
+                        .start();
+                MongoClient engine = Mongo.connectEngine(single.leader())) {
+            BackupClient singleApi = new BackupClient(single.leader().uiPort());
+            singleApi.run("/v1/backups", "{'verify':false}");
+            MongoCollection<Document> written = engine.getDatabase(name).getCollection("c");
+            MongoCollection<Document> oplog = engine.getDatabase("local").getCollection("oplog.rs");
+            signal("-STOP", single.node(0));
+            try {
+                written.insertOne(new Document("_id", "missed"));
+                Poll.until("the oplog has wrapped", TIMEOUT, () -> {
+                    written.insertOne(new Document("v", "x".repeat(500_000)));
+                    engine.getDatabase("admin").runCommand(new Document("fsync", 1));
+                    return oplog.countDocuments(Filters.eq("o._id", "missed")) == 0;
+                });
+            } finally {
+                signal("-CONT", single.node(0));
+            }
+            Poll.until(
+                    "the coverage has ended",
+                    TIMEOUT,
+                    () -> !singleApi.api().get("/v1/backups").json().hasNonNull("coverage"));
+            assertThat(singleApi.awaitFailure(singleApi.api().send("POST", "/v1/branches", "{}")))
+                    .contains("no backup");
+
+            JsonNode backup = singleApi.run("/v1/backups", "{'verify':false}");
+            assertThat(singleApi.api().get("/v1/backups").json().at("/coverage/fromSeq"))
+                    .isEqualTo(backup.path("seq"));
+            written.insertOne(new Document());
+            inBranch(singleApi, branch -> assertThat(
+                            branch.getDatabase(name).getCollection("c").countDocuments())
+                    .isEqualTo(written.countDocuments()));
+        }
+    }
+
+    private static void signal(String signal, TestNode node) throws Exception {
+        assertThat(new ProcessBuilder("sh", "-c", "kill " + signal + " " + node.operatorPid())
+                        .start()
+                        .waitFor())
+                .isZero();
+    }
+
+    private String refusalOf(String file) throws Exception {
+        return api.awaitFailure(api.upload(file.getBytes(StandardCharsets.ISO_8859_1)));
+    }
+
+    private static TestCluster.Builder singleNode() {
+        return TestCluster.builder().nodes(1).mode(NodeMode.PROCESS).set(Setting.ENGINE_FAMILY, "mongodb");
+    }
+
+    private static void inBranch(BackupClient node, Consumer<MongoClient> check) throws Exception {
+        String id = node.run("/v1/branches", "{}").path("id").asText();
+        JsonNode branch = node.api().get("/v1/branches").json().at("/items/0");
+        try (MongoClient connected = MongoClients.create("mongodb://%s:%s@127.0.0.1:%s"
+                .formatted(branch.path("user").asText(), branch.path("password").asText(), branch.path("port")))) {
+            check.accept(connected);
+        } finally {
+            node.api().send("DELETE", "/v1/branches/" + id, "");
+        }
+    }
+
+    private static MongoCollection<Document> journal(MongoClient engine) {
+        return engine.getDatabase("config").getCollection("shareddb_restore");
+    }
+
+    /** Waits until clients can write again, which must not happen before the journal is gone. */
+    private void awaitRecovery() {
+        Poll.until("the fence opens", TIMEOUT, () -> {
+            try {
+                return database.getCollection("missing")
+                        .deleteMany(new Document())
+                        .wasAcknowledged();
+            } catch (MongoException e) {
+                return false;
+            }
+        });
+        try (MongoClient engine = Mongo.connectEngine(cluster.leader())) {
+            assertThat(journal(engine).countDocuments()).isZero();
+        }
+    }
+
+    private void run(String commands) {
+        commands.lines().forEach(command -> assertThat(database.runCommand(BsonDocument.parse(command)))
+                .as(command)
+                .doesNotContainKey("writeErrors"));
+    }
+
+    /** Returns the hashes, options and indexes of the test's database, which must be equal on all nodes. */
+    private Map<String, String> content(TestCluster source) throws SQLException {
+        source.assertEnginesEqual();
+        Map<String, String> content = new TreeMap<>(source.leader().engineContent());
+        content.keySet().removeIf(key -> !key.contains(" " + name + "."));
+        assertThat(content).isNotEmpty();
+        return content;
+    }
+}
