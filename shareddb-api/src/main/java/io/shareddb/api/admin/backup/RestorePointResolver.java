@@ -98,6 +98,9 @@ public final class RestorePointResolver {
         if (seq < host.archive().firstSeq()) {
             throw notCovered("the transaction history starts after " + text);
         }
+        if (isFollowedByGap(seq)) {
+            throw notCovered("the transaction history has a gap at " + text);
+        }
         return atSeq(seq);
     }
 
@@ -205,6 +208,12 @@ public final class RestorePointResolver {
         return seq + 1 >= history.firstSeq()
                 && readOnSeparateThread(() -> history.parsePosition(position).map(history::resolve))
                         .equals(Optional.of(new PositionResolution(seq + 1, false, false)));
+    }
+
+    private boolean isFollowedByGap(long seq) throws InterruptedException {
+        LogArchive history = host.archive();
+        return seq < history.committed().seq()
+                && readOnSeparateThread(() -> !history.positionAt(seq).leadsTo(history.positionAt(seq + 1)));
     }
 
     private boolean canReplay(String position, long seq, long toSeq) throws InterruptedException {

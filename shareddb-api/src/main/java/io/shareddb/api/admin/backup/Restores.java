@@ -10,7 +10,9 @@ import io.shareddb.engine.backup.RestoreEngine.NotInvertibleException;
 import io.shareddb.engine.backup.RestoreEngine.RestorePreview;
 import io.shareddb.engine.backup.RestoreEngine.RestoreResult;
 import io.shareddb.engine.backup.TableChange;
+import io.shareddb.engine.backup.TaskContext;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -107,23 +109,33 @@ public final class Restores {
                 return recordCompletion(point, rolledBack.get(), requestedBy);
             }
             recover(); // The attempted rollback may have made changes that must be undone.
-            return recordCompletion(point, restoreFromScratchEngine(point, selection, job), requestedBy);
+            return recordCompletion(point, restoreFromScratchEngine(point, selection, requestedBy, job), requestedBy);
         } finally {
             restoreLock.unlock();
             cache.evictIdle(0);
         }
     }
 
-    private RestoreResult restoreFromScratchEngine(RestorePoint point, List<String> selection, BackupJob job)
+    private RestoreResult restoreFromScratchEngine(
+            RestorePoint point, List<String> selection, String requestedBy, BackupJob job)
             throws IOException, InterruptedException {
+        // Staged copies can displace the part of the history that an undo needs.
+        TaskContext.Listener keepUndo = phase -> {
+            try {
+                createSafetyBackupIfNeeded(requestedBy, job);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new InterruptedIOException("the restore was cancelled");
+            }
+        };
         if (point.isClusterBackup() && !cache.contains(point)) {
             cache.evictIdle(0); // Frees disk space, as a lease does.
             try (PointInTimeInstance source = instances.buildRestoreSource(point, selection, job)) {
-                return planRestore(point, source, selection, job).apply(job::beginUncancellable);
+                return planRestore(point, source, selection, job).apply(keepUndo, job::beginUncancellable);
             }
         }
         try (PointInTimeCache.Lease source = cache.lease(point, job)) {
-            return planRestore(point, source.instance(), selection, job).apply(job::beginUncancellable);
+            return planRestore(point, source.instance(), selection, job).apply(keepUndo, job::beginUncancellable);
         }
     }
 

@@ -53,6 +53,16 @@ public interface RestoreEngine {
          * @throws RestoreException if the restore failed; its outcome describes the state of the data
          */
         RestoreResult apply(TaskContext.Listener beforeCommit) throws IOException;
+
+        /**
+         * Performs the restore like {@link #apply(TaskContext.Listener)}.
+         *
+         * @param afterStaging called while clients can still write, if the plan has added copies to the history
+         */
+        default RestoreResult apply(TaskContext.Listener afterStaging, TaskContext.Listener beforeCommit)
+                throws IOException {
+            return apply(beforeCommit);
+        }
     }
 
     /**

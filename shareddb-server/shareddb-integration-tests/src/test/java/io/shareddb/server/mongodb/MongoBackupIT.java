@@ -304,9 +304,11 @@ class MongoBackupIT {
             singleApi.run("/v1/backups", "{'verify':false}");
             MongoCollection<Document> written = engine.getDatabase(name).getCollection("c");
             MongoCollection<Document> oplog = engine.getDatabase("local").getCollection("oplog.rs");
+            Instant missedAt;
             signal("-STOP", single.node(0));
             try {
                 written.insertOne(new Document("_id", "missed"));
+                missedAt = Instant.now();
                 Poll.until("the oplog has wrapped", TIMEOUT, () -> {
                     written.insertOne(new Document("v", "x".repeat(500_000)));
                     engine.getDatabase("admin").runCommand(new Document("fsync", 1));
@@ -321,6 +323,12 @@ class MongoBackupIT {
                     () -> !singleApi.api().get("/v1/backups").json().hasNonNull("coverage"));
             assertThat(singleApi.awaitFailure(singleApi.api().send("POST", "/v1/branches", "{}")))
                     .contains("no backup");
+            assertThat(singleApi
+                            .api()
+                            .send("POST", "/v1/restore", "{'toTime':'" + missedAt + "'}")
+                            .json()
+                            .toString())
+                    .contains("gap");
 
             JsonNode backup = singleApi.run("/v1/backups", "{'verify':false}");
             assertThat(singleApi.api().get("/v1/backups").json().at("/coverage/fromSeq"))

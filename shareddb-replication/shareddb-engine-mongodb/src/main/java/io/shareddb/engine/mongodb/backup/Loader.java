@@ -98,7 +98,7 @@ final class Loader {
 
     private void deferCap(Namespace namespace, String name, @Nullable BsonValue limit) {
         if (limit != null) {
-            caps.computeIfAbsent(namespace, unused -> document()).put(name, limit);
+            caps.computeIfAbsent(namespace, unused -> document()).put(name, limit.asNumber());
         }
     }
 

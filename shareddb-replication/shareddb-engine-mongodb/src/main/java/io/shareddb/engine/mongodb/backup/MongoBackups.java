@@ -3,6 +3,7 @@ package io.shareddb.engine.mongodb.backup;
 import static io.shareddb.engine.mongodb.process.Commands.document;
 
 import io.shareddb.engine.Engine;
+import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.backup.BackupEngine;
 import io.shareddb.engine.backup.TableChecksum;
@@ -132,6 +133,11 @@ public record MongoBackups(ManagedMongo engine, TransactionArchive archive) impl
             if (server.process().isAlive()) {
                 server.admin(command, Engine.READ_TIMEOUT);
             }
+        } catch (EngineException e) {
+            if (Mongod.errorCode(e).isEmpty()) { // The engine may still be locked. Its restart releases the lock.
+                server.kill();
+            }
+            throw e;
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();

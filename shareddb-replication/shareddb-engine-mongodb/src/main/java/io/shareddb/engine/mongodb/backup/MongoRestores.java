@@ -34,8 +34,9 @@ public record MongoRestores(RestoreEngine.Cluster cluster) implements RestoreEng
     private static final Logger log = LoggerFactory.getLogger(MongoRestores.class);
 
     private static final String CLIENT_WRITES = """
-            {$match: {lsid: {$exists: true}, 'effectiveUsers.user': {$ne: '__system'}, $or: [
+            {$match: {$nor: [{'effectiveUsers.user': '__system'}, {lsid: null, effectiveUsers: null}], $or: [
                 {transaction: {$exists: true}}, {op: {$in: ['insert', 'update', 'remove']}}, {'locks.Global': 'w'},
+                {'command.pipeline.$out': {$exists: true}}, {'command.mapReduce': {$exists: true}},
                 {'command.createIndexes': {$exists: true}}, {'command.pipeline.$merge': {$exists: true}}]}}""";
 
     /** Returns whether the new primary {@code engine} must complete or undo a restore before clients write. Blocks. */
@@ -50,6 +51,12 @@ public record MongoRestores(RestoreEngine.Cluster cluster) implements RestoreEng
     @Override
     public Plan planRestore(ScratchInstance source, List<String> only, boolean exact, TaskContext task) {
         Mongod server = server();
+        TaskContext untilReelected = new TaskContext(task.directory(), phase -> {
+            if (cluster.fence().isUnfinished()) { // Clients cannot write until this restore has ended.
+                throw new IOException("an election has interrupted a restore");
+            }
+            task.report(phase);
+        });
         return new Plan() {
             @Override
             public RestorePreview preview() throws IOException {
@@ -58,19 +65,31 @@ public record MongoRestores(RestoreEngine.Cluster cluster) implements RestoreEng
 
             @Override
             public RestoreResult apply(TaskContext.Listener beforeCommit) throws IOException {
+                return apply(phase -> {}, beforeCommit);
+            }
+
+            @Override
+            public RestoreResult apply(TaskContext.Listener afterStaging, TaskContext.Listener beforeCommit)
+                    throws IOException {
                 return restore(
-                        Storage.call(this::request), new ArchiveBarrier(server, cluster.archive()), beforeCommit);
+                        Storage.call(this::request),
+                        new ArchiveBarrier(server, cluster.archive()),
+                        afterStaging,
+                        beforeCommit);
             }
 
             private RestoreDiff.Request request() {
                 return new RestoreDiff.Request(
-                        ((ScratchMongod) source).settle(), new Storage(server.client()), only, exact, task);
+                        ((ScratchMongod) source).settle(), new Storage(server.client()), only, exact, untilReelected);
             }
         };
     }
 
     private RestoreResult restore(
-            RestoreDiff.Request request, ArchiveBarrier barrier, TaskContext.Listener beforeCommit)
+            RestoreDiff.Request request,
+            ArchiveBarrier barrier,
+            TaskContext.Listener afterStaging,
+            TaskContext.Listener beforeCommit)
             throws RestoreException {
         RestoreJournal journal = new RestoreJournal(request.live());
         Outcome outcome = Outcome.NOT_APPLIED;
@@ -78,10 +97,12 @@ public record MongoRestores(RestoreEngine.Cluster cluster) implements RestoreEng
             journal.begin();
             RestoreDiff early = stage(request, Map.of());
             barrier.await(); // The archive catches up with the copies while clients can still write.
+            afterStaging.onProgress("Copied the collections");
             cluster.fence().setApplying(true);
             abortClientWrites(request.live());
             RestoreDiff diff = stage(request, early.copies());
             journal.prepare(diff.steps());
+            abortClientWrites(request.live()); // A request may have been on its way to the engine.
             barrier.await();
             long undoSeq = cluster.archive().committed().seq();
             beforeCommit.onProgress("Replacing the collections");
@@ -133,6 +154,10 @@ public record MongoRestores(RestoreEngine.Cluster cluster) implements RestoreEng
         BsonDocument ofClients = document("$match", document("lsid.uid", document("$ne", new BsonBinary(operator))));
         try (RawCursor cursor = live.aggregate(all, ofClients, BsonDocument.parse(CLIENT_WRITES))) {
             for (RawBsonDocument next = cursor.next(); next != null; next = cursor.next()) {
+                if (!next.containsKey("lsid")) {
+                    live.client().getDatabase("admin").runCommand(document("killOp", 1, "op", next.getNumber("opid")));
+                    continue;
+                }
                 BsonDocument session = Commands.without(next.getDocument("lsid"), "txnNumber", "txnUUID");
                 live.client().getDatabase("admin").runCommand(document("killSessions", List.of(session)));
             }

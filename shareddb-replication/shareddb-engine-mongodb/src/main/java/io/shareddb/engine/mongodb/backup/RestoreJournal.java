@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonDocument;
+import org.bson.BsonValue;
 import org.bson.RawBsonDocument;
 
 /**
@@ -26,7 +27,7 @@ final class RestoreJournal {
         /** Deletes a definition. The argument holds its {@code _id}. */
         DELETE,
         DROP,
-        /** Replaces a collection. The argument's field {@code from} names the staged copy. */
+        /** Replaces a collection. The argument's fields {@code from} and {@code uuid} identify the staged copy. */
         RENAME,
         /** Stores the argument as a definition. */
         PUT
@@ -52,6 +53,14 @@ final class RestoreJournal {
         int number = 0;
         for (Step step :
                 steps.stream().sorted(Comparator.comparing(Step::action)).toList()) {
+            if (step.action() == Action.RENAME) {
+                Namespace staged = Namespace.of(step.argument(), "from");
+                step.argument()
+                        .put(
+                                "uuid",
+                                storage.id(staged)
+                                        .orElseThrow(() -> new EngineException("a client dropped " + staged)));
+            }
             insert(document(
                     "_id",
                     ++number,
@@ -97,7 +106,7 @@ final class RestoreJournal {
             BsonDocument delete = document("q", document("_id", step.getInt32("_id")), "limit", 1);
             storage.write("delete", Namespace.JOURNAL, "deletes", List.of(delete));
         }
-        storage.catalog().keySet().stream().filter(Namespace::isStaging).forEach(storage::drop);
+        storage.dropStaging();
         storage.drop(Namespace.JOURNAL);
         return failures;
     }
@@ -113,7 +122,7 @@ final class RestoreJournal {
         switch (action) {
             case DELETE -> storage.apply(List.of(document("op", "d", "ns", namespace.toString(), "o", argument)));
             case DROP -> storage.drop(namespace);
-            case RENAME -> replace(Namespace.of(argument, "from"), namespace);
+            case RENAME -> replace(Namespace.of(argument, "from"), argument.getBinary("uuid"), namespace);
             case PUT -> {
                 if (!storage.exists(namespace)) {
                     storage.create(namespace, document());
@@ -123,8 +132,8 @@ final class RestoreJournal {
         }
     }
 
-    private void replace(Namespace staged, Namespace namespace) {
-        if (!storage.exists(staged)) {
+    private void replace(Namespace staged, BsonValue id, Namespace namespace) {
+        if (storage.id(namespace).equals(Optional.of(id))) {
             return; // The previous leader has renamed the collection.
         }
         try {

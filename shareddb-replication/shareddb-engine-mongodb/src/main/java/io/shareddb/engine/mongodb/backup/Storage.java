@@ -32,7 +32,8 @@ import org.bson.RawBsonDocument;
 record Storage(MongoClient client, BsonDocument readConcern) {
     static final int BATCH_BYTES = 1 << 20;
     static final int BATCH_DOCUMENTS = 10_000;
-    private static final int MAX_CATALOG_BYTES = 64 << 20;
+    private static final long MAX_CATALOG_BYTES =
+            Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16);
     private static final Pattern TRANSIENT_ERRORS = Pattern.compile(
             "Interrupted|Primary|Shutdown|Lock|WriteConflict|ConflictingOperation|Unavailable|DiskSpace");
 
@@ -85,6 +86,18 @@ record Storage(MongoClient client, BsonDocument readConcern) {
             }
         }
         return catalog;
+    }
+
+    /** Drops the copies of a restore. Unlike {@link #catalog}, this works for any number of collections. */
+    void dropStaging() {
+        try (RawCursor cursor =
+                aggregate(document("$listCatalog", document()), document("$project", document("ns", 1)))) {
+            for (RawBsonDocument entry = cursor.next(); entry != null; entry = cursor.next()) {
+                if (entry.containsKey("ns") && Namespace.of(entry, "ns").isStaging()) {
+                    drop(Namespace.of(entry, "ns"));
+                }
+            }
+        }
     }
 
     RawCursor aggregate(BsonDocument... stages) {
