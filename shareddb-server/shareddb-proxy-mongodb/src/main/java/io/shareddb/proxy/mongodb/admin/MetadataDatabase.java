@@ -13,6 +13,7 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.log.io.DaemonThreads;
+import io.shareddb.proxy.mongodb.auth.LocalEngine;
 import io.shareddb.proxy.mongodb.session.ProxyNode;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,11 +81,21 @@ final class MetadataDatabase implements AutoCloseable {
 
     List<Document> readLocally(String name, Function<MongoCollection<Document>, FindIterable<Document>> query) {
         try {
-            return query.apply(node.engine().database(DATABASE).getCollection(PREFIX + name))
+            return query.apply(localDatabase(node.engine(), DATABASE).getCollection(PREFIX + name))
                     .into(new ArrayList<>());
         } catch (MongoException | EngineException | IllegalStateException e) {
             throw new ProblemException(Problem.unavailable("cannot read the cluster's metadata: " + e.getMessage()));
         }
+    }
+
+    /** Returns a database for reads that need no primary. Throws like {@link LocalEngine#process}. */
+    static MongoDatabase localDatabase(LocalEngine engine, String name) {
+        return engine.process()
+                .server()
+                .client()
+                .getDatabase(name)
+                .withReadConcern(ReadConcern.LOCAL)
+                .withTimeout(LocalEngine.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     <T> T onPrimary(String name, Function<MongoCollection<Document>, T> operation) {

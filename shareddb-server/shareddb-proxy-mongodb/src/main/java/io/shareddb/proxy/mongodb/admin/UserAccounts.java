@@ -147,8 +147,7 @@ public final class UserAccounts implements DatabaseAccounts, AutoCloseable {
         try {
             LongAdder hash = new LongAdder();
             for (String collection : List.of("system.users", "system.roles")) {
-                node.engine()
-                        .database("admin")
+                MetadataDatabase.localDatabase(node.engine(), "admin")
                         .getCollection(collection)
                         .find()
                         .forEach(entry -> hash.add(entry.hashCode()));

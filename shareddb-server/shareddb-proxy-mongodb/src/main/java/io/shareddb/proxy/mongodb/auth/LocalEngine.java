@@ -1,11 +1,10 @@
 package io.shareddb.proxy.mongodb.auth;
 
-import com.mongodb.ReadConcern;
-import com.mongodb.client.MongoDatabase;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mongodb.managed.ManagedMongo;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.proxy.ProxyHost;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -19,9 +18,10 @@ import org.bson.Document;
 
 /** The proxy's own queries of this node's engine, and the threads that run them. Thread-safe. */
 public final class LocalEngine implements AutoCloseable {
+    public static final Duration TIMEOUT = Duration.ofSeconds(3);
+
     private static final int THREADS = 2;
     private static final int MAX_QUEUED_TASKS = 10_000;
-    private static final int TIMEOUT_SECONDS = 3;
 
     private final ProxyHost host;
     private final ExecutorService executor = new ThreadPoolExecutor(
@@ -42,16 +42,6 @@ public final class LocalEngine implements AutoCloseable {
                 host.runningEngine().orElseThrow(() -> new EngineException("this node's engine is not running"));
     }
 
-    /** Returns a database for reads that need no primary. Throws like {@link #process}. */
-    public MongoDatabase database(String name) {
-        return process()
-                .server()
-                .client()
-                .getDatabase(name)
-                .withReadConcern(ReadConcern.LOCAL)
-                .withTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-    }
-
     /** Tests whether a user of the database {@code admin} has a privilege on the cluster. A failure means no. */
     public CompletionStage<Boolean> isAllowed(String user, String action) {
         return CompletableFuture.supplyAsync(() -> findUser("admin", user, "showPrivileges"), executor)
@@ -66,8 +56,9 @@ public final class LocalEngine implements AutoCloseable {
     Optional<Document> findUser(String database, String user, String option) {
         Document command =
                 new Document("usersInfo", new Document("user", user).append("db", database)).append(option, true);
-        return database("admin").runCommand(command).getList("users", Document.class).stream()
-                .findFirst();
+        Document reply =
+                Document.parse(process().server().admin(command, TIMEOUT).toJson());
+        return reply.getList("users", Document.class).stream().findFirst();
     }
 
     Executor executor() {
