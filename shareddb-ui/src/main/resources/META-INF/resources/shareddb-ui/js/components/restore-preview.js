@@ -11,6 +11,7 @@ import { RowChanges, RowCounts } from './row-changes.js';
 
 const POLL_MILLIS = 500;
 const ACTIONS = { patch: 'Change rows', reload: 'Replace table', create: 'Create table', drop: 'Drop table' };
+const COLLECTION_ACTIONS = { reload: 'Replace collection', create: 'Create collection', drop: 'Drop collection' };
 
 /** The page from which a point-in-time recovery starts: [path, name]. */
 const startPage = () => (supports('history') ? ['transactions', 'Transactions'] : ['backups', 'Backups']);
@@ -42,14 +43,19 @@ function ScopeChoice({ only }) {
   </select>`;
 }
 
+/** Without SQL, the API lists no databases, so the user types the name. */
+const ScopeInput = ({ only }) => html`<input aria-label="Restore scope" placeholder="All databases" value=${only}
+    title="A database, or database.collection" onChange=${(event) => setQuery({ only: event.target.value.trim() })} />`;
+
 function Changes({ tables, definitions, only }) {
   if (tables.length + definitions.length === 0) {
     return html`<${Empty} title="Nothing would change">The data already has this state.</${Empty}>`;
   }
-  return html`<${Table} label="Affected tables" columns=${[['Table'], ['Changes'], ['', 'row-actions']]}>
+  const [noun, actions] = supports('sql') ? ['Table', ACTIONS] : ['Collection', COLLECTION_ACTIONS];
+  return html`<${Table} label=${`Affected ${noun.toLowerCase()}s`} columns=${[[noun], ['Changes'], ['', 'row-actions']]}>
     ${tables.map((table) => html`<tr key=${table.name}>
       <th scope="row" class="long-name">${visible(table.name)}</th>
-      <td>${ACTIONS[table.action]} <${RowCounts} ...${table} /></td>
+      <td>${actions[table.action]} <${RowCounts} ...${table} /></td>
       <td class="row-actions">
         ${supports('partial-restore') && only !== table.name && html`<${Button} label=${`Only this: ${table.name}`}
             onClick=${() => setQuery({ only: table.name })}>Only this</${Button}>`}
@@ -133,7 +139,7 @@ function Preview({ title, action, request, only }) {
 /** A whole page. `request` does the restore, and `action` names it. */
 export function RestorePreview({ title, action, back, request, only = '' }) {
   return html`<${Page} title=${title} back=${back} request=${endpoints.dryRun(request)}
-      actions=${supports('partial-restore') && html`<${ScopeChoice} only=${only} />`}>
+      actions=${supports('partial-restore') && html`<${supports('sql') ? ScopeChoice : ScopeInput} only=${only} />`}>
     <${Preview} key=${JSON.stringify(request)} title=${title} action=${action} request=${request} only=${only} />
   </${Page}>`;
 }
