@@ -285,6 +285,11 @@ class MongoBackupIT {
                     .first();
             long seq = oplog.countDocuments(Filters.lte("ts", partial));
             BackupClient singleApi = new BackupClient(single.leader().uiPort());
+            assertThat(singleApi.awaitFailure(singleApi.api().send("POST", "/v1/backups", "{'verify':true}")))
+                    .contains("heap is too small");
+            single.node(0).stop();
+            single.node(0).setEnvironment("_JAVA_OPTIONS", "-Xmx256m").start();
+            single.awaitHealthy();
             singleApi.run("/v1/backups", "{'verify':true}");
             singleApi.rollBack(String.valueOf(seq), name);
             assertThat(large.countDocuments()).isOne();

@@ -117,6 +117,7 @@ final class DumpFile {
             throw new DumpException(
                     "document length: " + length + " (expected: " + MIN_DOCUMENT_BYTES + " to " + maxBytes + ")");
         }
+        Storage.requireHeap(length);
         return new RawBsonDocument(fill(in, Arrays.copyOf(prefix, length), prefix.length));
     }
 

@@ -92,6 +92,7 @@ final class OplogReplay {
         if (entry == null) {
             throw new IOException("cannot read the transaction history");
         }
+        Storage.requireHeap(entry.eventBytes());
         ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(entry.eventBytes()));
         entry.events().forEachRemaining(part -> bytes.put(part.duplicate()));
         return new RawBsonDocument(bytes.array());

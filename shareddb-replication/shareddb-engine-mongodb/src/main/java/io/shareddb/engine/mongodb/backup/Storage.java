@@ -34,6 +34,7 @@ record Storage(MongoClient client, BsonDocument readConcern) {
     static final int BATCH_DOCUMENTS = 10_000;
     private static final long MAX_CATALOG_BYTES =
             Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16);
+    private static final long HEAP_PER_DOCUMENT_BYTE = 12;
     private static final Pattern TRANSIENT_ERRORS = Pattern.compile(
             "Interrupted|Primary|Shutdown|Lock|WriteConflict|ConflictingOperation|Unavailable|DiskSpace");
 
@@ -63,6 +64,14 @@ record Storage(MongoClient client, BsonDocument readConcern) {
     /** Returns whether the server's condition caused a refusal, so that the same command may succeed later. */
     static boolean isTransient(MongoCommandException refusal) {
         return TRANSIENT_ERRORS.matcher(refusal.getErrorCodeName()).find();
+    }
+
+    /** Fails if a document could exhaust the heap, because the driver copies it several times to send it. */
+    static void requireHeap(long documentBytes) throws IOException {
+        if (documentBytes * HEAP_PER_DOCUMENT_BYTE > Runtime.getRuntime().maxMemory()) {
+            throw new IOException(
+                    "the heap is too small to load a document of " + documentBytes + " bytes (expected: -Xmx256m)");
+        }
     }
 
     static String reason(Throwable failure) {

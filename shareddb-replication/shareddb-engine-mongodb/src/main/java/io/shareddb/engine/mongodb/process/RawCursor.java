@@ -11,10 +11,19 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import org.bson.BsonBinaryReader;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
+import org.bson.BsonReader;
 import org.bson.BsonValue;
 import org.bson.RawBsonDocument;
+import org.bson.codecs.DecoderContext;
+import org.bson.codecs.RawBsonDocumentCodec;
+import org.bson.codecs.configuration.CodecRegistries;
+import org.bson.codecs.configuration.CodecRegistry;
+import org.bson.conversions.Bson;
+import org.bson.io.BsonInput;
+import org.bson.io.BsonInputMark;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +35,8 @@ import org.slf4j.LoggerFactory;
 public final class RawCursor implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(RawCursor.class);
     private static final long BATCH_BYTES = 1 << 20;
+    private static final CodecRegistry CODECS =
+            CodecRegistries.fromRegistries(CodecRegistries.fromCodecs(new ReplyCodec()), Bson.DEFAULT_CODEC_REGISTRY);
 
     private final MongoDatabase database;
     private final ClientSession session;
@@ -35,9 +46,22 @@ public final class RawCursor implements AutoCloseable {
     private int batchSize = 8;
     private boolean drained;
 
+    /** Copies a reply once. The driver's codec needs further buffers, which a small heap cannot spare for 16 MB. */
+    private static final class ReplyCodec extends RawBsonDocumentCodec {
+        @Override
+        public RawBsonDocument decode(BsonReader reader, DecoderContext context) {
+            BsonInput input = ((BsonBinaryReader) reader).getBsonInput();
+            BsonInputMark start = input.getMark(Integer.BYTES);
+            byte[] bytes = new byte[input.readInt32()];
+            start.reset();
+            input.readBytes(bytes);
+            return new RawBsonDocument(bytes);
+        }
+    }
+
     /** Runs {@code query}, which is a {@code find} or an {@code aggregate} command without a batch size. */
     public RawCursor(MongoClient client, String databaseName, BsonDocument query) {
-        database = client.getDatabase(databaseName);
+        database = client.getDatabase(databaseName).withCodecRegistry(CODECS);
         session = client.startSession(
                 ClientSessionOptions.builder().causallyConsistent(false).build());
         BsonDocument command = query.clone();
