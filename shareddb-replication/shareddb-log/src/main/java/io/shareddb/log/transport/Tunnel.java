@@ -4,11 +4,15 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollChannelOption;
+import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
 import io.shareddb.log.io.Sha256;
@@ -22,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import jdk.net.ExtendedSocketOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +46,7 @@ final class Tunnel {
     static final byte MARKER = 1;
     private static final int KEY_BYTES = 64;
     private static final int TIMEOUT_SECONDS = 10;
+    private static final int KEEPALIVE_IDLE_SECONDS = 3;
 
     private Tunnel() {}
 
@@ -56,7 +62,6 @@ final class Tunnel {
                 .group(loop)
                 .channel(LogEventLoop.clientChannel())
                 .option(ChannelOption.TCP_NODELAY, true)
-                .option(ChannelOption.SO_KEEPALIVE, true)
                 .handler(new Preamble(1, (channel, accepted) -> opened.trySuccess(channel)))
                 .connect(peer);
         Channel remote = connecting.channel();
@@ -97,6 +102,18 @@ final class Tunnel {
         peer.config().setAutoRead(true);
     }
 
+    /** Lets a side that only waits notice within seconds that the other side has dropped the connection. */
+    private static void enableKeepAlive(ChannelConfig config) {
+        boolean epoll = Epoll.isAvailable();
+        config.setOption(ChannelOption.SO_KEEPALIVE, true);
+        config.setOption(
+                epoll ? EpollChannelOption.TCP_KEEPIDLE : NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE),
+                KEEPALIVE_IDLE_SECONDS);
+        config.setOption(
+                epoll ? EpollChannelOption.TCP_KEEPINTVL : NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL),
+                1);
+    }
+
     private static ByteBuf marker() {
         return Unpooled.wrappedBuffer(new byte[] {MARKER});
     }
@@ -129,6 +146,7 @@ final class Tunnel {
             if (received.length() > length) {
                 context.close();
             } else if (received.length() == length) {
+                enableKeepAlive(context.channel().config());
                 context.channel().config().setAutoRead(false);
                 context.pipeline().remove(this);
                 receiver.accept(context.channel(), received.toString());

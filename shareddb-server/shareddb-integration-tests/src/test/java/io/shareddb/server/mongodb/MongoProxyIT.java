@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mongodb.ReadConcern;
 import com.mongodb.WriteConcern;
+import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
@@ -12,6 +13,7 @@ import com.mongodb.client.MongoDatabase;
 import io.shareddb.engine.mongodb.wire.Message;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Poll;
 import java.io.EOFException;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,6 +70,43 @@ class MongoProxyIT {
         items.withWriteConcern(WriteConcern.UNACKNOWLEDGED).insertOne(new Document());
         assertThat(items.withReadConcern(ReadConcern.LOCAL).countDocuments()).isOne();
         assertThat(entry.send("GET", "/metrics", "").body()).containsPattern("weak_writes_total\\S* [1-9]");
+    }
+
+    @Test
+    void unacknowledgedWritesOutliveTheirConnection() throws Exception {
+        try (WireClient wire = new WireClient(cluster.leader())) {
+            wire.finishLogin(wire.startLogin(cluster.user(), cluster.password()));
+            String text = "x".repeat(4_000);
+            for (int i = 0; i < 300; i++) {
+                wire.send("insert: 'items', documents: [{text: '" + text + "'}], writeConcern: {w: 0}, $db: 'proxy'");
+            }
+        }
+        Poll.until("all documents have arrived", ReplicaSet.TIMEOUT, () -> items.countDocuments() == 300);
+    }
+
+    @Test
+    void requestForHelpIsNoLogin() throws Exception {
+        try (WireClient wire = new WireClient(entry)) {
+            wire.call(wire.startLogin("root", "wrong").command() + ", help: true");
+            assertThat(wire.call("ping: 1, comment: '" + "x".repeat(17_000) + "'")
+                            .toJson())
+                    .contains("ProtocolError");
+        }
+    }
+
+    @Test
+    void transactionWithARefusedStatementCannotCommit() {
+        try (ClientSession session = client.startSession()) {
+            session.startTransaction();
+            items.insertOne(session, new Document());
+            assertThatThrownBy(() ->
+                            client.getDatabase("config").getCollection("x").insertOne(session, new Document()))
+                    .hasMessageContaining("read-only");
+            assertThatThrownBy(session::commitTransaction).hasMessageContaining("was refused");
+            assertThat(items.countDocuments()).isZero();
+            admin.runCommand(new Document(
+                    "killSessions", List.of(session.getServerSession().getIdentifier())));
+        }
     }
 
     @Test

@@ -45,6 +45,13 @@ final class WireClient implements AutoCloseable {
         return Message.readReply(reply).body().decode();
     }
 
+    /** Sends a command with the flag {@code moreToCome}, which asks for no reply. */
+    void send(String fields) throws IOException {
+        byte[] request = Message.request(BsonDocument.parse("{" + fields + "}")).bytes();
+        request[Message.HEADER_BYTES] = 2;
+        socket.getOutputStream().write(request);
+    }
+
     /** Returns the error code of the reply, or 0. */
     int code(String fields) throws IOException {
         return call(fields).getInt32("code", new BsonInt32(0)).getValue();

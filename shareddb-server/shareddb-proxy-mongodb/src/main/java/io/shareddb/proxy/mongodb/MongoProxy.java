@@ -1,9 +1,7 @@
 package io.shareddb.proxy.mongodb;
 
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
-import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.handler.ssl.SslContext;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.mongodb.backup.MongoRestores;
@@ -31,7 +29,6 @@ import org.jspecify.annotations.Nullable;
 /** The MongoDB endpoint of a node. Thread-safe. */
 @SuppressWarnings("FutureReturnValueIgnored") // The timer ends with the event loops.
 final class MongoProxy implements ClientEndpoint {
-    private static final int PEER_KEEPALIVE_SECONDS = 3;
 
     private final ProxyNode node;
     private final ClientListener listener;
@@ -75,9 +72,7 @@ final class MongoProxy implements ClientEndpoint {
 
     /** Moves a follower's tunnel to the proxy's event loops, so that clients cannot delay the log's heartbeats. */
     void acceptTunnel(Channel channel) {
-        channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
-        channel.config().setOption(EpollChannelOption.TCP_KEEPIDLE, PEER_KEEPALIVE_SECONDS);
-        channel.config().setOption(EpollChannelOption.TCP_KEEPINTVL, 1);
+
         channel.config().setWriteBufferWaterMark(WriteBufferWaterMark.DEFAULT);
         Link link = new Link(channel);
         if (listener.loops().isShuttingDown()) {

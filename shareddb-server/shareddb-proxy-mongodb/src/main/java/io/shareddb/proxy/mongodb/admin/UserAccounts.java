@@ -27,6 +27,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
 import org.bson.Document;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -115,6 +116,14 @@ public final class UserAccounts implements DatabaseAccounts, AutoCloseable {
         MongoCredential credential = MongoCredential.createCredential(
                 login.user(), "admin", login.password().toCharArray());
         try (LoopbackClient client = LoopbackClient.open(port, credential)) {
+            Document self = new Document("usersInfo", login.user()).append("showAuthenticationRestrictions", true);
+            // The engine sees this machine's address instead of the caller's, so it cannot apply restrictions.
+            if (client.driver().getDatabase("admin").runCommand(self).getList("users", Document.class).stream()
+                    .flatMap(user -> Stream.of("authenticationRestrictions", "inheritedAuthenticationRestrictions")
+                            .map(user::get))
+                    .anyMatch(value -> value instanceof List<?> restrictions && !restrictions.isEmpty())) {
+                return Optional.empty();
+            }
             List<Document> roles = client.driver()
                     .getDatabase("admin")
                     .runCommand(new Document("connectionStatus", 1))

@@ -92,8 +92,9 @@ public final class Login {
             phase = ok && step.find("payload").exists() ? Phase.CHALLENGED : Phase.ANONYMOUS;
             conversation = conversation.map(current -> current.withChallenge(step));
         } else if (phase == Phase.PROOF_SENT) {
-            phase = ok ? Phase.LOGGED_IN : Phase.ANONYMOUS;
-            if (ok) {
+            // Only the server's signature proves a login. A request for help also succeeds, but runs nothing.
+            phase = ok && Scram.payload(reply).startsWith("v=") ? Phase.LOGGED_IN : Phase.ANONYMOUS;
+            if (isLoggedIn()) {
                 return Result.ACCEPTED;
             }
         }

@@ -126,8 +126,12 @@ final class Forwarder {
 
     private void start(Exchange exchange) {
         Command command = exchange.command();
-        Optional<String> refusal = isLocal() && command.writes() ? writeRefusal() : Optional.empty();
+        // A commit passes, because it may repeat one that has succeeded. A restore aborts open transactions itself.
+        Optional<String> refusal = isLocal() && command.kind() == Command.Kind.WRITE && login.isLoggedIn()
+                ? writeRefusal()
+                : Optional.empty();
         if (refusal.isPresent()) {
+            node.transactions().recordRefusal(command, exchange.request());
             fail(exchange, ProxyError.refused(command.name(), refusal.get()));
             return;
         }

@@ -40,6 +40,9 @@ public final class Session implements ManagedSession {
     /** The time for which an incomplete request may keep other requests waiting for memory. */
     private static final Duration SLOW_SENDER_TIMEOUT = Duration.ofSeconds(30);
 
+    /** The same limit for a request that grows by less than a small message between two checks. */
+    private static final Duration STALLED_SENDER_TIMEOUT = Duration.ofSeconds(2);
+
     private final ProxyNode node;
     private final Link client;
     private final Origin origin;
@@ -56,6 +59,7 @@ public final class Session implements ManagedSession {
     private volatile @Nullable Exchange exchange;
     private @Nullable Command lastCommand;
     private long idleSinceNanos = System.nanoTime();
+    private long checkedBytes;
     private boolean stopping;
 
     private Session(ProxyNode node, Link client, Origin origin) {
@@ -86,7 +90,7 @@ public final class Session implements ManagedSession {
     private void advance() {
         try {
             boolean progress = true;
-            while (progress && client.isOpen()) {
+            while (progress && !client.isClosed() && (client.isOpen() || exchange == null || owesWrite())) {
                 progress = step();
             }
             forwarder.flush();
@@ -102,9 +106,17 @@ public final class Session implements ManagedSession {
             log.error("session {} failed", id, e);
             client.close();
         }
-        if (!client.isOpen()) {
+        if (client.isClosed() || (!client.isOpen() && !owesWrite())) {
             release();
         }
+    }
+
+    /** Returns whether the current request is unacknowledged, so that its client need not stay until it is sent. */
+    private boolean owesWrite() {
+        Exchange current = exchange;
+        return current != null
+                && login.isLoggedIn()
+                && !current.command().envelope().expectsReply();
     }
 
     /** Returns false if the session must wait for an event. */
@@ -139,7 +151,7 @@ public final class Session implements ManagedSession {
             return false;
         }
         int maxBytes = login.isLoggedIn() ? node.maxMessageBytes() : Link.SMALL_MESSAGE_BYTES;
-        Message request = client.hasRoom() ? reader.poll(maxBytes) : null;
+        Message request = client.hasRoom() || !client.isOpen() ? reader.poll(maxBytes) : null;
         if (request == null) {
             return false;
         }
@@ -167,6 +179,11 @@ public final class Session implements ManagedSession {
         }
         Optional<ProxyError> refusal =
                 isPeer() || login.isSystem() ? Optional.empty() : CommandRules.check(command, request);
+        if (refusal.isPresent() && login.isLoggedIn()) {
+            node.transactions().recordRefusal(command, request);
+        } else if (command.kind() == Command.Kind.COMMIT && node.transactions().lacksStatement(request)) {
+            return Optional.of(ProxyError.refused(command.name(), "a statement of the transaction was refused"));
+        }
         return refusal.isEmpty() && command.mayAuthenticate() ? login.onRequest(command, request.body()) : refusal;
     }
 
@@ -243,12 +260,14 @@ public final class Session implements ManagedSession {
 
     @Override
     public void checkIdle(long nowNanos, boolean underPressure) {
+        boolean stalled = client.receivedBytes() - checkedBytes < Link.SMALL_MESSAGE_BYTES;
+        checkedBytes = client.receivedBytes();
         if (output.stuckNanos(client.channel(), nowNanos)
                 > node.config().timeouts().slowReader().toNanos()) {
             cut(ProxyCounter.SLOW_READERS_CUT);
         } else if (exchange != null) {
             pump.run();
-        } else if (memory.blocksOthersLongerThan(SLOW_SENDER_TIMEOUT, nowNanos)
+        } else if (memory.blocksOthersLongerThan(stalled ? STALLED_SENDER_TIMEOUT : SLOW_SENDER_TIMEOUT, nowNanos)
                 || (!isPeer() && nowNanos - idleSinceNanos > idleTimeout().toNanos())) {
             cut(ProxyCounter.IDLE_CUT);
         } else {
