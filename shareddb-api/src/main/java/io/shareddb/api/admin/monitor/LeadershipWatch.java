@@ -3,12 +3,14 @@ package io.shareddb.api.admin.monitor;
 import io.shareddb.api.admin.monitor.NodeReport.LeadershipNote;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.PeerStatus;
+import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Tracks this node's role updates and remembers the last leader change. Thread-safe. */
@@ -55,7 +57,7 @@ final class LeadershipWatch implements Consumer<RoleView> {
         NodeId previousLeader = leader;
         Change change = lastChange;
         if (previousLeader != null && !previousLeader.equals(currentLeader)) {
-            former = previousLeader;
+            former = isForming(previousLeader) ? null : previousLeader;
             formerState = stateOf(previousLeader);
             lostAt = clock.instant();
         }
@@ -109,6 +111,15 @@ final class LeadershipWatch implements Consumer<RoleView> {
         formerState = null;
         lostAt = null;
         return change;
+    }
+
+    /** Returns whether {@code node} has led a new cluster only while its engine was still starting. */
+    private boolean isForming(NodeId node) {
+        return state.status().committedSeq() == 0
+                && state.peers().stream()
+                        .filter(peer -> peer.reachable() && peer.member().id().equals(node))
+                        .flatMap(peer -> Stream.ofNullable(peer.lastKnown()))
+                        .anyMatch(status -> status.state() == NodeState.STARTING);
     }
 
     private String stateOf(NodeId node) {
