@@ -5,7 +5,7 @@ import pymongo
 
 from harness import HOST, PASSWORD, USER, Cluster, HAProxy, cpu_seconds, is_listening, kill_trees
 
-CACHE_MEGABYTES = 256
+CACHE_MEGABYTES = 512
 
 
 def connect(*ports, **options):
@@ -42,7 +42,7 @@ class SharedDb(Cluster):
             seqs.append(leader.status()["committedSeq"])
             return seqs[-1] == seqs[-2]
 
-        self._testbed.wait_for("the archive", is_archived, interval=0.25)
+        self._testbed.wait_for("the archive", is_archived, interval=0.6)
 
 
 class Member:

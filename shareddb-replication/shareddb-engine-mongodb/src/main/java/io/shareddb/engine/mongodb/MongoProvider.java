@@ -39,7 +39,7 @@ public final class MongoProvider implements EngineProvider {
 
     @Override
     public Map<String, String> settingDefaults() {
-        return Map.of("CLIENT_PORT", "27018", "ENGINE_MEMORY", "256MiB");
+        return Map.of("CLIENT_PORT", "27018", "ENGINE_MEMORY", "512MiB");
     }
 
     @Override

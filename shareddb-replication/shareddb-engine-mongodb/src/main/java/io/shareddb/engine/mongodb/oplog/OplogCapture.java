@@ -36,7 +36,7 @@ public final class OplogCapture implements CaptureSession, EpochWriter.Listener<
     private static final Logger log = LoggerFactory.getLogger(OplogCapture.class);
 
     /** The time for which entries accumulate. Each batch costs a disk sync on every node. */
-    private static final Duration BATCH_INTERVAL = Duration.ofMillis(200);
+    private static final Duration BATCH_INTERVAL = Duration.ofMillis(500);
 
     private final Mongod server;
     private final EngineReplication.Context context;
