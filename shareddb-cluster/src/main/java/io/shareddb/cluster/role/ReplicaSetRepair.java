@@ -32,11 +32,11 @@ final class ReplicaSetRepair {
     /** A stale engine may only be out of reach of the member with the longest history, so its reseed waits. */
     private static final Duration STALE_TIMEOUT = Duration.ofSeconds(10);
 
-    /** The time that the archive and the peers' reports need to show the last writes of the stopped engine. */
+    /** The time that the peers' reports need to show their own reseeds. It also allows for skewed clocks. */
     private static final Duration SETTLE_TIME = Duration.ofSeconds(2);
 
     /** An engine that still has its files restarts after this time, because the replica set may need them. */
-    private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(30);
 
     /**
      * A reseed whose engine is stopped.
@@ -151,12 +151,24 @@ final class ReplicaSetRepair {
             pending = null;
             reason = null;
             supervisor.start();
-        } else if (current.seq().isEmpty() && waitedMillis > SETTLE_TIME.toMillis() && canSpareEngine(inputs)) {
+        } else if (current.seq().isEmpty() && canSpareEngine(inputs) && hasArchivedLastWrites(waitedMillis)) {
             pending = new Pending(
                     current.sinceNanos(),
-                    reports(node -> true).mapToLong(NodeStatus::committedSeq).max(),
+                    OptionalLong.of(context.archive().committed().seq()),
                     current.wiped());
         }
+    }
+
+    /** Returns whether the archive has passed the engine's stop. Even an idle primary writes an entry regularly. */
+    private boolean hasArchivedLastWrites(long stoppedForMillis) {
+        long stopMillis = context.executor().currentTimeMillis() - stoppedForMillis;
+        return stoppedForMillis > SETTLE_TIME.toMillis()
+                && (isPair() || context.archive().committed().timestampMillis() > stopMillis);
+    }
+
+    /** Each of two voters has every committed write, but neither stays the primary alone. */
+    private boolean isPair() {
+        return context.dependencies().log().state().voters().size() == 2;
     }
 
     private boolean canSpareEngine(RoleInputs.Snapshot inputs) {
@@ -171,8 +183,7 @@ final class ReplicaSetRepair {
         long copies = reports(voters::contains)
                 .filter(status -> status.readable() && status.appliedSeq() >= seq)
                 .count();
-        // Each of two voters has every committed write, but neither stays the primary alone.
-        return copies * 2 >= voters.size() && (voters.size() == 2 || followsWritableLeader(inputs));
+        return copies * 2 >= voters.size() && (isPair() || followsWritableLeader(inputs));
     }
 
     /** Returns whether another node reports that its engine is the primary in the current term. */

@@ -9,6 +9,7 @@ import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.recovery.Recovery;
 import io.shareddb.cluster.recovery.RecoveryException;
 import io.shareddb.cluster.recovery.Survivor;
+import io.shareddb.cluster.role.reconcile.ReplicaCopy;
 import io.shareddb.engine.spi.EngineProvider;
 import io.shareddb.launcher.terminal.CommandException;
 import io.shareddb.launcher.terminal.ExitCodes;
@@ -18,6 +19,7 @@ import io.shareddb.launcher.terminal.Terminal;
 import io.shareddb.launcher.terminal.TextTable;
 import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
+import io.shareddb.log.io.FolderCopy;
 import io.shareddb.node.config.ConfigException;
 import io.shareddb.node.config.NodeConfig;
 import io.shareddb.node.config.Setting;
@@ -225,6 +227,10 @@ final class RecoverCommand implements Callable<Integer> {
                         dataDirectory + " is not the data directory of a node, because it lacks " + layout.log());
             }
             openResources.push(PidFile.acquire(layout.operatorPid())::close);
+            if (ReplicaCopy.read(new FileStateStore(layout.directory())).isPresent()
+                    && (Files.notExists(layout.data()) || FolderCopy.totalBytes(layout.data()) == 0)) {
+                throw new RecoveryException(layout.data() + " is empty or missing (use another survivor, or a backup)");
+            }
             Survivor survivor = Survivor.open(
                     dataDirectory.toString(),
                     new FileStateStore(layout.directory()),

@@ -111,6 +111,9 @@ class MongoTopologyIT {
             emptied.kill();
             FileTrees.delete(emptied.layout().data());
 
+            assertThat(Launcher.run(cluster.directory(), emptied.environment(), "cluster", "recover")
+                            .output())
+                    .contains("is empty or missing");
             emptied.start();
             lagging.start();
             lagging.await(

@@ -134,8 +134,8 @@ public record MongoBackups(ManagedMongo engine, TransactionArchive archive) impl
                 server.admin(command, Engine.READ_TIMEOUT);
             }
         } catch (EngineException e) {
-            if (Mongod.errorCode(e).isEmpty()) { // The engine may still be locked. Its restart releases the lock.
-                server.kill();
+            if (command.containsKey("fsyncUnlock") && Mongod.errorCode(e).isEmpty()) {
+                server.kill(); // The engine may still be locked, and its restart releases the lock.
             }
             throw e;
         } finally {

@@ -12,6 +12,7 @@ import java.util.Optional;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.bson.RawBsonDocument;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The replicated record of a running restore, from which any leader can complete or undo it. Not thread-safe.
@@ -111,6 +112,19 @@ final class RestoreJournal {
         return failures;
     }
 
+    /** Finishes a journal in a scratch server, whose collections have other UUIDs than the journal has recorded. */
+    List<String> finishCopy() {
+        BsonDocument update = document(
+                "q",
+                document("action", Action.RENAME.name()),
+                "u",
+                document("$unset", document("argument.uuid", 1)),
+                "multi",
+                true);
+        storage.write("update", Namespace.JOURNAL, "updates", List.of(update));
+        return finish();
+    }
+
     private Optional<RawBsonDocument> nextStep() {
         return storage.first(Namespace.JOURNAL, document("_id", document("$gt", 0)));
     }
@@ -122,7 +136,7 @@ final class RestoreJournal {
         switch (action) {
             case DELETE -> storage.apply(List.of(document("op", "d", "ns", namespace.toString(), "o", argument)));
             case DROP -> storage.drop(namespace);
-            case RENAME -> replace(Namespace.of(argument, "from"), argument.getBinary("uuid"), namespace);
+            case RENAME -> replace(Namespace.of(argument, "from"), argument.get("uuid"), namespace);
             case PUT -> {
                 if (!storage.exists(namespace)) {
                     storage.create(namespace, document());
@@ -132,8 +146,8 @@ final class RestoreJournal {
         }
     }
 
-    private void replace(Namespace staged, BsonValue id, Namespace namespace) {
-        if (storage.id(namespace).equals(Optional.of(id))) {
+    private void replace(Namespace staged, @Nullable BsonValue id, Namespace namespace) {
+        if (id == null ? !storage.exists(staged) : storage.id(namespace).equals(Optional.of(id))) {
             return; // The previous leader has renamed the collection.
         }
         try {

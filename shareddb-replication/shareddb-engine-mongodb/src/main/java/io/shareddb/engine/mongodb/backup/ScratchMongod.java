@@ -167,7 +167,7 @@ public final class ScratchMongod implements ScratchInstance {
     Storage settle() {
         synchronized (loader) {
             loader.applyCaps();
-            List<String> failures = new RestoreJournal(storage).finish();
+            List<String> failures = new RestoreJournal(storage).finishCopy();
             if (!failures.isEmpty()) {
                 throw new EngineException("the state lies within a restore that failed: " + failures);
             }
