@@ -106,10 +106,11 @@ public final class Restores {
             Optional<RestoreResult> rolledBack =
                     tryRollback(point, selection, job, plan -> plan.apply(job::beginUncancellable));
             if (rolledBack.isPresent()) {
-                return recordCompletion(point, rolledBack.get(), requestedBy);
+                return recordCompletion(point, selection, rolledBack.get(), requestedBy);
             }
             recover(); // The attempted rollback may have made changes that must be undone.
-            return recordCompletion(point, restoreFromScratchEngine(point, selection, requestedBy, job), requestedBy);
+            return recordCompletion(
+                    point, selection, restoreFromScratchEngine(point, selection, requestedBy, job), requestedBy);
         } finally {
             restoreLock.unlock();
             cache.evictIdle(0);
@@ -157,13 +158,16 @@ public final class Restores {
     }
 
     /** Records a completed restore as a cluster event, and returns its summary. */
-    private RestoreResponse recordCompletion(RestorePoint point, RestoreResult result, String requestedBy) {
+    private RestoreResponse recordCompletion(
+            RestorePoint point, List<String> selection, RestoreResult result, String requestedBy) {
         monitor.recordEvent(
                 "restore",
                 "warn",
                 null,
                 requestedBy + " restored " + point.label(),
-                "To undo it, restore to transaction " + result.undoSeq() + ".");
+                "To undo it, restore "
+                        + (selection.isEmpty() ? "" : "only " + String.join(", ", truncate(selection)) + " ")
+                        + "to transaction " + result.undoSeq() + ".");
         return new RestoreResponse(
                 String.valueOf(result.seq()),
                 String.valueOf(result.undoSeq()),

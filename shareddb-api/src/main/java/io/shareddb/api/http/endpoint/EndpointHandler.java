@@ -194,7 +194,7 @@ public final class EndpointHandler implements HttpHandler {
                 "Insufficient scope",
                 caller.name() + " has the scope " + caller.scope().label() + " (needed: "
                         + endpoint.scope().label() + ")",
-                "Use an API token with that scope, or an account with SUPER or ALL PRIVILEGES."));
+                "Use an API token with that scope, or an administrator's database account."));
     }
 
     /**
