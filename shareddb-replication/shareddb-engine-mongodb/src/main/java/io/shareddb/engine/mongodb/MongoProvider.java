@@ -8,6 +8,7 @@ import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.mongodb.backup.ScratchMongod;
 import io.shareddb.engine.mongodb.managed.ManagedMongo;
 import io.shareddb.engine.mongodb.oplog.MongoFamily;
+import io.shareddb.engine.mongodb.process.Mongod;
 import io.shareddb.engine.mongodb.process.MongodProgram;
 import io.shareddb.engine.spi.EngineConfig;
 import io.shareddb.engine.spi.EngineInstallation;
@@ -39,7 +40,7 @@ public final class MongoProvider implements EngineProvider {
 
     @Override
     public Map<String, String> settingDefaults() {
-        return Map.of("CLIENT_PORT", "27018", "ENGINE_MEMORY", "512MiB");
+        return Map.of("CLIENT_PORT", "27018", "ENGINE_MEMORY", Mongod.DEFAULT_CACHE_MEGABYTES + "MiB");
     }
 
     @Override

@@ -4,6 +4,7 @@ import static io.shareddb.engine.mongodb.process.Commands.document;
 
 import com.mongodb.MongoCommandException;
 import com.mongodb.MongoException;
+import io.netty.util.NetUtil;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineException;
@@ -79,7 +80,7 @@ public final class ScratchMongod implements ScratchInstance {
                 directory,
                 port,
                 KeyFile.derive(List.of(UUID.randomUUID().toString())),
-                0);
+                Mongod.DEFAULT_CACHE_MEGABYTES);
         Files.createDirectory(home.data());
         ScratchMongod scratch = new ScratchMongod(new Mongod(home, directory, OPTIONS));
         try {
@@ -203,7 +204,7 @@ public final class ScratchMongod implements ScratchInstance {
 
     @Override
     public InetSocketAddress address() {
-        return new InetSocketAddress("127.0.0.1", server.home().port());
+        return new InetSocketAddress(NetUtil.LOCALHOST4, server.home().port());
     }
 
     @Override

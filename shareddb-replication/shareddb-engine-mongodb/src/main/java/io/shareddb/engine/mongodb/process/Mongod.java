@@ -8,6 +8,7 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.connection.ClusterConnectionMode;
 import com.mongodb.connection.ServerMonitoringMode;
+import io.netty.util.NetUtil;
 import io.shareddb.engine.BrokenEngineException;
 import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineException;
@@ -31,6 +32,9 @@ import org.bson.conversions.Bson;
 
 /** One {@code mongod} process, and the operator's connections to it. Thread-safe. Methods may block. */
 public final class Mongod {
+    /** A smaller cache does not always have room for a write of the largest document. */
+    public static final int DEFAULT_CACHE_MEGABYTES = 512;
+
     private static final int MIN_CACHE_MEGABYTES = 256;
     private static final int MAX_CONNECTIONS = 16;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
@@ -175,7 +179,7 @@ public final class Mongod {
 
     private boolean responds() {
         try (Socket probe = new Socket()) {
-            probe.connect(new InetSocketAddress("127.0.0.1", home.port()));
+            probe.connect(new InetSocketAddress(NetUtil.LOCALHOST4, home.port()));
             admin("ping");
             return true;
         } catch (IOException | EngineException e) {
