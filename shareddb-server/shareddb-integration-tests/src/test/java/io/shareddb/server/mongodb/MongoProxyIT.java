@@ -15,6 +15,8 @@ import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Poll;
 import java.io.EOFException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.bson.BsonDocument;
@@ -22,6 +24,7 @@ import org.bson.BsonString;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the client port of a follower, whose requests pass through two proxies. */
 @OnMongoCluster
@@ -82,6 +85,28 @@ class MongoProxyIT {
             }
         }
         Poll.until("all documents have arrived", ReplicaSet.TIMEOUT, () -> items.countDocuments() == 300);
+    }
+
+    @Test
+    void fullDumpReplacesTheData(@TempDir Path directory) throws Exception {
+        items.insertOne(new Document("_id", "dumped"));
+        runTool(directory, "mongodump", "--out=dump");
+        items.insertOne(new Document("_id", "later"));
+
+        runTool(directory, "mongorestore", "--drop");
+
+        assertThat(items.distinct("_id", String.class)).containsExactly("dumped");
+        assertThat(client.getDatabase("config").getCollection("settings").countDocuments())
+                .isOne();
+    }
+
+    private void runTool(Path directory, String tool, String option) throws Exception {
+        Process process = new ProcessBuilder(tool, "--uri=" + entry.connectionString(), option)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
     }
 
     @Test

@@ -3,10 +3,12 @@ package io.shareddb.proxy.mongodb.command;
 import io.shareddb.engine.mongodb.wire.BsonCursor;
 import io.shareddb.engine.mongodb.wire.MalformedMessageException;
 import io.shareddb.engine.mongodb.wire.Message;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.bson.Document;
 import org.jspecify.annotations.Nullable;
 
 /** Refuses commands that would take the replica set or its metadata away from the operators. Stateless. */
@@ -19,6 +21,7 @@ public final class CommandRules {
                     + "|transactionLifetimeLimitSeconds|maxTransactionLockRequestTimeoutMillis"
                     + "|maxIndexBuildMemoryUsageMegabytes|allowDiskUseByDefault");
     private static final int MAX_NESTING = 10;
+    private static final int DUPLICATE_KEY = 11_000;
 
     /** The internal command with which mongorestore restores users and roles. */
     private static final String RESTORE_USERS = "_mergeAuthzCollections";
@@ -28,6 +31,28 @@ public final class CommandRules {
     /** Returns the error for a command that clients may not run. Throws {@link MalformedMessageException}. */
     public static Optional<ProxyError> check(Command command, Message request) {
         return Optional.ofNullable(reason(command, request)).map(reason -> ProxyError.refused(command.name(), reason));
+    }
+
+    /**
+     * Returns the reply to a command that {@link #check} has refused. A full dump contains {@code config.settings}, and
+     * an ordinary error would end {@code mongorestore --drop} after it has dropped other collections.
+     */
+    public static Message replyToRefused(Command command, ProxyError error) {
+        if (!command.database().equals("config") || !command.collection().equals("settings")) {
+            return error.replyTo(command.envelope());
+        }
+        Document reply = new Document("ok", 1.0).append("note", error.message());
+        Document skipped =
+                new Document("index", 0).append("code", DUPLICATE_KEY).append("errmsg", error.message());
+        return switch (command.name()) {
+            case "drop", "create", "createIndexes" -> command.envelope().reply(reply.toBsonDocument());
+            case "insert" ->
+                command.envelope()
+                        .reply(reply.append("n", 0)
+                                .append("writeErrors", List.of(skipped))
+                                .toBsonDocument());
+            default -> error.replyTo(command.envelope());
+        };
     }
 
     private static @Nullable String reason(Command command, Message request) {

@@ -166,7 +166,7 @@ public final class Session implements ManagedSession {
         } else {
             memory.releaseCommand();
             if (command.envelope().expectsReply()) {
-                client.write(refusal.get().replyTo(command.envelope()));
+                client.write(CommandRules.replyToRefused(command, refusal.get()));
             }
         }
         return true;
