@@ -16,6 +16,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -85,8 +86,11 @@ class RecoveryIT {
     private void loseQuorumAndRecover(TestCluster cluster) throws Exception {
         TestNode leader = cluster.leader();
         TestNode survivor = cluster.follower();
-        List<TestNode> lost =
-                cluster.nodes().stream().filter(node -> node != survivor).toList();
+        // The leader dies last. Otherwise the survivor could win an election between the two kills.
+        List<TestNode> lost = cluster.nodes().stream()
+                .filter(node -> node != survivor)
+                .sorted(Comparator.comparing(node -> node == leader))
+                .toList();
         try (Connection connection = leader.connect("");
                 Statement statement = connection.createStatement()) {
             statement.execute("CREATE DATABASE drill");
