@@ -38,6 +38,8 @@ final class EventDetector {
     private Set<String> unreachableNodes = new HashSet<>(); // The nodes that the leader has reported as unreachable.
     private @Nullable Set<String> members; // The members at the last poll; null while another node leads.
     private @Nullable String diskLevel;
+    private @Nullable Instant quorumLostAt;
+    private boolean quorumLossReported;
     private long reportedEpoch = -1;
     private boolean started;
 
@@ -97,6 +99,7 @@ final class EventDetector {
         }
         detectStateChange(localNode);
         detectDiskChange(localNode);
+        detectQuorumChange(localNode, cluster);
         if (localNode.leads()) {
             change.ifPresent(
                     lastChange -> detectLeaderChange(localNode, lastChange, cluster, notes, operations, names));
@@ -157,6 +160,36 @@ final class EventDetector {
 
     static String formatDuration(Duration time) {
         return time.toSeconds() < 120 ? Math.max(1, time.toSeconds()) + " s" : time.toMinutes() + " min";
+    }
+
+    /** Every node reports this for itself, because a cluster without a quorum has no leader that could do so. */
+    private void detectQuorumChange(NodeView localNode, ClusterView cluster) {
+        ClusterView.Quorum quorum = cluster.quorum();
+        Instant now = clock.instant();
+        Duration duration = quorumLostAt == null ? Duration.ZERO : Duration.between(quorumLostAt, now);
+        if (!started || quorum.voters() == 0 || quorum.alive() >= quorum.needed()) {
+            if (quorumLossReported) {
+                recordEvent(
+                        "quorum",
+                        "info",
+                        localNode.id(),
+                        localNode.id() + " has a quorum again",
+                        "The loss lasted " + formatDuration(duration) + ".");
+            }
+            quorumLostAt = null;
+            quorumLossReported = false;
+        } else if (quorumLostAt == null) {
+            quorumLostAt = now;
+        } else if (!quorumLossReported && duration.compareTo(GRACE_PERIOD) > 0) {
+            quorumLossReported = true;
+            recordEvent(
+                    "quorum",
+                    "error",
+                    localNode.id(),
+                    localNode.id() + " has lost its quorum",
+                    "The node reaches " + quorum.alive() + " of " + quorum.voters() + " voters, and writes need "
+                            + quorum.needed() + ".");
+        }
     }
 
     private void detectDiskChange(NodeView localNode) {

@@ -60,7 +60,7 @@ components:
       properties:
         id: {type: string}
         at: {type: string, format: date-time}
-        kind: {type: string, description: "leader, node, disk, settings …"}
+        kind: {type: string, description: "leader, node, quorum, disk, settings …"}
         level: {type: string, enum: [info, warn, error]}
         node: {type: [string, "null"]}
         seq: {$ref: "#/components/schemas/Seq"}
