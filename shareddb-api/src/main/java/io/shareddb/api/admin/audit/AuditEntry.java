@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param client a human-readable name of the client program
  * @param node the node that received the request
  * @param action a human-readable description of the action
- * @param result {@code done}, {@code refused} or {@code failed}
+ * @param result {@code done}, {@code refused}, {@code failed}, or {@code started} for a background operation
  * @param reason the reason why the action was refused or failed
  * @param request the HTTP method and path
  */

@@ -53,6 +53,7 @@ public final class AuditTrail implements RequestListener {
             "onConflict",
             "toSeq",
             "toTime",
+            "only",
             "at",
             "seqNo",
             "filename");
@@ -86,13 +87,23 @@ public final class AuditTrail implements RequestListener {
         this.openApi = openApi;
     }
 
-    /** Returns the name of an endpoint's operation in words, or its method and path if it has no name. */
-    private String actionName(Endpoint endpoint) {
-        JsonNode id = openApi.get()
+    private JsonNode specification(Endpoint endpoint) {
+        return openApi.get()
                 .path("paths")
                 .path(endpoint.path())
-                .path(endpoint.method().toLowerCase(Locale.ROOT))
-                .path("operationId");
+                .path(endpoint.method().toLowerCase(Locale.ROOT));
+    }
+
+    private String result(Endpoint endpoint, @Nullable Problem problem) {
+        if (problem != null) {
+            return problem.status() < 500 ? "refused" : "failed";
+        }
+        return specification(endpoint).path("responses").has("202") ? "started" : "done";
+    }
+
+    /** Returns the name of an endpoint's operation in words, or its method and path if it has no name. */
+    private String actionName(Endpoint endpoint) {
+        JsonNode id = specification(endpoint).path("operationId");
         return id.isMissingNode() ? endpoint.method() + " " + endpoint.path() : humanize(id.asText());
     }
 
@@ -112,7 +123,6 @@ public final class AuditTrail implements RequestListener {
             return;
         }
         String user = caller.name().isEmpty() ? fields.path("user").asText() : caller.name();
-        String result = problem == null ? "done" : problem.status() < 500 ? "refused" : "failed";
         writer.add(new AuditEntry(
                 0,
                 now.toString(),
@@ -121,7 +131,7 @@ public final class AuditTrail implements RequestListener {
                 client,
                 writer.node(),
                 sanitize(describeAction(actionName(endpoint), operation, fields, problem == null)),
-                result,
+                result(endpoint, problem),
                 Optional.ofNullable(problem).map(AuditTrail::reason).orElse(null),
                 sanitize(request)));
     }
@@ -191,6 +201,8 @@ public final class AuditTrail implements RequestListener {
             JsonNode value = fields.path(name);
             if (value.isValueNode() && (settingsChanged || !value.isNull())) {
                 action.append(' ').append(name).append('=').append(sanitize(value.asText()));
+            } else if (value.isArray() && !value.isEmpty()) {
+                action.append(' ').append(name).append('=').append(sanitize(value.toString()));
             }
         }
         return action.toString();

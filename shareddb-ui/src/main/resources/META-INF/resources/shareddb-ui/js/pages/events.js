@@ -37,6 +37,7 @@ const KINDS = [
   ['', 'All'],
   ['leader', 'Leader'],
   ['node', 'Nodes'],
+  ['quorum', 'Quorum'],
   ['disk', 'Disk'],
 ];
 
@@ -80,8 +81,8 @@ function Audit() {
           columns=${[['Action'], ['User'], ['Time', 'wide'], ['Request', 'wide'], ['Entry', 'number wide']]}>
         ${items.map((item) => html`<tr key=${item.number}>
           <td>
-            ${item.result === 'refused'
-              ? html`<${Status} level="warn" detail=${item.reason}>${item.action}: refused</${Status}>`
+            ${item.result === 'refused' || item.result === 'failed'
+              ? html`<${Status} level="warn" detail=${item.reason}>${item.action}: ${item.result}</${Status}>`
               : item.action}
             <small class="narrow"><${Time} at=${item.at} /></small>
           </td>

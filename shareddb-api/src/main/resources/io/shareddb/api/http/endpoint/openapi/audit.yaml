@@ -64,6 +64,9 @@ components:
         client: {type: string}
         node: {type: string, description: The node that received the request.}
         action: {type: string}
-        result: {type: string, enum: [done, refused, failed]}
+        result:
+          type: string
+          enum: [done, started, refused, failed]
+          description: The result `started` means that a background operation began, which may have failed later.
         reason: {type: string}
         request: {type: string}
