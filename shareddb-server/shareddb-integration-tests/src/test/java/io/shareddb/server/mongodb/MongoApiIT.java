@@ -85,6 +85,31 @@ class MongoApiIT {
     }
 
     @Test
+    void auditLogDoesNotReportABackgroundOperationAsDone() throws Exception {
+        ReplicaSet.run(follower, "backup", "create", "--wait");
+
+        JsonNode entry = Poll.value(() -> "the audit entry", TIMEOUT, () -> ok(api.get("/v1/audit"))
+                .path("items")
+                .valueStream()
+                .filter(item -> item.path("request").asText().equals("POST /v1/backups"))
+                .findFirst());
+        assertThat(entry.path("result").asText()).isEqualTo("started");
+    }
+
+    @Test
+    void leaderReportsTheLatencyOfWrites(TestDatabase database) throws Exception {
+        try (MongoClient client = Mongo.connect(follower)) {
+            Poll.until("the history has a latency", TIMEOUT, () -> {
+                notes(client, database).insertOne(new Document());
+                return ok(api.get("/v1/metrics?range=1m"))
+                        .at("/series/p50")
+                        .valueStream()
+                        .anyMatch(millis -> millis.asDouble() > 0);
+            });
+        }
+    }
+
+    @Test
     void nodeReportsItsEngineAndSessions(TestDatabase database) throws Exception {
         try (MongoClient client = Mongo.connect(follower, "&appName=inventory")) {
             notes(client, database).insertOne(new Document());

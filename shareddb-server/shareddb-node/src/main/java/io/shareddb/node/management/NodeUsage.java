@@ -66,7 +66,7 @@ final class NodeUsage implements NodeCounters {
         return member.get()
                 .flatMap(ClusterMember::captureTimings)
                 .map(CommitTimings::log)
-                .orElseGet(() -> new Histogram(2));
+                .orElseGet(() -> proxy.metrics().engineCommitMicros());
     }
 
     @Override

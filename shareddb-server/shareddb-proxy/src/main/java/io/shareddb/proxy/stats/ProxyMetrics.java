@@ -16,6 +16,7 @@ public final class ProxyMetrics {
     private static final long MAX_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private final ConcurrentHistogram gateNanos = new ConcurrentHistogram(MAX_NANOS, 2);
+    private final ConcurrentHistogram engineCommitMicros = new ConcurrentHistogram(MAX_NANOS / 1_000, 2);
     private final WriterCount writers = new WriterCount();
     private final Map<ProxyCounter, LongAdder> counters = new EnumMap<>(ProxyCounter.class); // The keys never change.
     private final Map<String, LongAdder> pinCounts = new LinkedHashMap<>(); // The keys never change.
@@ -64,6 +65,16 @@ public final class ProxyMetrics {
     /** Returns the counter of the sessions that commit on this node's engine. */
     public WriterCount writers() {
         return writers;
+    }
+
+    /** Records the duration of a write on an engine that commits by its own majority, without the log. */
+    public void recordEngineCommit(long nanos) {
+        engineCommitMicros.recordValue(Math.min(nanos, MAX_NANOS) / 1_000);
+    }
+
+    /** Returns a copy of the histogram of {@link #recordEngineCommit}, in microseconds. */
+    public Histogram engineCommitMicros() {
+        return engineCommitMicros.copy();
     }
 
     public void recordGateWait(long nanos) {

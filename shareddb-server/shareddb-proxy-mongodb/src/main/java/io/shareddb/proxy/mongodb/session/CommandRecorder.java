@@ -29,8 +29,14 @@ final class CommandRecorder {
         }
     }
 
-    void recordLocalWrite() {
+    /** Records a write on this node's engine, from a client of any node. */
+    void recordLocalWrite(Exchange exchange, long nowNanos) {
         writerRound = node.metrics().writers().recordCommit(writerRound);
+        Command command = exchange.command();
+        boolean commits = command.kind() == Command.Kind.COMMIT || !command.isInTransaction();
+        if (commits && exchange.succeeded() && command.envelope().expectsReply()) {
+            node.metrics().recordEngineCommit(nowNanos - exchange.receivedNanos());
+        }
     }
 
     /** Records a finished command of this node's own client. */

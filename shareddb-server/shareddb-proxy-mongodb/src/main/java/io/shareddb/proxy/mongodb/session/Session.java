@@ -201,7 +201,7 @@ public final class Session implements ManagedSession {
             client.write(reply);
         }
         if (command.writes() && forwarder.isLocal()) {
-            recorder.recordLocalWrite();
+            recorder.recordLocalWrite(finished, idleSinceNanos);
         }
         if (origin == Origin.CLIENT && login.isLoggedIn()) {
             recorder.record(finished, idleSinceNanos);
