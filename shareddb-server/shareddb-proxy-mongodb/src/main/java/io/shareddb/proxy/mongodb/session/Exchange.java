@@ -34,6 +34,7 @@ final class Exchange {
     private Phase phase = Phase.WAITING;
     private int remainingBytes;
     private long waitingSinceNanos;
+    private long sentNanos;
     private int lostConnections;
     private boolean possiblyExecuted;
 
@@ -87,6 +88,7 @@ final class Exchange {
 
     void startSending() {
         phase = Phase.SENDING;
+        sentNanos = System.nanoTime();
         remainingBytes = request().length();
     }
 
@@ -128,9 +130,12 @@ final class Exchange {
 
     /** Ends the current attempt, which an engine has received if {@code delivered}. Returns whether a retry is safe. */
     boolean endAttempt(boolean delivered) {
-        if (delivered && !possiblyExecuted) {
+        if (delivered) {
+            // The first loss restarts the wait. Later attempts only suspend it, so repeated refusals cannot last
+            // forever.
+            long now = System.nanoTime();
+            waitingSinceNanos = possiblyExecuted ? waitingSinceNanos + (now - sentNanos) : now;
             possiblyExecuted = true;
-            waitingSinceNanos = System.nanoTime();
         }
         phase = Phase.WAITING;
         return request != null && lostConnections < MAX_LOST_CONNECTIONS && (!delivered || command.isRepeatable());

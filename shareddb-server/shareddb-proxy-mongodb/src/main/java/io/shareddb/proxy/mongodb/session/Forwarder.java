@@ -97,7 +97,8 @@ final class Forwarder {
         Duration limit = node.config().timeouts().leaderWait();
         if (exchange.hasWaited(limit)) {
             node.metrics().increment(ProxyCounter.LEADER_TIMEOUTS);
-            giveUp(exchange, "no primary was reachable within " + limit.toMillis() + "ms (LEADER_WAIT)");
+            String hint = node.host().role().leader().isEmpty() ? ", and this node may lack a quorum" : "";
+            giveUp(exchange, "no primary was reachable within " + limit.toMillis() + "ms (LEADER_WAIT)" + hint);
         }
     }
 
