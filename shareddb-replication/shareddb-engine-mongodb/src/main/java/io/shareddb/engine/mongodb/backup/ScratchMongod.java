@@ -50,6 +50,7 @@ public final class ScratchMongod implements ScratchInstance {
     static final String READER = "shareddb_reader";
 
     private static final Logger log = LoggerFactory.getLogger(ScratchMongod.class);
+    private static final Duration ELECTION_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
     private static final List<String> OPTIONS = List.of(
             "--replSet=scratch",
@@ -99,9 +100,14 @@ public final class ScratchMongod implements ScratchInstance {
         BsonDocument config =
                 document("_id", "scratch", "members", List.of(member), "writeConcernMajorityJournalDefault", false);
         server.admin(document("replSetInitiate", config), Engine.READ_TIMEOUT);
+        long deadline = System.nanoTime() + ELECTION_TIMEOUT.toNanos();
         while (!server.admin(document("hello", 1), Engine.READ_TIMEOUT)
                 .getBoolean("isWritablePrimary")
                 .getValue()) {
+            if (System.nanoTime() - deadline > 0) {
+                throw new EngineException(
+                        "the scratch engine did not become writable within " + ELECTION_TIMEOUT.toSeconds() + "s");
+            }
             Thread.sleep(POLL_INTERVAL.toMillis());
         }
     }
