@@ -19,7 +19,6 @@ import io.shareddb.launcher.terminal.Terminal;
 import io.shareddb.launcher.terminal.TextTable;
 import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
-import io.shareddb.log.io.FolderCopy;
 import io.shareddb.node.config.ConfigException;
 import io.shareddb.node.config.NodeConfig;
 import io.shareddb.node.config.Setting;
@@ -228,8 +227,8 @@ final class RecoverCommand implements Callable<Integer> {
             }
             openResources.push(PidFile.acquire(layout.operatorPid())::close);
             if (ReplicaCopy.read(new FileStateStore(layout.directory())).isPresent()
-                    && (Files.notExists(layout.data()) || FolderCopy.totalBytes(layout.data()) == 0)) {
-                throw new RecoveryException(layout.data() + " is empty or missing (use another survivor, or a backup)");
+                    && EngineProvider.all().stream().noneMatch(provider -> provider.holdsReplica(layout.data()))) {
+                throw new RecoveryException(layout.data() + " holds no database (use another survivor, or a backup)");
             }
             Survivor survivor = Survivor.open(
                     dataDirectory.toString(),

@@ -67,6 +67,11 @@ public final class MongoProvider implements EngineProvider {
     }
 
     @Override
+    public boolean holdsReplica(Path directory) {
+        return !ManagedMongo.isEmpty(directory);
+    }
+
+    @Override
     public int defaultPort() {
         return DEFAULT_PORT;
     }

@@ -101,6 +101,14 @@ public interface EngineProvider {
         return true;
     }
 
+    /**
+     * Returns whether {@code directory} holds the data of a member of this family's replica sets. A family that
+     * replicates through the log returns false, because its recovery does not depend on these files.
+     */
+    default boolean holdsReplica(Path directory) {
+        return false;
+    }
+
     /** Returns the default port of an external engine. */
     int defaultPort();
 

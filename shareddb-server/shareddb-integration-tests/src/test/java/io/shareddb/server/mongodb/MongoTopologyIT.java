@@ -110,17 +110,19 @@ class MongoTopologyIT {
             leader.kill();
             emptied.kill();
             FileTrees.delete(emptied.layout().data());
+            Path leftover = Files.writeString(
+                    Files.createDirectory(emptied.layout().data()).resolve("mongod.lock"), "1");
 
             assertThat(Launcher.run(cluster.directory(), emptied.environment(), "cluster", "recover")
                             .output())
-                    .contains("is empty or missing");
+                    .contains("holds no database");
             emptied.start();
             lagging.start();
             lagging.await(
                     "loses its election",
                     status -> status.path("reason").asText().contains("did not become"));
             assertThat(emptied.state()).isEqualTo("RESEEDING");
-            assertThat(emptied.layout().data()).doesNotExist();
+            assertThat(emptied.layout().data()).isDirectoryNotContaining(file -> !file.equals(leftover));
 
             leader.start();
             set.assertEverywhere("acknowledged");

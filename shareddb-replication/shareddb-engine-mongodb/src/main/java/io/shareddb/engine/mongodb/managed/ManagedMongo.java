@@ -142,7 +142,12 @@ public final class ManagedMongo implements ReplicaSetProcess, DataDirectory {
 
     @Override
     public boolean isEmpty() {
-        return Files.notExists(home.data().resolve("WiredTiger"));
+        return isEmpty(home.data());
+    }
+
+    /** Returns whether an engine would start without data in this directory, whatever other files remain there. */
+    public static boolean isEmpty(Path data) {
+        return Files.notExists(data.resolve("WiredTiger"));
     }
 
     private Path pidFile() {
