@@ -210,14 +210,14 @@ final class BackupCommands {
     @Command(
             name = "upload",
             description = {
-                "Upload an SQL dump as a backup.",
+                "Upload a backup file or an SQL dump.",
                 "The node verifies the dump in a scratch engine. The data of the cluster does not"
                         + " change until you run 'shareddb cluster restore'."
             })
     static final class Upload extends ChangeCommand {
         @Parameters(
                 paramLabel = "FILE",
-                description = "The SQL dump. It may be compressed with gzip and encrypted with gpg.")
+                description = "A downloaded backup, or a dump of MariaDB or MySQL. It may use gzip and gpg.")
         private Path file = Path.of("");
 
         @Option(

@@ -307,7 +307,7 @@ final class ClusterCommands {
         @Option(
                 names = "--history",
                 paramLabel = "PERIOD",
-                description = "Show the throughput, latency and lag over a period, such as 1h or 7d.")
+                description = "Show the throughput, latency and lag over a period, such as 15m or 24h.")
         private @Nullable String historyPeriod;
 
         @Override

@@ -3,6 +3,7 @@ package io.shareddb.launcher.client;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.shareddb.api.admin.access.LocalClient;
 import java.io.IOException;
@@ -31,6 +32,7 @@ public final class ManagementClient {
     /** The JSON mapper. Reads floating-point numbers as {@code BigDecimal}, so that the output is never rounded. */
     public static final JsonMapper JSON = JsonMapper.builder()
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+            .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES) // 10.0 would otherwise print as 1E+1.
             .build();
 
     private final List<NodeAddress> nodes;

@@ -208,4 +208,9 @@ class ManagementClientTest {
         Files.writeString(file, "passwort = x\n");
         assertThatThrownBy(() -> Profile.read(file)).hasMessageContaining("passwort (expected: ");
     }
+
+    @Test
+    void roundNumberKeepsItsPlainForm() throws Exception {
+        assertThat(ManagementClient.JSON.readTree("10.0").asText()).isEqualTo("10.0");
+    }
 }
