@@ -7,6 +7,7 @@ import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.node.config.Setting;
+import io.shareddb.testing.ExpectedLog;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
@@ -43,6 +44,7 @@ class MongoMembersIT {
     }
 
     @Test
+    @ExpectedLog("was removed from the cluster")
     void replicaJoinsWithoutAVoteAndAReseedCopiesTheData(TestCluster cluster) throws Exception {
         ReplicaSet set = new ReplicaSet(cluster);
         set.add(cluster.leader(), "before");
