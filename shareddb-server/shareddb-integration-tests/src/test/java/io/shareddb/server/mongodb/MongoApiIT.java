@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.microsoft.playwright.Page;
+import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
@@ -123,6 +124,39 @@ class MongoApiIT {
                     .lines()
                     .anyMatch(line -> line.matches("shareddb_engine_" + metric + "\\S* [1-9].*")));
         }
+    }
+
+    @Test
+    void killingASessionAbortsItsTransaction(TestDatabase database) throws Exception {
+        try (MongoClient client = Mongo.connect(follower, "&appName=blocker&maxPoolSize=1");
+                ClientSession session = client.startSession()) {
+            session.startTransaction();
+            notes(client, database).insertOne(session, new Document());
+
+            ok(api.send("DELETE", awaitSession("blocker", "idle in transaction"), ""));
+
+            assertThatThrownBy(session::commitTransaction).hasMessageContaining("NoSuchTransaction");
+            assertThat(notes(client, database).countDocuments()).isZero();
+        }
+    }
+
+    private String awaitSession(String program, String state) {
+        return Poll.value(() -> program + " is " + state, TIMEOUT, () -> ok(api.get("/v1/sessions"))
+                .path("items")
+                .valueStream()
+                .filter(item -> item.path("program").asText().equals(program)
+                        && item.path("state").asText().equals(state))
+                .map(item -> "/v1/sessions/" + item.path("id").asText())
+                .findFirst());
+    }
+
+    @Test
+    void statementsShowNamesOutsideAscii(TestDatabase database) {
+        try (MongoClient client = Mongo.connect(follower)) {
+            client.getDatabase(database.name()).getCollection("bücher").insertOne(new Document());
+        }
+        Poll.until(
+                "the statement", TIMEOUT, () -> api.get("/v1/statements").text().contains("insert bücher"));
     }
 
     @Test

@@ -129,7 +129,7 @@ final class MongoProxy implements ClientEndpoint {
 
     @Override
     public SessionMonitor monitor() {
-        return new MongoSessionMonitor(node);
+        return new MongoSessionMonitor(node, () -> apiAddress().getPort());
     }
 
     @Override

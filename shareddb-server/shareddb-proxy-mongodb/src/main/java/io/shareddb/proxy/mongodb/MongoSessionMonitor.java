@@ -1,17 +1,24 @@
 package io.shareddb.proxy.mongodb;
 
+import com.mongodb.MongoException;
+import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.proxy.endpoint.AbstractSessionMonitor;
+import io.shareddb.proxy.mongodb.admin.LoopbackClient;
 import io.shareddb.proxy.mongodb.auth.LocalEngine;
 import io.shareddb.proxy.mongodb.session.ProxyNode;
 import io.shareddb.proxy.mongodb.session.Session;
 import java.net.InetAddress;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.IntSupplier;
+import org.bson.Document;
 
 /** Inspects and closes the sessions of a {@link MongoProxy}. Thread-safe and non-blocking. */
 final class MongoSessionMonitor extends AbstractSessionMonitor {
     private final ProxyNode node;
+    private final IntSupplier apiPort;
 
     private record UserOwner(String user, LocalEngine engine) implements Owner {
         @Override
@@ -20,9 +27,10 @@ final class MongoSessionMonitor extends AbstractSessionMonitor {
         }
     }
 
-    MongoSessionMonitor(ProxyNode node) {
+    MongoSessionMonitor(ProxyNode node, IntSupplier apiPort) {
         super(node.sessions());
         this.node = node;
+        this.apiPort = apiPort;
     }
 
     @Override
@@ -45,12 +53,28 @@ final class MongoSessionMonitor extends AbstractSessionMonitor {
 
     @Override
     public CompletionStage<Optional<String>> kill(long id, boolean queryOnly) {
-        if (queryOnly) {
-            return CompletableFuture.completedFuture(Optional.of("use db.killOp() to end a single MongoDB operation"));
+        if (!(node.sessions().find(id).orElse(null) instanceof Session session)) {
+            return CompletableFuture.completedFuture(Optional.empty());
         }
-        return node.sessions().find(id).orElse(null) instanceof Session session
-                ? CompletableFuture.runAsync(session::close, session.eventLoop())
-                        .thenApply(closed -> Optional.empty())
-                : CompletableFuture.completedFuture(Optional.empty());
+        // The engine ends neither a write nor a transaction when their connection closes.
+        CompletionStage<Optional<String>> aborted = CompletableFuture.supplyAsync(
+                        () -> session.logicalSessions(queryOnly), session.eventLoop())
+                .thenApplyAsync(this::abort, task -> DaemonThreads.start("mongodb-kill-session", task));
+        return queryOnly
+                ? aborted
+                : aborted.whenCompleteAsync((error, failure) -> session.close(), session.eventLoop());
+    }
+
+    private Optional<String> abort(List<Document> logicalSessions) {
+        if (logicalSessions.isEmpty()) {
+            return Optional.empty();
+        }
+        try (LoopbackClient primary =
+                LoopbackClient.open(apiPort.getAsInt(), node.keyFile().credential())) {
+            primary.driver().getDatabase("admin").runCommand(new Document("killSessions", logicalSessions));
+            return Optional.empty();
+        } catch (MongoException e) {
+            return Optional.of("the primary has not confirmed the end of the session's work: " + e.getMessage());
+        }
     }
 }

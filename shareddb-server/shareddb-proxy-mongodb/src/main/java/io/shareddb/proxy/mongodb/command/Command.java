@@ -3,13 +3,17 @@ package io.shareddb.proxy.mongodb.command;
 import io.shareddb.engine.mongodb.wire.BsonCursor;
 import io.shareddb.engine.mongodb.wire.MalformedMessageException;
 import io.shareddb.engine.mongodb.wire.Message;
+import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.UUID;
 
 /**
  * The properties of a request that determine its routing and its retries. Holds none of the request's bytes.
  *
  * @param collection the command's first value if that is a string; otherwise empty
+ * @param logicalSession the ID in {@code lsid}; a logical session may use several connections
  * @param acknowledgements the write concern {@code w} if it is a number
  */
 public record Command(
@@ -19,6 +23,7 @@ public record Command(
         String collection,
         Kind kind,
         Scope scope,
+        Optional<UUID> logicalSession,
         OptionalInt acknowledgements) {
     private static final Set<String> READS = Set.of("""
             find count distinct explain listCollections listDatabases listIndexes ping buildInfo buildinfo \
@@ -64,12 +69,15 @@ public record Command(
         boolean transactional = false;
         boolean starts = false;
         int acknowledgements = -1;
+        Optional<UUID> logicalSession = Optional.empty();
         while (field.next()) {
             numbered |= field.is("txnNumber");
             transactional |= field.is("autocommit");
             starts |= field.is("startTransaction");
             if (field.is("writeConcern")) {
                 acknowledgements = (int) field.children().find("w").number(-1);
+            } else if (field.is("lsid")) {
+                logicalSession = uuid(field.children().find("id").binary());
             } else if (field.is("$db")) {
                 if (database != null) {
                     throw new MalformedMessageException("duplicate field $db");
@@ -86,7 +94,15 @@ public record Command(
                 collection,
                 kindOf(name, field),
                 transactional ? inside : outside,
+                logicalSession,
                 acknowledgements < 0 ? OptionalInt.empty() : OptionalInt.of(acknowledgements));
+    }
+
+    private static Optional<UUID> uuid(byte[] bytes) {
+        ByteBuffer halves = ByteBuffer.wrap(bytes);
+        return bytes.length == 2 * Long.BYTES
+                ? Optional.of(new UUID(halves.getLong(), halves.getLong()))
+                : Optional.empty();
     }
 
     private static Kind kindOf(String name, BsonCursor body) {

@@ -136,8 +136,8 @@ final class Forwarder {
             fail(exchange, ProxyError.refused(command.name(), refusal.get()));
             return;
         }
-        if (isLocal() && command.isInTransaction() && login.isLoggedIn()) {
-            node.transactions().record(command, exchange.request());
+        if (command.isInTransaction() && login.isLoggedIn()) {
+            node.transactions().record(command, client.channel().id());
         }
         suspectSinceNanos = OptionalLong.empty();
         exchange.startSending();

@@ -14,6 +14,7 @@ import io.shareddb.proxy.endpoint.SessionTable;
 import io.shareddb.proxy.mongodb.auth.LocalEngine;
 import io.shareddb.proxy.stats.ProxyMetrics;
 import io.shareddb.proxy.stats.StatementStatistics;
+import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Objects;
@@ -53,7 +54,12 @@ public record ProxyNode(
                 new OpenTransactions(),
                 new NodeMemory(Runtime.getRuntime().maxMemory()),
                 new ProxyMetrics(List.of()),
-                new StatementStatistics(MAX_DIGESTS, (digest, escapes) -> digest, System::currentTimeMillis));
+                new StatementStatistics(
+                        MAX_DIGESTS, (digest, escapes) -> oneCharacterPerByte(digest), System::currentTimeMillis));
+    }
+
+    private static String oneCharacterPerByte(String text) {
+        return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
     }
 
     public ProxyConfig config() {

@@ -21,8 +21,12 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
+import java.util.stream.Stream;
+import org.bson.BsonBinary;
+import org.bson.Document;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -181,7 +185,7 @@ public final class Session implements ManagedSession {
                 isPeer() || login.isSystem() ? Optional.empty() : CommandRules.check(command, request);
         if (refusal.isPresent() && login.isLoggedIn()) {
             node.transactions().recordRefusal(command, request);
-        } else if (command.kind() == Command.Kind.COMMIT && node.transactions().lacksStatement(request)) {
+        } else if (command.kind() == Command.Kind.COMMIT && node.transactions().lacksStatement(command, request)) {
             return Optional.of(ProxyError.refused(command.name(), "a statement of the transaction was refused"));
         }
         return refusal.isEmpty() && command.mayAuthenticate() ? login.onRequest(command, request.body()) : refusal;
@@ -330,9 +334,27 @@ public final class Session implements ManagedSession {
                 TimeUnit.NANOSECONDS.toMillis(nanos),
                 lastCommand.digest(),
                 List.of(),
-                -1,
+                transactions()
+                        .mapToLong(open -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - open.startedNanos()))
+                        .max()
+                        .orElse(-1),
                 0,
                 forwarder.isLocal()));
+    }
+
+    private Stream<OpenTransactions.Open> transactions() {
+        return node.transactions().of(client.channel().id());
+    }
+
+    /** Returns the arguments of {@code killSessions} that end the running command, and optionally the transactions. */
+    public List<Document> logicalSessions(boolean commandOnly) {
+        Stream<UUID> running =
+                Stream.ofNullable(exchange).flatMap(current -> current.command().logicalSession().stream());
+        Stream<UUID> open = commandOnly ? Stream.empty() : transactions().map(OpenTransactions.Open::logicalSession);
+        return Stream.concat(running, open)
+                .distinct()
+                .map(session -> new Document("id", new BsonBinary(session)).append("uid", login.userDigest()))
+                .toList();
     }
 
     @Override
