@@ -175,6 +175,11 @@ class MongoBackupIT {
     void branchOnAFollowerHasTheLatestWrite() throws Exception {
         run("{insert: 'c', documents: [{_id: 1}]}");
         inBranch(api, branch -> {
+            assertThat(branch.getDatabase("admin")
+                            .getCollection("system.version")
+                            .countDocuments())
+                    .as("a full mongodump reads this collection")
+                    .isPositive();
             MongoCollection<Document> copy = branch.getDatabase(name).getCollection("c");
             try (ClientSession session = branch.startSession()) {
                 assertThat(session.withTransaction(() -> copy.deleteMany(session, new Document()))
