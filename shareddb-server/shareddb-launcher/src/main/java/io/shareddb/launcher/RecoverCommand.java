@@ -84,6 +84,7 @@ final class RecoverCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        LoggingSetup.suppressDebugMessages();
         Map<Setting, String> flags =
                 SettingOptions.specifiedValues(spec.commandLine().getParseResult());
         flags.putIfAbsent(Setting.CLUSTER_SIZE, "1"); // This makes PEERS optional; the members are already known.

@@ -222,8 +222,10 @@ final class UpCommand implements Callable<Integer> {
                             ExitCodes.USAGE,
                             "--set: " + name + " (expected: a setting of docs/reference/settings.md)"));
             if (!ClusterPlan.canBeCommon(setting)) {
-                throw new CommandException(
-                        ExitCodes.USAGE, "--set: " + name + " (expected: a setting that is the same on all nodes)");
+                String expected = setting.isSecret()
+                        ? "no secret on the command line; name a file that holds it"
+                        : "a setting that is the same on all nodes";
+                throw new CommandException(ExitCodes.USAGE, "--set: " + name + " (expected: " + expected + ")");
             }
             settings.put(setting, value);
         });

@@ -267,6 +267,9 @@ public final class Restores {
                     + " are listed.");
         }
         changes.warnings().forEach(checks::warn);
+        if (!changes.obstacles().isEmpty()) {
+            return checks.build();
+        }
 
         if (changes.tables().isEmpty() && changes.definitions().isEmpty()) {
             checks.ok("The data already has this state.");

@@ -268,7 +268,9 @@ final class ClusterCommands {
                                 "  " + formatRow(row.path("before")) + " -> " + formatRow(row.path("after"))));
             }
             preview.path("definitions").forEach(ddl -> lines.add(ddl.asText()));
-            lines.add("The restore will take about " + ValueFormats.seconds(preview.path("seconds")) + ".");
+            if (preview.path("allowed").asBoolean()) {
+                lines.add("The restore will take about " + ValueFormats.seconds(preview.path("seconds")) + ".");
+            }
             lines.forEach(line -> output.terminal().print(line.replaceAll("\\p{Cc}", "?")));
         }
 
