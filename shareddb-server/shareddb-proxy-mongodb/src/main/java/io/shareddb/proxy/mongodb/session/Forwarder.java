@@ -119,10 +119,19 @@ final class Forwarder {
                             && !target.serverFinal().isEmpty())) {
                 exchange.complete(
                         command.envelope().reply(LoginReplay.completion(target.serverFinal())), ReplyStatus.OK);
-            } else {
+            } else if (!awaitsRestoreRecovery(exchange)) {
                 start(exchange);
             }
         }
+    }
+
+    /** Finishing an interrupted restore is a part of the failover, so writes wait before they are refused. */
+    private boolean awaitsRestoreRecovery(Exchange exchange) {
+        return isLocal()
+                && exchange.command().kind() == Command.Kind.WRITE
+                && !login.isSystem()
+                && node.host().restoreFence().filter(RestoreFence::isUnfinished).isPresent()
+                && !exchange.hasWaited(node.config().timeouts().leaderWait());
     }
 
     private void start(Exchange exchange) {
