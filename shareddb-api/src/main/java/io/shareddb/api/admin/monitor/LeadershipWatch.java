@@ -138,6 +138,6 @@ final class LeadershipWatch implements Consumer<RoleView> {
         if (!peer.reachable()) {
             return "is unreachable";
         }
-        return last == null ? "" : last.reason();
+        return last == null || last.reason().isEmpty() ? "" : "reported: " + last.reason();
     }
 }
