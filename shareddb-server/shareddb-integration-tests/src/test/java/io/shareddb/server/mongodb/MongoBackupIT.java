@@ -25,6 +25,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -57,6 +58,12 @@ class MongoBackupIT {
             {collMod: 'plain', index: {name: 'a', prepareUnique: true}}
             {createIndexes: 'plain', indexes: [{name: 'w', key: {'$**': 1}}, {name: 'g', key: {g: '2dsphere'}}]}
             {collMod: 'plain', changeStreamPreAndPostImages: {enabled: true}}
+            {createIndexes: 'twins', indexes: [{name: 'a', key: {a: 1}, unique: true}, {name: 'a2', key: {a: 1}}]}
+            {createIndexes: 'twins', indexes: [{name: 'b', key: {b: 1}, unique: true}, {name: 'b2', key: {b: 1}}]}
+            {collMod: 'twins', index: {name: 'a2', prepareUnique: true}}
+            {collMod: 'twins', index: {name: 'a2', unique: true}}
+            {collMod: 'twins', index: {name: 'b', forceNonUnique: true}}
+            {insert: 'twins', documents: [{a: 1, b: 1}, {a: 2, b: 1}]}
             {create: 'capped', capped: true, size: 4096, max: 3}
             {insert: 'capped', documents: [{_id: 9}, {_id: 3}, {_id: 7}, {_id: 1}]}
             {collMod: 'capped', cappedMax: 2}
@@ -81,6 +88,7 @@ class MongoBackupIT {
             {collMod: 'series', timeseries: {granularity: 'hours'}}
             {insert: 'series', documents: [{t: {$date: 1700000002000}, m: 1, v: 4}]}
             {dropIndexes: 'series', index: 'v'}
+            {dropIndexes: 'twins', index: 'a'}
             {insert: 'encrypted', documents: [{_id: 1, __safeContent__: []}], bypassDocumentValidation: true}
             {aggregate: 'plain', pipeline: [{$out: 'copy'}], cursor: {}}
             {convertToCapped: 'copy', size: 8192}
@@ -191,6 +199,24 @@ class MongoBackupIT {
     }
 
     @Test
+    void replayAcceptsARespelledDatabaseAndMixedBuckets() throws Exception {
+        database.drop();
+        MongoDatabase capitalized = client.getDatabase(name.toUpperCase(Locale.ROOT));
+        capitalized.createCollection("c");
+        capitalized.drop();
+        run("""
+                {create: 'mixed', timeseries: {timeField: 't'}}
+                {collMod: 'mixed', timeseriesBucketsMayHaveMixedSchemaData: true}
+                {insert: 'system.buckets.mixed', documents: [{_id: ObjectId('000000000000000000000001'), \
+                control: {version: 1, min: {t: {$date: 0}, v: 1}, max: {t: {$date: 0}, v: 'a'}}, \
+                data: {t: {'0': {$date: 0}, '1': {$date: 0}}, v: {'0': 1, '1': 'a'}}}]}""");
+
+        inBranch(api, branch -> assertThat(
+                        branch.getDatabase(name).getCollection("mixed").countDocuments())
+                .isEqualTo(2));
+    }
+
+    @Test
     void newLeaderCompletesACommittedRestore() throws Exception {
         run("{insert: 'a', documents: [{_id: 1}]}\n{insert: 'b', documents: [{_id: 1}]}");
         run("{create: 'z', timeseries: {timeField: 't'}}");
@@ -234,6 +260,9 @@ class MongoBackupIT {
             journal(engine).insertOne(Document.parse("{_id: 1, action: 'DROP', ns: '" + name + ".a', argument: {}}"));
         }
         cluster.switchover();
+        assertThat(database.getCollection("a").deleteOne(new Document("_id", 2)).wasAcknowledged())
+                .as("a write waits for the recovery")
+                .isTrue();
         awaitRecovery();
         assertThat(content(cluster)).isEqualTo(expected);
     }

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 
@@ -53,6 +54,27 @@ record Definition(Namespace namespace, BsonDocument options, List<BsonDocument> 
     boolean expiresDocuments() {
         return Stream.concat(Stream.of(options), indexes.stream())
                 .anyMatch(spec -> spec.containsKey("expireAfterSeconds"));
+    }
+
+    /** Returns the groups of indexes that the engine regards as duplicates. Only a {@code collMod} can produce one. */
+    List<List<BsonDocument>> equivalentIndexes() {
+        return indexes.stream().collect(Collectors.groupingBy(Definition::signature)).values().stream()
+                .filter(group -> group.size() > 1)
+                .toList();
+    }
+
+    private static String signature(BsonDocument index) {
+        return Stream.of("key", "collation", "partialFilterExpression", "wildcardProjection")
+                        .map(field -> String.valueOf(index.get(field)))
+                        .collect(Collectors.joining())
+                + hasFlag(index, "unique")
+                + hasFlag(index, "sparse");
+    }
+
+    static boolean hasFlag(BsonDocument index, String name) {
+        return index.isNumber(name)
+                ? index.getNumber(name).doubleValue() != 0
+                : BsonBoolean.TRUE.equals(index.get(name));
     }
 
     /** Compares the definitions as text, because equal documents may differ in the order of an index's keys. */

@@ -44,6 +44,7 @@ final class Loader {
     void load(Namespace namespace, Definition definition, Source source) throws IOException {
         create(namespace, definition.options());
         Optional<BsonValue> id = target.id(namespace);
+        definition.equivalentIndexes().forEach(group -> createEquivalent(namespace, group));
         source.sendTo(next -> {
             int bytes = next.getByteBuffer().remaining();
             if (batchBytes + bytes > Storage.BATCH_BYTES || batch.size() == Storage.BATCH_DOCUMENTS) {
@@ -119,6 +120,24 @@ final class Loader {
         caps.clear();
     }
 
+    /**
+     * Creates indexes that {@code createIndexes} would refuse as duplicates, in the way that they arose: by changing the
+     * uniqueness afterwards. The collection must be empty.
+     */
+    private void createEquivalent(Namespace namespace, List<BsonDocument> group) {
+        for (BsonDocument spec : group) {
+            boolean unique = Definition.hasFlag(spec, "unique");
+            BsonDocument inverted = Commands.without(spec, "unique", "prepareUnique")
+                    .append(unique ? "prepareUnique" : "unique", BsonBoolean.TRUE);
+            createIndexes(namespace, List.of(inverted));
+            setFlag(namespace, spec, unique ? "unique" : "forceNonUnique");
+        }
+    }
+
+    private void setFlag(Namespace namespace, BsonDocument index, String flag) {
+        target.write("collMod", namespace, "index", document("name", index.getString("name"), flag, true));
+    }
+
     /** Builds indexes from their stored specifications. */
     void createIndexes(Namespace namespace, List<BsonDocument> stored) {
         List<BsonDocument> specs = stored.stream()
@@ -130,8 +149,7 @@ final class Loader {
         target.write("createIndexes", namespace, "indexes", specs, "commitQuorum", "majority");
         for (BsonDocument spec : stored) {
             if (BsonBoolean.TRUE.equals(spec.get("prepareUnique"))) { // Such an index may still contain duplicates.
-                target.write(
-                        "collMod", namespace, "index", document("name", spec.getString("name"), "prepareUnique", true));
+                setFlag(namespace, spec, "prepareUnique");
             }
         }
     }

@@ -101,7 +101,7 @@ final class OplogReplay {
     private void apply(RawBsonDocument entry) throws IOException {
         String type = entry.getString("op").getValue();
         if (type.equals("c")) {
-            applyCommand(Namespace.of(entry, "ns").database(), entry.getDocument("o"));
+            applyCommand(Namespace.of(entry, "ns").database(), commandOf(entry));
         } else if (!type.equals("n") && Namespace.of(entry, "ns").isBackedUp()) {
             int bytes = entry.getByteBuffer().remaining();
             if (batchBytes + bytes > Storage.BATCH_BYTES) {
@@ -111,6 +111,17 @@ final class OplogReplay {
             batch.add(type.equals("u") ? operation.append("o2", entry.getDocument("o2")) : operation);
             batchBytes += bytes;
         }
+    }
+
+    /** The engine logs the newer parameters of a {@code collMod} separately, where older versions ignore them. */
+    private static BsonDocument commandOf(RawBsonDocument entry) {
+        if (entry.get("o2") instanceof BsonDocument details
+                && details.get("backwardsIncompatibleCollModParameters") instanceof BsonDocument parameters) {
+            BsonDocument command = Commands.without(entry.getDocument("o"));
+            command.putAll(parameters);
+            return command;
+        }
+        return entry.getDocument("o");
     }
 
     private void applyCommand(String database, BsonDocument command) throws IOException {
@@ -144,7 +155,10 @@ final class OplogReplay {
         String name = command.getFirstKey();
         switch (name) {
             case "create" -> loader.create(namespace, Commands.without(command, name, "idIndex"));
-            case "drop" -> loader.drop(namespace);
+            case "drop" -> {
+                loader.drop(namespace);
+                dropIfEmpty(namespace.database());
+            }
             case "collMod" -> loader.modify(namespace, command);
             case "renameCollection" ->
                 loader.rename(namespace, Namespace.of(command, "to"), BsonBoolean.TRUE.equals(command.get("stayTemp")));
@@ -157,6 +171,16 @@ final class OplogReplay {
                                 .map(BsonValue::asDocument)
                                 .toList());
             default -> target.applyCommand(namespace.database(), command);
+        }
+    }
+
+    /**
+     * Frees the name of an empty database for another spelling. The primary has done so either with {@code dropDatabase},
+     * or with a restart, which has no entry.
+     */
+    private void dropIfEmpty(String database) {
+        if (target.client().getDatabase(database).listCollectionNames().first() == null) {
+            target.write(database, document("dropDatabase", 1));
         }
     }
 
