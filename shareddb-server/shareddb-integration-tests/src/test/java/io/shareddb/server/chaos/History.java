@@ -22,6 +22,7 @@ import java.util.TreeMap;
  */
 final class History implements AutoCloseable {
     private static final int MAX_VIOLATIONS = 50;
+    private static final int KEY_NOT_FOUND = 211;
 
     private final JsonMapper json = JsonMapper.builder().build();
     private final long startNanos = System.nanoTime();
@@ -74,6 +75,9 @@ final class History implements AutoCloseable {
 
         /** Records a failure whose outcome the caller has determined, and returns that outcome. */
         Outcome failed(MongoException e, Outcome outcome) {
+            if (e.getCode() == KEY_NOT_FOUND) {
+                recordViolation(workload + ": a primary served a client before it had read its signing keys");
+            }
             String message = String.valueOf(e.getMessage())
                     .replaceFirst(" (The full response|Client view|on session|for ServerId).*", "");
             recordOutcome(outcome, e.getCode() + " (" + e.getClass().getSimpleName() + ") " + message);

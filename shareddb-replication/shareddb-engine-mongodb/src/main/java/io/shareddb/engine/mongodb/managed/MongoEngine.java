@@ -182,6 +182,26 @@ final class MongoEngine implements ReplicaSetEngine {
                 throw new EngineException("the engine stepped down before it accepted writes");
             }
         }
+        awaitMajoritySnapshot();
+    }
+
+    /**
+     * Waits briefly for the first majority-committed snapshot after a restart. Until then, the engine cannot read its
+     * signing keys, and rejects each client's cluster time with {@code KeyNotFound}, which drivers do not retry.
+     */
+    private void awaitMajoritySnapshot() {
+        long deadlineNanos = System.nanoTime() + LEADER_READ_TIMEOUT.toNanos();
+        while (!hasMajoritySnapshot()) {
+            if (System.nanoTime() - deadlineNanos > 0 || server.awaitExit(POLL_INTERVAL)) {
+                return;
+            }
+        }
+    }
+
+    private boolean hasMajoritySnapshot() {
+        return server.admin("replSetGetStatus").getDocument("optimes").get("readConcernMajorityOpTime")
+                        instanceof BsonDocument snapshot
+                && snapshot.getTimestamp("ts").getValue() != 0;
     }
 
     /** Steps down once a majority has all writes, so that even those with a weaker write concern survive. */
