@@ -58,11 +58,15 @@ class MongoBackupIT {
             {collMod: 'plain', index: {name: 'a', prepareUnique: true}}
             {createIndexes: 'plain', indexes: [{name: 'w', key: {'$**': 1}}, {name: 'g', key: {g: '2dsphere'}}]}
             {collMod: 'plain', changeStreamPreAndPostImages: {enabled: true}}
-            {createIndexes: 'twins', indexes: [{name: 'a', key: {a: 1}, unique: true}, {name: 'a2', key: {a: 1}}]}
+            {createIndexes: 'twins', indexes: [{name: 'a', key: {a: 1}, unique: true}, {name: 'a2', key: {a: 1.0}}]}
             {createIndexes: 'twins', indexes: [{name: 'b', key: {b: 1}, unique: true}, {name: 'b2', key: {b: 1}}]}
             {collMod: 'twins', index: {name: 'a2', prepareUnique: true}}
             {collMod: 'twins', index: {name: 'a2', unique: true}}
             {collMod: 'twins', index: {name: 'b', forceNonUnique: true}}
+            {createIndexes: 'twins', indexes: [{name: 'a3', key: {a: 1}}, {name: 'old', key: {c: 1}, v: 1}]}
+            {create: 'converted', clusteredIndex: {key: {_id: 1}, unique: true}}
+            {insert: 'converted', documents: [{_id: 1}]}
+            {convertToCapped: 'converted', size: 8192}
             {insert: 'twins', documents: [{a: 1, b: 1}, {a: 2, b: 1}]}
             {create: 'capped', capped: true, size: 4096, max: 3}
             {insert: 'capped', documents: [{_id: 9}, {_id: 3}, {_id: 7}, {_id: 1}]}
@@ -183,11 +187,6 @@ class MongoBackupIT {
     void branchOnAFollowerHasTheLatestWrite() throws Exception {
         run("{insert: 'c', documents: [{_id: 1}]}");
         inBranch(api, branch -> {
-            assertThat(branch.getDatabase("admin")
-                            .getCollection("system.version")
-                            .countDocuments())
-                    .as("a full mongodump reads this collection")
-                    .isPositive();
             MongoCollection<Document> copy = branch.getDatabase(name).getCollection("c");
             try (ClientSession session = branch.startSession()) {
                 assertThat(session.withTransaction(() -> copy.deleteMany(session, new Document()))

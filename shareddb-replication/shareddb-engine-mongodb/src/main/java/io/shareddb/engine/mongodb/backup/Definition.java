@@ -56,19 +56,15 @@ record Definition(Namespace namespace, BsonDocument options, List<BsonDocument> 
                 .anyMatch(spec -> spec.containsKey("expireAfterSeconds"));
     }
 
-    /** Returns the groups of indexes that the engine regards as duplicates. Only a {@code collMod} can produce one. */
-    List<List<BsonDocument>> equivalentIndexes() {
-        return indexes.stream().collect(Collectors.groupingBy(Definition::signature)).values().stream()
+    /** Returns the groups of several indexes on the same fields. */
+    List<List<BsonDocument>> similarIndexes() {
+        return indexes.stream()
+                .collect(Collectors.groupingBy(
+                        index -> List.copyOf(index.getDocument("key").keySet())))
+                .values()
+                .stream()
                 .filter(group -> group.size() > 1)
                 .toList();
-    }
-
-    private static String signature(BsonDocument index) {
-        return Stream.of("key", "collation", "partialFilterExpression", "wildcardProjection")
-                        .map(field -> String.valueOf(index.get(field)))
-                        .collect(Collectors.joining())
-                + hasFlag(index, "unique")
-                + hasFlag(index, "sparse");
     }
 
     static boolean hasFlag(BsonDocument index, String name) {

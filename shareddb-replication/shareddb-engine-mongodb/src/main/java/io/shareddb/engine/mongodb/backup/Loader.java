@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class Loader {
     private static final BsonInt64 UNLIMITED_BYTES = new BsonInt64(1L << 49);
     private static final int UNKNOWN_FIELD = 40415;
+    private static final int INDEX_OPTIONS_CONFLICT = 85;
 
     private final Storage target;
     private final Map<Namespace, BsonDocument> caps = new HashMap<>();
@@ -44,7 +45,7 @@ final class Loader {
     void load(Namespace namespace, Definition definition, Source source) throws IOException {
         create(namespace, definition.options());
         Optional<BsonValue> id = target.id(namespace);
-        definition.equivalentIndexes().forEach(group -> createEquivalent(namespace, group));
+        definition.similarIndexes().forEach(group -> createSimilar(namespace, group));
         source.sendTo(next -> {
             int bytes = next.getByteBuffer().remaining();
             if (batchBytes + bytes > Storage.BATCH_BYTES || batch.size() == Storage.BATCH_DOCUMENTS) {
@@ -121,16 +122,42 @@ final class Loader {
     }
 
     /**
-     * Creates indexes that {@code createIndexes} would refuse as duplicates, in the way that they arose: by changing the
-     * uniqueness afterwards. The collection must be empty.
+     * Creates indexes in a collection that is still empty. A change of uniqueness can make two indexes equivalent, which
+     * {@code createIndexes} refuses. This method then repeats such changes.
      */
-    private void createEquivalent(Namespace namespace, List<BsonDocument> group) {
+    private void createSimilar(Namespace namespace, List<BsonDocument> group) {
+        if (tryCreate(
+                namespace,
+                group.stream()
+                        .map(spec -> Commands.without(spec, "prepareUnique"))
+                        .toList())) {
+            return;
+        }
         for (BsonDocument spec : group) {
-            boolean unique = Definition.hasFlag(spec, "unique");
-            BsonDocument inverted = Commands.without(spec, "unique", "prepareUnique")
-                    .append(unique ? "prepareUnique" : "unique", BsonBoolean.TRUE);
-            createIndexes(namespace, List.of(inverted));
-            setFlag(namespace, spec, unique ? "unique" : "forceNonUnique");
+            BsonDocument plain = Commands.without(spec, "unique", "prepareUnique");
+            if (!tryCreate(namespace, List.of(plain))) {
+                createIndexes(namespace, List.of(plain.append("unique", BsonBoolean.TRUE)));
+                setFlag(namespace, spec, "forceNonUnique");
+            }
+        }
+        for (BsonDocument spec : group) {
+            if (Definition.hasFlag(spec, "unique")) {
+                setFlag(namespace, spec, "prepareUnique");
+                setFlag(namespace, spec, "unique");
+            }
+        }
+    }
+
+    /** Returns false if the engine regards an index as a duplicate. */
+    private boolean tryCreate(Namespace namespace, List<BsonDocument> specs) {
+        try {
+            createIndexes(namespace, specs);
+            return true;
+        } catch (MongoCommandException e) {
+            if (e.getErrorCode() != INDEX_OPTIONS_CONFLICT) {
+                throw e;
+            }
+            return false;
         }
     }
 
@@ -143,8 +170,10 @@ final class Loader {
         List<BsonDocument> specs = stored.stream()
                 .map(spec -> Commands.without(spec, "prepareUnique"))
                 .toList();
-        // An index would otherwise inherit the collation of its collection.
-        specs.forEach(spec -> spec.putIfAbsent("collation", document("locale", "simple")));
+        // An index would otherwise inherit the collation of its collection. Version 1 has no collations.
+        specs.stream()
+                .filter(spec -> spec.getNumber("v").intValue() > 1)
+                .forEach(spec -> spec.putIfAbsent("collation", document("locale", "simple")));
         // The default quorum would wait for a node that is down.
         target.write("createIndexes", namespace, "indexes", specs, "commitQuorum", "majority");
         for (BsonDocument spec : stored) {

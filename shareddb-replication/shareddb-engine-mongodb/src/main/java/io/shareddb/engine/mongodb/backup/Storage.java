@@ -191,7 +191,7 @@ record Storage(MongoClient client, BsonDocument readConcern) {
 
     /**
      * Applies operations in the format of the oplog, which can also change system collections. This locks the whole
-     * server and waits for open transactions, so a restore must not use it before it has closed the fence.
+     * server and waits for open transactions, so a restore avoids it until it has closed the fence.
      */
     void apply(List<BsonDocument> operations) {
         write("admin", document("applyOps", operations, "bypassDocumentValidation", true));
@@ -207,7 +207,9 @@ record Storage(MongoClient client, BsonDocument readConcern) {
     }
 
     void create(Namespace namespace, BsonDocument options) {
-        if ((namespace.isSystem() && !namespace.isStaging()) || options.containsKey("temp")) {
+        // The command "create" refuses this combination, although convertToCapped produces it.
+        boolean clusteredAndCapped = options.containsKey("clusteredIndex") && options.containsKey("capped");
+        if ((namespace.isSystem() && !namespace.isStaging()) || options.containsKey("temp") || clusteredAndCapped) {
             BsonDocument create = command("create", namespace, options);
             if (!options.containsKey("clusteredIndex")) { // The default would be an index of version 1.
                 BsonDocument index = document("v", 2, "key", document("_id", 1), "name", "_id_");
