@@ -2,6 +2,7 @@ package io.shareddb.server.mongodb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
 import io.shareddb.junit.NodeMode;
@@ -126,6 +127,34 @@ class MongoTopologyIT {
 
             leader.start();
             set.assertEverywhere("acknowledged");
+        }
+    }
+
+    @Test
+    @Tag(Tags.COMPAT)
+    void backupOfTheOldestVersionDoesNotBlockWritesBehindATransaction() throws Exception {
+        try (TestCluster cluster = builder()
+                        .nodes(1)
+                        .set(Setting.ENGINE_BINARY, oldestServer())
+                        .start();
+                MongoClient client = Mongo.connect(cluster);
+                ClientSession idle = client.startSession()) {
+            TestNode node = cluster.leader();
+            client.getDatabase("members").runCommand(Document.parse("{create: 'capped', capped: true, size: 4096}"));
+            ReplicaSet.notes(client).insertOne(new Document());
+            idle.startTransaction();
+            ReplicaSet.notes(client).insertOne(idle, new Document());
+
+            ReplicaSet.run(node, "backup", "create");
+            Poll.until("the backup waits", ReplicaSet.TIMEOUT, () -> node.send("GET", "/v1/operations", "")
+                    .body()
+                    .contains("long transactions"));
+            ReplicaSet.notes(client).insertOne(new Document());
+            idle.commitTransaction();
+
+            Poll.until("the backup exists", ReplicaSet.TIMEOUT, () -> node.send("GET", "/v1/events", "")
+                    .body()
+                    .contains("was created"));
         }
     }
 

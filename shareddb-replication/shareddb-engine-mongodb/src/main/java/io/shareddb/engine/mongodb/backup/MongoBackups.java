@@ -12,6 +12,7 @@ import io.shareddb.engine.mongodb.managed.ManagedMongo;
 import io.shareddb.engine.mongodb.oplog.ArchiveBarrier;
 import io.shareddb.engine.mongodb.oplog.OplogPosition;
 import io.shareddb.engine.mongodb.process.Mongod;
+import io.shareddb.engine.mongodb.process.RawCursor;
 import io.shareddb.log.archive.TransactionArchive;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -22,8 +23,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleConsumer;
 import org.bson.BsonDocument;
+import org.bson.BsonInt64;
 import org.bson.BsonValue;
 
 /**
@@ -37,6 +40,8 @@ public record MongoBackups(ManagedMongo engine, TransactionArchive archive) impl
     private static final int MAX_DUMP_SECONDS = 7 * 24 * 3600;
     private static final int FIRST_MAJOR_WITH_CAPPED_SNAPSHOTS = 8;
     private static final int BUFFER_BYTES = 64 << 10;
+    private static final Duration LONG_TRANSACTION = Duration.ofMillis(200);
+    private static final Duration TRANSACTION_TIMEOUT = Duration.ofMinutes(2);
 
     @Override
     public String fileSuffix() {
@@ -77,6 +82,7 @@ public record MongoBackups(ManagedMongo engine, TransactionArchive archive) impl
                 storage.at(position.timestamp()).catalog().values();
         if (server.home().program().version().major() < FIRST_MAJOR_WITH_CAPPED_SNAPSHOTS
                 && remaining.stream().anyMatch(Definition::isCapped)) {
+            awaitLongTransactions(server, task);
             Path spool = Files.createTempFile(task.directory(), "capped-", "");
             try {
                 position = barrier.await(spoolCapped(server, spool, tables, task));
@@ -119,6 +125,27 @@ public record MongoBackups(ManagedMongo engine, TransactionArchive archive) impl
             return optime;
         } finally {
             cleanUp(server, document("fsyncUnlock", 1));
+        }
+    }
+
+    /** The write lock would queue behind an open transaction, and all other writes would queue behind the lock. */
+    private static void awaitLongTransactions(Mongod server, TaskContext task) throws IOException {
+        long deadlineNanos = System.nanoTime() + TRANSACTION_TIMEOUT.toNanos();
+        while (hasLongTransaction(new Storage(server.client()))) {
+            if (System.nanoTime() - deadlineNanos > 0) {
+                throw new IOException("long transactions prevent the copy of capped collections; back up a follower");
+            }
+            task.report("Waiting for long transactions to end");
+            server.awaitExit(LONG_TRANSACTION);
+        }
+    }
+
+    private static boolean hasLongTransaction(Storage storage) {
+        BsonDocument minimum = document("$gt", new BsonInt64(TimeUnit.MICROSECONDS.convert(LONG_TRANSACTION)));
+        try (RawCursor cursor = storage.aggregate(
+                document("$currentOp", document("allUsers", true, "idleSessions", true)),
+                document("$match", document("transaction.timeOpenMicros", minimum)))) {
+            return cursor.next() != null;
         }
     }
 
