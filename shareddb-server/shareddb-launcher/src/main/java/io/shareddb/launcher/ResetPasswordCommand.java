@@ -52,7 +52,7 @@ final class ResetPasswordCommand implements Callable<Integer> {
     @Option(
             names = "--user",
             paramLabel = "USER[@HOST]",
-            description = "The account. Default: root@%, or postgres for PostgreSQL.")
+            description = "The account. Default: root@%%, or postgres for PostgreSQL.")
     private Optional<String> account = Optional.empty();
 
     @Option(

@@ -181,14 +181,26 @@ class MongoApiIT {
 
     @Test
     void passwordResetCreatesAnAdministratorAndChangesItsPassword(@TempDir Path directory) throws Exception {
-        assertThat(resetPassword(directory, "first")).contains("Created the account");
-        assertThat(resetPassword(directory, "second")).contains("Changed the password");
+        assertThat(resetPassword(directory, "rescuer", "first")).contains("Created the account");
+        assertThat(resetPassword(directory, "rescuer", "second")).contains("Changed the password");
 
         ApiClient rescuer = new ApiClient(api.port(), ApiClient.basic("rescuer", "second"));
         assertThat(ok(rescuer.get("/v1/login")).path("scope").asText()).isEqualTo("admin");
     }
 
-    private String resetPassword(Path directory, String password) throws Exception {
+    @Test
+    void passwordResetCreatesNoAdministratorForAnApplicationsUser(TestDatabase database, @TempDir Path directory)
+            throws Exception {
+        try (MongoClient client = Mongo.connect(follower)) {
+            client.getDatabase(database.name()).runCommand(Document.parse("{createUser: 'till', pwd: 'x', roles: []}"));
+
+            assertThat(resetPassword(directory, "till", "new")).contains("changeUserPassword");
+            assertThat(resetPassword(directory, database.name() + ".till", "new"))
+                    .contains("changeUserPassword");
+        }
+    }
+
+    private String resetPassword(Path directory, String user, String password) throws Exception {
         Path file = Files.writeString(directory.resolve("password"), password);
         Path node = follower.layout().directory();
         return Launcher.run(
@@ -196,7 +208,7 @@ class MongoApiIT {
                         "account",
                         "reset-password",
                         "--dir=" + node,
-                        "--user=rescuer",
+                        "--user=" + user,
                         "--password-file=" + file)
                 .output();
     }

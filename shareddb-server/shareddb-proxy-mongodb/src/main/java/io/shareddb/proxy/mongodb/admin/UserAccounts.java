@@ -57,6 +57,10 @@ public final class UserAccounts implements DatabaseAccounts, AutoCloseable {
         boolean created = server.admin(new Document("usersInfo", user), RESET_TIMEOUT)
                 .getArray("users")
                 .isEmpty();
+        if (created && existsInAnyDatabase(server, user)) {
+            throw new EngineException(
+                    user + " is not a user of the database admin; use db.changeUserPassword() in its database");
+        }
         Document command = created
                 ? new Document("createUser", user).append("roles", List.of("root"))
                 : new Document("updateUser", user);
@@ -65,6 +69,16 @@ public final class UserAccounts implements DatabaseAccounts, AutoCloseable {
             throw new EngineException("no majority has confirmed the new password; the outcome is unknown");
         }
         return created;
+    }
+
+    /** Accepts the plain name and the form {@code database.user}. */
+    private static boolean existsInAnyDatabase(Mongod server, String user) {
+        Document filter = new Document("$or", List.of(new Document("user", user), new Document("_id", user)));
+        return !server.admin(
+                        new Document("usersInfo", new Document("forAllDBs", true)).append("filter", filter),
+                        RESET_TIMEOUT)
+                .getArray("users")
+                .isEmpty();
     }
 
     /** Grants the admin scope to users with the role {@code root}. */
