@@ -194,7 +194,7 @@ public final class ScratchMongod implements ScratchInstance {
     /** Also deletes all earlier users, whose passwords may have been revoked since. */
     @Override
     public Credentials openAsBranch() {
-        return open("shareddb_branch", List.of("readWriteAnyDatabase", "dbAdminAnyDatabase", "backup"), document());
+        return open("shareddb_branch", List.of("readWriteAnyDatabase", "dbAdminAnyDatabase"), document());
     }
 
     private Credentials open(String user, List<String> roles, BsonDocument replacedUsers) {
