@@ -58,7 +58,7 @@ export function nodeLimits(node, cluster) {
   const leads = node.id === cluster.leader;
   return {
     any: noLeader,
-    switchover: noLeader ?? (leads ? 'This node is the leader' : null),
+    switchover: noLeader ?? (leads ? 'This node is the leader' : node.votes === false ? 'This node has no vote' : null),
     leave: noLeader ?? (leads ? 'This node is the leader. Switch over first' : null),
   };
 }

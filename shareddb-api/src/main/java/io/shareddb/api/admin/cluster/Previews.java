@@ -159,7 +159,7 @@ public final class Previews {
         if (node.id().equals(cluster.leader())) {
             checks.warn(node.id() + " is the leader, so another node will take over first.");
         }
-        if (alive) {
+        if (alive && node.clients() != null && node.clients() > 0) {
             checks.warn(describeClients(node) + " connected and will lose access through this node.");
         }
         return checks.ok("The files of " + node.id() + " will not be deleted.").build();

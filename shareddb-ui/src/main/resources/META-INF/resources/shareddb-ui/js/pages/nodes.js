@@ -36,7 +36,7 @@ const drainButton = (node, { any }) => (node.state === 'DRAINING' ? html`<${Butt
 function NodeList({ cluster }) {
   const { quorum } = cluster;
   return html`<${Page} title="Nodes"
-      lead=${`${quorum.alive} of ${quorum.voters} nodes are up. A write commits when ${quorum.needed} of them have stored it.`}
+      lead=${`${quorum.alive} of ${quorum.voters} voters are up. A write commits when ${quorum.needed} of them have stored it.`}
       request=${endpoints.cluster()}>
     <div class="panel flush">
       <${Table} label="Nodes"
