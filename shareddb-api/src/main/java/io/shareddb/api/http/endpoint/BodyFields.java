@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
@@ -21,6 +22,7 @@ public final class BodyFields {
     private static final int MAX_TOKENS = 20_000;
 
     private static final int MAX_DEPTH = 32;
+    private static final int MAX_ARRAY_STRINGS = 20;
     private static final JsonMapper JSON = new JsonMapper(JsonFactory.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
@@ -33,8 +35,8 @@ public final class BodyFields {
     private BodyFields() {}
 
     /**
-     * Returns the top-level fields of {@code body}, or no fields if the body is empty. Nested objects and arrays are
-     * returned empty.
+     * Returns the top-level fields of {@code body}, or no fields if the body is empty. Nested objects are returned
+     * empty, and an array keeps only its first 20 strings.
      *
      * @throws ProblemException if the body is not a single JSON object or is too complex; the problem never quotes the
      *     body
@@ -51,7 +53,7 @@ public final class BodyFields {
             for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
                 switch (parser.nextToken()) {
                     case START_OBJECT -> fields.putObject(name);
-                    case START_ARRAY -> fields.putArray(name);
+                    case START_ARRAY -> readStrings(parser, fields.putArray(name));
                     default -> fields.set(name, parser.readValueAsTree());
                 }
                 parser.skipChildren();
@@ -65,6 +67,15 @@ public final class BodyFields {
                     + " names and values, " + MAX_DEPTH + " levels deep)"));
         } catch (IOException e) {
             throw malformed();
+        }
+    }
+
+    private static void readStrings(JsonParser parser, ArrayNode strings) throws IOException {
+        while (parser.nextToken() != JsonToken.END_ARRAY) { // The parser throws at a premature end.
+            if (parser.hasToken(JsonToken.VALUE_STRING) && strings.size() < MAX_ARRAY_STRINGS) {
+                strings.add(parser.getText());
+            }
+            parser.skipChildren();
         }
     }
 

@@ -98,6 +98,13 @@ class MongoApiIT {
     }
 
     @Test
+    void auditLogNamesTheSelectionOfARestore() throws Exception {
+        api.send("POST", "/v1/restore", "{'toTime': 'never', 'only': ['shop.audited']}");
+
+        Poll.until("the audit entry", TIMEOUT, () -> api.get("/v1/audit").text().contains("shop.audited"));
+    }
+
+    @Test
     void leaderReportsTheLatencyOfWrites(TestDatabase database) throws Exception {
         try (MongoClient client = Mongo.connect(follower)) {
             Poll.until("the history has a latency", TIMEOUT, () -> {
