@@ -13,6 +13,7 @@ import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.endpoint.ClientListener;
 import io.shareddb.proxy.endpoint.ManagedSession;
 import io.shareddb.proxy.endpoint.SessionClients;
+import io.shareddb.proxy.mongodb.admin.MongoSessionMonitor;
 import io.shareddb.proxy.mongodb.session.Link;
 import io.shareddb.proxy.mongodb.session.Origin;
 import io.shareddb.proxy.mongodb.session.ProxyNode;

@@ -8,8 +8,8 @@ import com.mongodb.client.MongoClients;
 import io.shareddb.log.io.DaemonThreads;
 
 /** A driver for a proxy or an engine on this machine, whose operations time out after three seconds. Thread-safe. */
-public record LoopbackClient(MongoClient driver) implements AutoCloseable {
-    public static LoopbackClient open(int port, MongoCredential credential) {
+record LoopbackClient(MongoClient driver) implements AutoCloseable {
+    static LoopbackClient open(int port, MongoCredential credential) {
         String options =
                 "directConnection=true&appName=shareddb&maxPoolSize=8&timeoutMS=3000&serverMonitoringMode=poll";
         return new LoopbackClient(MongoClients.create(MongoClientSettings.builder()

@@ -1,9 +1,8 @@
-package io.shareddb.proxy.mongodb;
+package io.shareddb.proxy.mongodb.admin;
 
 import com.mongodb.MongoException;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.proxy.endpoint.AbstractSessionMonitor;
-import io.shareddb.proxy.mongodb.admin.LoopbackClient;
 import io.shareddb.proxy.mongodb.auth.LocalEngine;
 import io.shareddb.proxy.mongodb.session.ProxyNode;
 import io.shareddb.proxy.mongodb.session.Session;
@@ -15,8 +14,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.IntSupplier;
 import org.bson.Document;
 
-/** Inspects and closes the sessions of a {@link MongoProxy}. Thread-safe and non-blocking. */
-final class MongoSessionMonitor extends AbstractSessionMonitor {
+/** Inspects and closes the sessions of one proxy. Thread-safe and non-blocking. */
+public final class MongoSessionMonitor extends AbstractSessionMonitor {
     private final ProxyNode node;
     private final IntSupplier apiPort;
 
@@ -27,7 +26,7 @@ final class MongoSessionMonitor extends AbstractSessionMonitor {
         }
     }
 
-    MongoSessionMonitor(ProxyNode node, IntSupplier apiPort) {
+    public MongoSessionMonitor(ProxyNode node, IntSupplier apiPort) {
         super(node.sessions());
         this.node = node;
         this.apiPort = apiPort;
