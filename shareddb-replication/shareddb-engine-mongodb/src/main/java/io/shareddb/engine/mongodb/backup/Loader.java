@@ -122,7 +122,7 @@ final class Loader {
     }
 
     /**
-     * Creates indexes in a collection that is still empty. A change of uniqueness can make two indexes equivalent, which
+     * Creates indexes in an empty collection. A change of uniqueness can make two indexes equivalent, which
      * {@code createIndexes} refuses. This method then repeats such changes.
      */
     private void createSimilar(Namespace namespace, List<BsonDocument> group) {

@@ -175,7 +175,7 @@ final class OplogReplay {
     }
 
     /**
-     * Frees the name of an empty database for another spelling. The primary has done so either with {@code dropDatabase},
+     * Frees the name of an empty database for another spelling. The primary did so with {@code dropDatabase},
      * or with a restart, which has no entry.
      */
     private void dropIfEmpty(String database) {

@@ -58,8 +58,8 @@ public final class UserAccounts implements DatabaseAccounts, AutoCloseable {
                 .getArray("users")
                 .isEmpty();
         if (created && existsInAnyDatabase(server, user)) {
-            throw new EngineException(
-                    user + " is not a user of the database admin; use db.changeUserPassword() in its database");
+            throw new EngineException("user: " + user + " (expected: the plain name of a user of the database admin); "
+                    + "use db.changeUserPassword() for other users");
         }
         Document command = created
                 ? new Document("createUser", user).append("roles", List.of("root"))
