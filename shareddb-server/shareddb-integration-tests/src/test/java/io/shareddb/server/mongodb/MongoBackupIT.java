@@ -32,6 +32,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.zip.GZIPInputStream;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
@@ -76,7 +77,7 @@ class MongoBackupIT {
             {insert: 'clustered', documents: [{_id: 2}, {_id: 1}]}
             {create: 'series', timeseries: {timeField: 't', metaField: 'm'}, collation: {locale: 'fr'}}
             {insert: 'series', documents: [{t: {$date: 1700000000000}, m: 1, v: 1}, {t: {$date: -5000}, m: 2, v: 2}]}
-            {createIndexes: 'series', indexes: [{name: 'v', key: {v: 1}}]}
+            {createIndexes: 'series', indexes: [{name: 'v', key: {v: 1}}, {name: 'm', key: {m: -1, t: 1}}]}
             {create: 'encrypted', encryptedFields: {fields: [{path: 'a', bsonType: 'int', \
             keyId: {$uuid: '00000000-0000-4000-8000-000000000001'}}]}}
             {create: 'view', viewOn: 'plain', pipeline: [{$match: {n: 1}}], collation: {locale: 'de', strength: 2}}
@@ -375,6 +376,28 @@ class MongoBackupIT {
             inBranch(singleApi, branch -> assertThat(
                             branch.getDatabase(name).getCollection("c").countDocuments())
                     .isEqualTo(written.countDocuments()));
+        }
+    }
+
+    @Test
+    @Tag(Tags.COMPAT)
+    void documentWithMoreIndexKeysThanTheDefaultCacheHoldsIsRestored() throws Exception {
+        try (TestCluster single =
+                        singleNode().set(Setting.ENGINE_MEMORY, "2GiB").start();
+                MongoClient writer = Mongo.connect(single)) {
+            BackupClient singleApi = new BackupClient(single.leader().uiPort());
+            MongoCollection<Document> written = writer.getDatabase(name).getCollection("c");
+            written.createIndex(new Document("a", 1));
+            written.createIndex(new Document("a", -1));
+            written.insertOne(
+                    new Document("a", IntStream.range(0, 600_000).boxed().toList()));
+            Consumer<MongoClient> hasDocument = branch -> assertThat(
+                            branch.getDatabase(name).getCollection("c").countDocuments(new Document("a", 599_999)))
+                    .isOne();
+
+            inBranch(singleApi, hasDocument);
+            singleApi.run("/v1/backups", "{'verify':false}");
+            inBranch(singleApi, hasDocument);
         }
     }
 

@@ -45,7 +45,7 @@ final class Loader {
     void load(Namespace namespace, Definition definition, Source source) throws IOException {
         create(namespace, definition.options());
         Optional<BsonValue> id = target.id(namespace);
-        definition.similarIndexes().forEach(group -> createSimilar(namespace, group));
+        definition.similarIndexes().forEach(group -> createIfEquivalent(namespace, group));
         source.sendTo(next -> {
             int bytes = next.getByteBuffer().remaining();
             if (batchBytes + bytes > Storage.BATCH_BYTES || batch.size() == Storage.BATCH_DOCUMENTS) {
@@ -122,15 +122,17 @@ final class Loader {
     }
 
     /**
-     * Creates indexes in an empty collection. A change of uniqueness can make two indexes equivalent, which
-     * {@code createIndexes} refuses. This method then repeats such changes.
+     * Creates the indexes in an empty collection if {@code createIndexes} refuses them as equivalent. A change of
+     * uniqueness has made them so, and this method repeats such changes.
      */
-    private void createSimilar(Namespace namespace, List<BsonDocument> group) {
+    private void createIfEquivalent(Namespace namespace, List<BsonDocument> group) {
         if (tryCreate(
                 namespace,
                 group.stream()
                         .map(spec -> Commands.without(spec, "prepareUnique"))
                         .toList())) {
+            // Unlike a later build, an insert must fit all index keys of its document into the cache.
+            group.forEach(spec -> target.write("dropIndexes", namespace, "index", spec.getString("name")));
             return;
         }
         for (BsonDocument spec : group) {

@@ -174,6 +174,6 @@ public record MongoBackups(ManagedMongo engine, TransactionArchive archive) impl
 
     @Override
     public ScratchProgram scratchProgram(EngineKind kind) {
-        return parent -> ScratchMongod.start(engine.home().program(), parent);
+        return parent -> ScratchMongod.start(engine.home(), parent);
     }
 }

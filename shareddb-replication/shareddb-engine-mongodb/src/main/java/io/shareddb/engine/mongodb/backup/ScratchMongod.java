@@ -14,7 +14,6 @@ import io.shareddb.engine.backup.TableChecksum;
 import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.mongodb.process.KeyFile;
 import io.shareddb.engine.mongodb.process.Mongod;
-import io.shareddb.engine.mongodb.process.MongodProgram;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.io.Folders;
@@ -63,27 +62,30 @@ public final class ScratchMongod implements ScratchInstance {
     private final Mongod server;
     private final Storage storage;
     private final Loader loader;
+    private final int maxCacheMegabytes;
 
-    private ScratchMongod(Mongod server) {
+    private ScratchMongod(Mongod server, int maxCacheMegabytes) {
+        this.maxCacheMegabytes = maxCacheMegabytes;
         this.server = server;
         this.storage = new Storage(server.client());
         this.loader = new Loader(storage);
     }
 
-    static ScratchMongod start(MongodProgram program, Path parent) throws IOException, InterruptedException {
+    static ScratchMongod start(Mongod.Home original, Path parent) throws IOException, InterruptedException {
         int port;
         try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = probe.getLocalPort();
         }
         Path directory = Files.createTempDirectory(parent.toAbsolutePath().normalize(), "engine-");
         Mongod.Home home = new Mongod.Home(
-                program,
+                original.program(),
                 directory,
                 port,
                 KeyFile.derive(List.of(UUID.randomUUID().toString())),
                 Mongod.DEFAULT_CACHE_MEGABYTES);
         Files.createDirectory(home.data());
-        ScratchMongod scratch = new ScratchMongod(new Mongod(home, directory, OPTIONS));
+        ScratchMongod scratch = new ScratchMongod(
+                new Mongod(home, directory, OPTIONS), Math.max(home.cacheMegabytes(), original.cacheMegabytes()));
         try {
             scratch.initiate();
             return scratch;
@@ -155,7 +157,7 @@ public final class ScratchMongod implements ScratchInstance {
     @Override
     public void replay(HistoryRange range, TaskContext task, LongConsumer progress) throws IOException {
         FutureTask<Boolean> replay = new FutureTask<>(() -> {
-            new OplogReplay(storage, loader, task).run(range, progress);
+            new OplogReplay(storage, loader, task, maxCacheMegabytes).run(range, progress);
             return true;
         });
         DaemonThreads.start("scratch-oplog", replay);

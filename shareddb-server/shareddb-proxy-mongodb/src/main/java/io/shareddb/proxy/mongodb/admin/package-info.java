@@ -1,4 +1,4 @@
-/** The management API's access to accounts, metadata and sessions, through the official driver and this node's proxy. */
+/** The management API's access to accounts, metadata and sessions, through the driver and this node's proxy. */
 @NullMarked
 package io.shareddb.proxy.mongodb.admin;
 
