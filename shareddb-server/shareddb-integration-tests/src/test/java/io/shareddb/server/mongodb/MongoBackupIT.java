@@ -78,6 +78,7 @@ class MongoBackupIT {
             {create: 'series', timeseries: {timeField: 't', metaField: 'm'}, collation: {locale: 'fr'}}
             {insert: 'series', documents: [{t: {$date: 1700000000000}, m: 1, v: 1}, {t: {$date: -5000}, m: 2, v: 2}]}
             {createIndexes: 'series', indexes: [{name: 'v', key: {v: 1}}, {name: 'm', key: {m: -1, t: 1}}]}
+            {collMod: 'series', index: {name: 'm_1_t_1', hidden: true}}
             {create: 'encrypted', encryptedFields: {fields: [{path: 'a', bsonType: 'int', \
             keyId: {$uuid: '00000000-0000-4000-8000-000000000001'}}]}}
             {create: 'view', viewOn: 'plain', pipeline: [{$match: {n: 1}}], collation: {locale: 'de', strength: 2}}
@@ -92,7 +93,7 @@ class MongoBackupIT {
             {insert: 'series', documents: [{t: {$date: 1700000001000}, m: 1, v: 3}]}
             {collMod: 'series', timeseries: {granularity: 'hours'}}
             {insert: 'series', documents: [{t: {$date: 1700000002000}, m: 1, v: 4}]}
-            {dropIndexes: 'series', index: 'v'}
+            {dropIndexes: 'series', index: ['v', 'm_1_t_1']}
             {dropIndexes: 'twins', index: 'a'}
             {insert: 'encrypted', documents: [{_id: 1, __safeContent__: []}], bypassDocumentValidation: true}
             {aggregate: 'plain', pipeline: [{$out: 'copy'}], cursor: {}}

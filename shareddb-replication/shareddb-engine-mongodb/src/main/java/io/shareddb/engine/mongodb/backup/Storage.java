@@ -219,6 +219,9 @@ record Storage(MongoClient client, BsonDocument readConcern) {
             applyCommand(namespace.database(), create);
         } else {
             write(namespace.database(), command("create", namespace, options));
+            if (namespace.isBuckets()) { // Version 8 adds a default index, which the original may lack.
+                write("dropIndexes", namespace, "index", "*");
+            }
         }
     }
 
