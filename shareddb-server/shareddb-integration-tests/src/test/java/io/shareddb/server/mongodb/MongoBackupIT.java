@@ -65,6 +65,7 @@ class MongoBackupIT {
             {collMod: 'twins', index: {name: 'a2', unique: true}}
             {collMod: 'twins', index: {name: 'b', forceNonUnique: true}}
             {createIndexes: 'twins', indexes: [{name: 'a3', key: {a: 1}}, {name: 'old', key: {c: 1}, v: 1}]}
+            {createIndexes: 'twins', indexes: [{name: 'text', key: {s: 'text'}, expireAfterSeconds: 60}]}
             {create: 'converted', clusteredIndex: {key: {_id: 1}, unique: true}}
             {insert: 'converted', documents: [{_id: 1}]}
             {convertToCapped: 'converted', size: 8192}

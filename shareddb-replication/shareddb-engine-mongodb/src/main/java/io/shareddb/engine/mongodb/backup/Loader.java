@@ -169,13 +169,7 @@ final class Loader {
 
     /** Builds indexes from their stored specifications. */
     void createIndexes(Namespace namespace, List<BsonDocument> stored) {
-        List<BsonDocument> specs = stored.stream()
-                .map(spec -> Commands.without(spec, "prepareUnique"))
-                .toList();
-        // An index would otherwise inherit the collation of its collection. Version 1 has no collations.
-        specs.stream()
-                .filter(spec -> spec.getNumber("v").intValue() > 1)
-                .forEach(spec -> spec.putIfAbsent("collation", document("locale", "simple")));
+        List<BsonDocument> specs = stored.stream().map(Loader::toRequest).toList();
         // The default quorum would wait for a node that is down.
         target.write("createIndexes", namespace, "indexes", specs, "commitQuorum", "majority");
         for (BsonDocument spec : stored) {
@@ -183,5 +177,21 @@ final class Loader {
                 setFlag(namespace, spec, "prepareUnique");
             }
         }
+    }
+
+    /** Returns the specification from which {@code createIndexes} derives the stored one. */
+    private static BsonDocument toRequest(BsonDocument stored) {
+        BsonDocument spec = Commands.without(stored, "prepareUnique");
+        // An index would otherwise inherit the collation of its collection. Version 1 has no collations.
+        if (spec.getNumber("v").intValue() > 1) {
+            spec.putIfAbsent("collation", document("locale", "simple"));
+        }
+        // A TTL requires a key of one field, but the stored key of a text index has two.
+        if (spec.containsKey("expireAfterSeconds")
+                && spec.isDocument("weights")
+                && spec.getDocument("key").containsKey("_fts")) {
+            spec.put("key", document(spec.getDocument("weights").getFirstKey(), "text"));
+        }
+        return spec;
     }
 }
