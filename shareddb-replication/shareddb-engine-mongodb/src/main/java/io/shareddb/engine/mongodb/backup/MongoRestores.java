@@ -14,9 +14,7 @@ import io.shareddb.engine.mongodb.process.Commands;
 import io.shareddb.engine.mongodb.process.KeyFile;
 import io.shareddb.engine.mongodb.process.Mongod;
 import io.shareddb.engine.mongodb.process.RawCursor;
-import io.shareddb.log.io.Sha256;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import org.bson.BsonBinary;
@@ -150,7 +148,7 @@ public record MongoRestores(RestoreEngine.Cluster cluster) implements RestoreEng
     private static void abortClientWrites(Storage live) {
         BsonDocument all = document("$currentOp", document("allUsers", true, "idleSessions", true));
         // An idle session names its user only by a digest.
-        byte[] operator = Sha256.newDigest().digest((KeyFile.USER + "@local").getBytes(StandardCharsets.UTF_8));
+        byte[] operator = Commands.userDigest(KeyFile.USER, "local");
         BsonDocument ofClients = document("$match", document("lsid.uid", document("$ne", new BsonBinary(operator))));
         try (RawCursor cursor = live.aggregate(all, ofClients, BsonDocument.parse(CLIENT_WRITES))) {
             for (RawBsonDocument next = cursor.next(); next != null; next = cursor.next()) {

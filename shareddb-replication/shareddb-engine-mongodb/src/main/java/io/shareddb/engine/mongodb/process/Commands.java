@@ -1,5 +1,7 @@
 package io.shareddb.engine.mongodb.process;
 
+import io.shareddb.log.io.Sha256;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
@@ -38,5 +40,10 @@ public final class Commands {
             return new BsonInt32(number);
         }
         return value instanceof Boolean flag ? BsonBoolean.valueOf(flag) : new BsonString((String) value);
+    }
+
+    /** Returns the SHA-256 by which the engine names a user in the field {@code uid} of a logical session. */
+    public static byte[] userDigest(String user, String database) {
+        return Sha256.newDigest().digest((user + "@" + database).getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -1,9 +1,9 @@
 package io.shareddb.proxy.mongodb.auth;
 
+import io.shareddb.engine.mongodb.process.Commands;
 import io.shareddb.engine.mongodb.wire.BsonCursor;
 import io.shareddb.proxy.mongodb.command.Command;
 import io.shareddb.proxy.mongodb.command.ProxyError;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.bson.BsonDocument;
@@ -129,7 +129,7 @@ public final class Login {
     /** Returns the value by which the engine names the logged-in user as the owner of a logical session. */
     public byte[] userDigest() {
         Conversation accepted = conversation.orElseThrow();
-        return Scram.SHA256.hash((accepted.user() + "@" + accepted.database()).getBytes(StandardCharsets.UTF_8));
+        return Commands.userDigest(accepted.user(), accepted.database());
     }
 
     /** Returns the application name that the driver has reported, or an empty string. */
