@@ -8,7 +8,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 
@@ -65,12 +64,6 @@ record Definition(Namespace namespace, BsonDocument options, List<BsonDocument> 
                 .stream()
                 .filter(group -> group.size() > 1)
                 .toList();
-    }
-
-    static boolean hasFlag(BsonDocument index, String name) {
-        return index.isNumber(name)
-                ? index.getNumber(name).doubleValue() != 0
-                : BsonBoolean.TRUE.equals(index.get(name));
     }
 
     /** Compares the definitions as text, because equal documents may differ in the order of an index's keys. */

@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 final class Loader {
     private static final BsonInt64 UNLIMITED_BYTES = new BsonInt64(1L << 49);
     private static final int UNKNOWN_FIELD = 40415;
-    private static final int INDEX_OPTIONS_CONFLICT = 85;
 
     private final Storage target;
     private final Map<Namespace, BsonDocument> caps = new HashMap<>();
@@ -45,7 +44,8 @@ final class Loader {
     void load(Namespace namespace, Definition definition, Source source) throws IOException {
         create(namespace, definition.options());
         Optional<BsonValue> id = target.id(namespace);
-        definition.similarIndexes().forEach(group -> createIfEquivalent(namespace, group));
+        IndexBuilder indexes = new IndexBuilder(target);
+        definition.similarIndexes().forEach(group -> indexes.createIfEquivalent(namespace, group));
         source.sendTo(next -> {
             int bytes = next.getByteBuffer().remaining();
             if (batchBytes + bytes > Storage.BATCH_BYTES || batch.size() == Storage.BATCH_DOCUMENTS) {
@@ -56,7 +56,7 @@ final class Loader {
         });
         flush(namespace);
         if (!definition.indexes().isEmpty()) {
-            createIndexes(namespace, definition.indexes());
+            indexes.create(namespace, definition.indexes());
         }
         if (!target.id(namespace).equals(id)) { // An insert would have created the collection again.
             throw new IOException("a client dropped " + namespace + " while it was being loaded");
@@ -119,79 +119,5 @@ final class Loader {
         caps.forEach((namespace, limits) ->
                 target.write(namespace.database(), Storage.command("collMod", namespace, limits)));
         caps.clear();
-    }
-
-    /**
-     * Creates the indexes in an empty collection if {@code createIndexes} refuses them as equivalent. A change of
-     * uniqueness has made them so, and this method repeats such changes.
-     */
-    private void createIfEquivalent(Namespace namespace, List<BsonDocument> group) {
-        if (tryCreate(
-                namespace,
-                group.stream()
-                        .map(spec -> Commands.without(spec, "prepareUnique"))
-                        .toList())) {
-            // Unlike a later build, an insert must fit all index keys of its document into the cache.
-            group.forEach(spec -> target.write("dropIndexes", namespace, "index", spec.getString("name")));
-            return;
-        }
-        for (BsonDocument spec : group) {
-            BsonDocument plain = Commands.without(spec, "unique", "prepareUnique");
-            if (!tryCreate(namespace, List.of(plain))) {
-                createIndexes(namespace, List.of(plain.append("unique", BsonBoolean.TRUE)));
-                setFlag(namespace, spec, "forceNonUnique");
-            }
-        }
-        for (BsonDocument spec : group) {
-            if (Definition.hasFlag(spec, "unique")) {
-                setFlag(namespace, spec, "prepareUnique");
-                setFlag(namespace, spec, "unique");
-            }
-        }
-    }
-
-    /** Returns false if the engine regards an index as a duplicate. */
-    private boolean tryCreate(Namespace namespace, List<BsonDocument> specs) {
-        try {
-            createIndexes(namespace, specs);
-            return true;
-        } catch (MongoCommandException e) {
-            if (e.getErrorCode() != INDEX_OPTIONS_CONFLICT) {
-                throw e;
-            }
-            return false;
-        }
-    }
-
-    private void setFlag(Namespace namespace, BsonDocument index, String flag) {
-        target.write("collMod", namespace, "index", document("name", index.getString("name"), flag, true));
-    }
-
-    /** Builds indexes from their stored specifications. */
-    void createIndexes(Namespace namespace, List<BsonDocument> stored) {
-        List<BsonDocument> specs = stored.stream().map(Loader::toRequest).toList();
-        // The default quorum would wait for a node that is down.
-        target.write("createIndexes", namespace, "indexes", specs, "commitQuorum", "majority");
-        for (BsonDocument spec : stored) {
-            if (BsonBoolean.TRUE.equals(spec.get("prepareUnique"))) { // Such an index may still contain duplicates.
-                setFlag(namespace, spec, "prepareUnique");
-            }
-        }
-    }
-
-    /** Returns the specification from which {@code createIndexes} derives the stored one. */
-    private static BsonDocument toRequest(BsonDocument stored) {
-        BsonDocument spec = Commands.without(stored, "prepareUnique");
-        // An index would otherwise inherit the collation of its collection. Version 1 has no collations.
-        if (spec.getNumber("v").intValue() > 1) {
-            spec.putIfAbsent("collation", document("locale", "simple"));
-        }
-        // A TTL requires a key of one field, but the stored key of a text index has two.
-        if (spec.containsKey("expireAfterSeconds")
-                && spec.isDocument("weights")
-                && spec.getDocument("key").containsKey("_fts")) {
-            spec.put("key", document(spec.getDocument("weights").getFirstKey(), "text"));
-        }
-        return spec;
     }
 }

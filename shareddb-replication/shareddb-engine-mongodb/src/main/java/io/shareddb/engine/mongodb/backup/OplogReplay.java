@@ -33,6 +33,7 @@ final class OplogReplay {
 
     private final Storage target;
     private final Loader loader;
+    private final IndexBuilder indexes;
     private final TaskContext task;
     private final int maxCacheMegabytes;
     private final List<BsonDocument> batch = new ArrayList<>();
@@ -41,6 +42,7 @@ final class OplogReplay {
     OplogReplay(Storage target, Loader loader, TaskContext task, int maxCacheMegabytes) {
         this.target = target;
         this.loader = loader;
+        this.indexes = new IndexBuilder(target);
         this.task = task;
         this.maxCacheMegabytes = maxCacheMegabytes;
     }
@@ -168,9 +170,9 @@ final class OplogReplay {
             case "renameCollection" ->
                 loader.rename(namespace, Namespace.of(command, "to"), BsonBoolean.TRUE.equals(command.get("stayTemp")));
             case "createIndexes" ->
-                loader.createIndexes(namespace, List.of(command.getDocument("spec", Commands.without(command, name))));
+                indexes.create(namespace, List.of(command.getDocument("spec", Commands.without(command, name))));
             case "commitIndexBuild" ->
-                loader.createIndexes(
+                indexes.create(
                         namespace,
                         command.getArray("indexes").stream()
                                 .map(BsonValue::asDocument)
