@@ -43,13 +43,30 @@ public final class LogCheck implements BeforeAllCallback, AfterEachCallback, Aft
         }
     };
 
+    /** Returns the errors and stack traces that any thread logs while {@code action} runs. Works in unit tests too. */
+    public static List<String> errorsDuring(Runnable action) {
+        LogCheck check = new LogCheck();
+        Logger root = check.attach();
+        try {
+            action.run();
+            return List.copyOf(check.entries);
+        } finally {
+            root.detachAppender(check.appender);
+        }
+    }
+
+    private Logger attach() {
+        Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
+        appender.setContext(root.getLoggerContext());
+        appender.start();
+        root.addAppender(appender);
+        return root;
+    }
+
     @Override
     public void beforeAll(ExtensionContext context) {
         if (context.getConfigurationParameter(ENABLED).isPresent() && !appender.isStarted()) {
-            Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
-            appender.setContext(root.getLoggerContext());
-            appender.start();
-            root.addAppender(appender);
+            Logger root = attach();
             Thread.setDefaultUncaughtExceptionHandler(
                     (thread, thrown) -> root.error("thread {} has died", thread.getName(), thrown));
             ExtensionContext rootContext = context.getRoot();

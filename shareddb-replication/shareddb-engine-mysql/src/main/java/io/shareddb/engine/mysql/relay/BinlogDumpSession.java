@@ -2,7 +2,6 @@ package io.shareddb.engine.mysql.relay;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFutureListener;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.flavor.RelayDialect;
@@ -180,7 +179,7 @@ final class BinlogDumpSession implements Runnable {
         sequence.set(1);
         ByteBuf packet = PayloadEncoder.frame(
                 channel.alloc(), new ErrPacket(EngineErrors.BINLOG_READ_FAILED, "HY000", message), sequence);
-        channel.writeAndFlush(packet).addListener(ChannelFutureListener.CLOSE);
+        channel.writeAndFlush(packet);
     }
 
     private void stream(TransactionCursor cursor, EventStream events, PacketStream out)

@@ -3,7 +3,6 @@ package io.shareddb.engine.mysql.relay;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFutureListener;
 import io.shareddb.engine.history.changes.ArchiveTail;
 import io.shareddb.engine.mysql.flavor.RelayDialect;
 import io.shareddb.log.archive.LogArchive;
@@ -22,7 +21,6 @@ import org.slf4j.LoggerFactory;
  * Serves the binlog dump command of a reader outside the cluster, and then closes its connection. It needs a dedicated
  * thread, which must never be interrupted. Close the channel to stop it.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel, which ends the dump
 public final class ReaderDump implements Runnable {
     private static final Logger log = LoggerFactory.getLogger(ReaderDump.class);
     private static final int MAX_UNSENT_BYTES = 640 << 10;
@@ -50,7 +48,8 @@ public final class ReaderDump implements Runnable {
 
     @Override
     public void run() {
-        try (PacketStream out = new PacketStream(new WriteWindow(channel, MAX_UNSENT_BYTES), channel.alloc())) {
+        WriteWindow window = new WriteWindow(channel, MAX_UNSENT_BYTES);
+        try (PacketStream out = new PacketStream(window, channel.alloc())) {
             ByteBuf finalPayload = Unpooled.buffer();
             respond(out).write(finalPayload);
             out.beginPayload(finalPayload.readableBytes());
@@ -62,7 +61,7 @@ public final class ReaderDump implements Runnable {
             // For example, retention has deleted the next transaction. The reader gets the reason when it reconnects.
             log.warn("disconnecting binlog reader {}: {}", channel.remoteAddress(), FailureText.of(e));
         } finally {
-            channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+            window.closeAfterWrites();
         }
     }
 

@@ -1,12 +1,19 @@
 package io.shareddb.engine.mysql.relay;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
 import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
+import java.util.concurrent.RejectedExecutionException;
 
 /**
  * Applies backpressure to a thread that writes to a channel: the thread blocks while too many bytes are unsent.
  * Thread-safe.
+ *
+ * <p>The writer may outlive the event loop, and Netty logs an error for each listener that a terminated loop cannot
+ * notify. This class therefore adds its listeners on the loop.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel, which send() detects
 final class WriteWindow {
@@ -33,8 +40,26 @@ final class WriteWindow {
         synchronized (this) {
             unsentBytes += length;
         }
-        channel.writeAndFlush(bytes).addListener(future -> onSent(length));
+        if (!tryWrite(bytes, future -> onSent(length))) {
+            throw new ClosedChannelException();
+        }
         awaitCapacity();
+    }
+
+    /** Closes the channel when all bytes have been sent. Does not block. */
+    void closeAfterWrites() {
+        boolean unused = tryWrite(Unpooled.EMPTY_BUFFER, ChannelFutureListener.CLOSE);
+    }
+
+    /** Returns false if the event loop has terminated, which has closed the channel. */
+    private boolean tryWrite(ByteBuf bytes, ChannelFutureListener listener) {
+        try {
+            channel.eventLoop().execute(() -> channel.writeAndFlush(bytes).addListener(listener));
+            return true;
+        } catch (RejectedExecutionException e) {
+            bytes.release();
+            return false;
+        }
     }
 
     private synchronized void onSent(int length) {

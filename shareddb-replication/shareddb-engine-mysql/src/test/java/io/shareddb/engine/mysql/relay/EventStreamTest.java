@@ -50,6 +50,7 @@ class EventStreamTest {
     /** Returns the events that the engine receives, after verifying their checksums. */
     private List<byte[]> received() throws Exception {
         packets.flush();
+        channel.runPendingTasks();
         for (ByteBuf sent = channel.readOutbound(); sent != null; sent = channel.readOutbound()) {
             client.writeInbound(sent);
         }
