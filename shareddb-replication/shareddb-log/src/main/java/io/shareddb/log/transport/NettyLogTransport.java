@@ -166,10 +166,10 @@ public final class NettyLogTransport implements LogTransport {
         return (InetSocketAddress) bound.localAddress();
     }
 
-    /** Takes over a connection that the shared port has accepted and deregistered. May be called from any thread. */
+    /** Takes over a connection that the shared port has accepted. Runs on that port's event loop. */
     private void adopt(Channel channel) {
-        loop.register(channel).addListener(registered -> {
-            if (registered.isSuccess() && !closed) {
+        ChannelHandover.move(channel, loop, () -> {
+            if (!closed) {
                 initInbound(channel);
                 channel.config().setAutoRead(true);
             } else {

@@ -107,8 +107,8 @@ public final class SharedPort implements AutoCloseable {
     }
 
     /**
-     * Sets the receiver of the log's connections, which arrive deregistered from any event loop. If the receiver is
-     * null, such connections are closed.
+     * Sets the receiver of the log's connections, which arrive on this port's event loop. If the receiver is null,
+     * such connections are closed.
      */
     void deliverTo(@Nullable Consumer<Channel> receiver) {
         logReceiver = receiver;
@@ -140,7 +140,7 @@ public final class SharedPort implements AutoCloseable {
         if (receiver == null) {
             channel.close();
         } else {
-            channel.deregister().addListener(future -> receiver.accept(channel));
+            receiver.accept(channel);
         }
     }
 

@@ -6,6 +6,7 @@ import io.netty.handler.ssl.SslContext;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.mongodb.backup.MongoRestores;
 import io.shareddb.engine.role.Clients;
+import io.shareddb.log.transport.ChannelHandover;
 import io.shareddb.proxy.ClientEndpoint;
 import io.shareddb.proxy.SessionMonitor;
 import io.shareddb.proxy.Topology;
@@ -73,21 +74,9 @@ final class MongoProxy implements ClientEndpoint {
 
     /** Moves a follower's tunnel to the proxy's event loops, so that clients cannot delay the log's heartbeats. */
     void acceptTunnel(Channel channel) {
-
         channel.config().setWriteBufferWaterMark(WriteBufferWaterMark.DEFAULT);
         Link link = new Link(channel);
-        if (listener.loops().isShuttingDown()) {
-            link.close();
-            return;
-        }
-        channel.deregister()
-                .addListener(left -> listener.loops().register(channel).addListener(moved -> {
-                    if (moved.isSuccess()) {
-                        Session.accept(node, link, Origin.PEER);
-                    } else {
-                        link.close();
-                    }
-                }));
+        ChannelHandover.move(channel, listener.loops().next(), () -> Session.accept(node, link, Origin.PEER));
     }
 
     @Override

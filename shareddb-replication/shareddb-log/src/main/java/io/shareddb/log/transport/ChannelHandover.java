@@ -1,0 +1,39 @@
+package io.shareddb.log.transport;
+
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
+import java.util.concurrent.RejectedExecutionException;
+
+/** Moves a connection to another event loop, which may shut down at any time. Stateless. */
+@SuppressWarnings("FutureReturnValueIgnored") // Netty closes a channel that it cannot register.
+public final class ChannelHandover {
+    private ChannelHandover() {}
+
+    /**
+     * Moves {@code channel} to {@code target}, or closes the channel if that loop has terminated. The caller must be on
+     * the channel's current loop.
+     *
+     * @param onMoved runs on {@code target} after a successful move
+     */
+    public static void move(Channel channel, EventLoop target, Runnable onMoved) {
+        channel.deregister().addListener(left -> {
+            try {
+                target.execute(() -> register(channel, target, onMoved));
+            } catch (RejectedExecutionException e) {
+                channel.close();
+            }
+        });
+    }
+
+    private static void register(Channel channel, EventLoop target, Runnable onMoved) {
+        if (target.isShuttingDown()) {
+            channel.close();
+            return;
+        }
+        target.register(channel).addListener(registered -> {
+            if (registered.isSuccess()) {
+                onMoved.run();
+            }
+        });
+    }
+}
