@@ -77,6 +77,7 @@ public interface ReplicatedLog extends AutoCloseable {
     /**
      * Transfers leadership to a voter that is up to date.
      *
+     * @param timeout the time allowed for the transfer; the log allows at least two heartbeats
      * @return a stage that completes when this node knows {@code to} as the leader; it fails if the transfer is
      *     rejected or times out, or if the log stops first
      */

@@ -343,7 +343,11 @@ public final class RaftReplicatedLog implements ReplicatedLog {
     @Override
     public CompletionStage<Void> transferLeadership(NodeId to, Duration timeout) {
         CompletableFuture<Void> future = new CompletableFuture<>();
-        return submit(future, running -> running.transferLeadership(to, timeout, future));
+        // MicroRaft waits one heartbeat if the target lacks an entry. An earlier timeout would report a failure just
+        // before the transfer succeeds.
+        Duration minimum = settings.heartbeat().multipliedBy(2);
+        Duration effective = timeout.compareTo(minimum) < 0 ? minimum : timeout;
+        return submit(future, running -> running.transferLeadership(to, effective, future));
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.shareddb.testing.Tags;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -48,6 +49,22 @@ class TransferTest {
             runUntil(() -> false, Duration.ofMillis(550 + random.nextInt(100)));
             assertThat(leader()).as("leader, after %d transfers", i).isSameAs(to);
         }
+    }
+
+    @Test
+    void transferWithAShortTimeoutStillWaitsForAnUncommittedEntry() {
+        nodes.forEach(SimulatedNode::start);
+        runUntil(() -> nodes.stream().anyMatch(node -> node.leadingTerm() > 0), TIMEOUT);
+        SimulatedNode from = leader();
+        NodeId to = ids.get((nodes.indexOf(from) + 1) % ids.size());
+        Duration heartbeat = LogSettings.of("transfers", to, ids).heartbeat();
+
+        from.append("uncommitted");
+        CompletableFuture<Void> transfer =
+                from.log().transferLeadership(to, heartbeat).toCompletableFuture();
+        runUntil(transfer::isDone, TIMEOUT);
+
+        assertThat(transfer).isCompleted();
     }
 
     private SimulatedNode leader() {
