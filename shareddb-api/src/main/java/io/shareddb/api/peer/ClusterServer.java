@@ -150,15 +150,18 @@ public final class ClusterServer implements AutoCloseable {
         }
     }
 
-    private void handleManagement(HttpServerExchange exchange) throws Exception {
-        byte[] body;
+    /** Reads a request's body, whose size the server limits. Closes the connection if the peer has gone. */
+    private static byte[] readBody(HttpServerExchange exchange) throws IOException {
         try {
-            body = exchange.getInputStream().readAllBytes(); // The server limits the size.
-        } catch (IOException e) { // The calling node is shutting down.
-            log.debug("a forwarded request was cut short: {}", e.getMessage());
+            return exchange.getInputStream().readAllBytes();
+        } catch (IOException e) {
             exchange.getConnection().close();
-            return;
+            throw e;
         }
+    }
+
+    private void handleManagement(HttpServerExchange exchange) throws Exception {
+        byte[] body = readBody(exchange);
         JsonResponses.sendJson(exchange, 200, handleManagement(Json.parseRequest(body, ForwardedRequest.class)));
     }
 
@@ -176,7 +179,7 @@ public final class ClusterServer implements AutoCloseable {
     }
 
     private void handleBootstrap(HttpServerExchange exchange) throws IOException {
-        byte[] body = exchange.getInputStream().readAllBytes(); // The server limits the size.
+        byte[] body = readBody(exchange);
         try {
             Membership plan = ClusterJson.mapper().readValue(body, Membership.class);
             JsonResponses.sendJson(exchange, 200, service.acceptPlan(plan));
@@ -190,7 +193,7 @@ public final class ClusterServer implements AutoCloseable {
 
     private static <T> HttpHandler operation(Class<T> type, Function<T, ? extends CompletionStage<?>> operation) {
         return exchange -> {
-            byte[] body = exchange.getInputStream().readAllBytes(); // The server limits the size.
+            byte[] body = readBody(exchange);
             // The stage also captures an exception that the operation throws synchronously.
             CompletionStage<Object> result = CompletableFuture.completedFuture(Json.parseRequest(body, type))
                     .thenCompose(request -> operation.apply(request).thenApply(response -> response));

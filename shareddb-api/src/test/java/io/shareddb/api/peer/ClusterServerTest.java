@@ -44,6 +44,7 @@ import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.tls.NodeTls;
+import io.shareddb.testing.LogCheck;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -214,6 +215,25 @@ class ClusterServerTest {
             return (PeerException) Objects.requireNonNull(e.getCause());
         }
         throw new AssertionError("expected a failure");
+    }
+
+    @Test
+    void peerThatDiesDuringItsRequestCausesNoErrorInTheLog() {
+        InetAddress loopback = InetAddress.getLoopbackAddress();
+        String request = "POST /v1/join HTTP/1.1\r\nHost: localhost\r\n"
+                + "Content-Type: application/json\r\nContent-Length: 100\r\n\r\n{";
+
+        List<String> errors = LogCheck.errorsDuring(() -> {
+            try (ClusterServer plain =
+                            new ClusterServer(new InetSocketAddress(loopback, 0), "node1", Optional.empty(), service);
+                    Socket peer = new Socket(loopback, plain.address().getPort())) {
+                peer.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+                peer.shutdownOutput();
+                assertThat(peer.getInputStream().readAllBytes()).asString().isEmpty();
+            }
+        });
+
+        assertThat(errors).isEmpty();
     }
 
     /** A node sends this query to its peers when a client connects while the cluster is starting. */

@@ -1,5 +1,7 @@
 package io.shareddb.testing;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.platform.commons.support.AnnotationSupport;
 import org.slf4j.LoggerFactory;
 
@@ -43,13 +46,15 @@ public final class LogCheck implements BeforeAllCallback, AfterEachCallback, Aft
         }
     };
 
-    /** Returns the errors and stack traces that any thread logs while {@code action} runs. Works in unit tests too. */
-    public static List<String> errorsDuring(Runnable action) {
+    /** Returns the errors that any thread logs while {@code action} runs. Works in unit tests too. */
+    public static List<String> errorsDuring(Executable action) {
         LogCheck check = new LogCheck();
         Logger root = check.attach();
         try {
-            action.run();
-            return List.copyOf(check.entries);
+            assertDoesNotThrow(action);
+            return check.entries.stream()
+                    .filter(entry -> entry.startsWith("ERROR"))
+                    .toList();
         } finally {
             root.detachAppender(check.appender);
         }
