@@ -1,5 +1,6 @@
 package io.shareddb.cluster.repair;
 
+import io.shareddb.engine.EngineException;
 import org.jspecify.annotations.Nullable;
 
 /** Thrown when a reseed fails. The message names the donor and the cause. */
@@ -13,10 +14,10 @@ public final class ReseedException extends RuntimeException {
     }
 
     /**
-     * Returns {@code failure} if its stack trace should be logged, and null otherwise. A missing or failing donor is
-     * expected and needs no stack trace.
+     * Returns {@code failure} if its stack trace should be logged, and null otherwise. The failure of a donor or an
+     * engine is expected and needs no stack trace.
      */
     public static @Nullable Throwable unlessExpected(@Nullable Throwable failure) {
-        return failure instanceof ReseedException ? null : failure;
+        return failure instanceof ReseedException || failure instanceof EngineException ? null : failure;
     }
 }

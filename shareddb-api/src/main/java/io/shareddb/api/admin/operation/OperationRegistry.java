@@ -3,9 +3,11 @@ package io.shareddb.api.admin.operation;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.cluster.peer.PeerException;
+import io.shareddb.engine.EngineException;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.log.io.DaemonThreads;
+import io.shareddb.log.io.FailureText;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -227,6 +229,10 @@ public final class OperationRegistry implements AutoCloseable {
             }
             if (cause instanceof PeerException) {
                 return Problem.unavailable(text);
+            }
+            if (cause instanceof EngineException || executor.isShutdown()) {
+                log.warn("operation {} failed: {}", id, FailureText.of(cause));
+                return Problem.unavailable(executor.isShutdown() ? "this node is stopping" : text);
             }
             log.error("operation {} failed", id, e);
             return Problem.internal("the operation failed; see this node's log for the cause");

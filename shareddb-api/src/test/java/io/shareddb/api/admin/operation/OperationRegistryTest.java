@@ -2,6 +2,7 @@ package io.shareddb.api.admin.operation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.shareddb.engine.EngineException;
 import io.shareddb.testing.ExpectedLog;
 import java.time.Clock;
 import java.util.Optional;
@@ -14,6 +15,23 @@ class OperationRegistryTest {
     @Test
     @ExpectedLog("operation op-\\w+ failed")
     void errorInATaskFailsItsOperation() throws Exception {
+        Operation operation = run(progress -> {
+            throw new StackOverflowError();
+        });
+
+        assertThat(operation.state()).isEqualTo(Operation.FAILED);
+    }
+
+    @Test
+    void engineFailureReachesTheAdministrator() throws Exception {
+        Operation operation = run(progress -> {
+            throw new EngineException("the engine has stopped");
+        });
+
+        assertThat(operation.phase()).isEqualTo("the engine has stopped");
+    }
+
+    private static Operation run(OperationRegistry.Task task) throws Exception {
         CompletableFuture<Operation> finished = new CompletableFuture<>();
         try (OperationRegistry registry = new OperationRegistry("node1", Clock.systemUTC())) {
             registry.addListener(operation -> {
@@ -22,11 +40,8 @@ class OperationRegistryTest {
                 }
             });
             registry.start(
-                    new OperationRegistry.OperationRequest("test", "Test", null, "root", Optional.empty(), null),
-                    progress -> {
-                        throw new StackOverflowError();
-                    });
-            assertThat(finished.get(20, TimeUnit.SECONDS).state()).isEqualTo(Operation.FAILED);
+                    new OperationRegistry.OperationRequest("test", "Test", null, "root", Optional.empty(), null), task);
+            return finished.get(20, TimeUnit.SECONDS);
         }
     }
 }
