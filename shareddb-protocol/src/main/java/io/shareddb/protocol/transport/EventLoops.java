@@ -23,6 +23,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 
 /**
  * Creates event loops and selects the matching channel types.
@@ -68,6 +69,19 @@ public final class EventLoops {
             }
             ioHandler().prepareToDestroy();
             return super.confirmShutdown();
+        }
+    }
+
+    /**
+     * Runs {@code task} on {@code loop}, or returns false if that loop has terminated. Another thread cannot check this
+     * in advance, because the loop may terminate after the check.
+     */
+    public static boolean tryExecute(EventLoopGroup loop, Runnable task) {
+        try {
+            loop.execute(task);
+            return true;
+        } catch (RejectedExecutionException e) {
+            return false;
         }
     }
 

@@ -57,8 +57,9 @@ final class AppendQueue {
         CompletableFuture<Position> result =
                 append.future.whenComplete((position, failure) -> pendingBytes.addAndGet(-length));
         queue.add(append);
-        if (drainScheduled.compareAndSet(false, true)) {
-            thread.execute(() -> drain(core));
+        if (drainScheduled.compareAndSet(false, true) && !thread.tryExecute(() -> drain(core))) {
+            drainScheduled.set(false);
+            failAll(new AppendException(Reason.CLOSED, "the Raft log is not open"));
         }
         return result;
     }

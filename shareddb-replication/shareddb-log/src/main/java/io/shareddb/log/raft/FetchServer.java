@@ -79,10 +79,10 @@ final class FetchServer {
         } catch (LogCorruptException e) {
             onDamage.accept(e); // The entries read so far are valid, and other nodes may have the rest.
         } catch (IOException | RuntimeException e) {
-            transport.thread().execute(() -> onFailure.accept(e));
+            transport.thread().tryExecute(() -> onFailure.accept(e));
             return;
         }
-        transport.thread().execute(() -> respond(from, fetch, entries));
+        transport.thread().tryExecute(() -> respond(from, fetch, entries));
     }
 
     private void respond(NodeId to, InboundMessage.FetchRequest fetch, List<LogRecord> entries) {

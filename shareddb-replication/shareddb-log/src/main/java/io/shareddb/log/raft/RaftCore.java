@@ -605,7 +605,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
      * on them. Any thread may call this method.
      */
     void onDamaged(LogCorruptException cause) {
-        transport.thread().execute(() -> notifyListener(() -> listener.onDamaged(cause)));
+        transport.thread().tryExecute(() -> notifyListener(() -> listener.onDamaged(cause)));
     }
 
     /** Stops the log after a fatal error. From then on, this node sends, acknowledges and delivers nothing. */

@@ -270,10 +270,8 @@ public final class RaftReplicatedLog implements ReplicatedLog {
     /** Runs {@code call} on the log thread, or fails {@code future} if the log is not open. */
     private <T> CompletionStage<T> submit(CompletableFuture<T> future, Consumer<RaftCore> call) {
         RaftCore running = core;
-        if (running == null || closed.get()) {
+        if (running == null || closed.get() || !transport.thread().tryExecute(() -> call.accept(running))) {
             future.completeExceptionally(new AppendException(Reason.CLOSED, "the Raft log is not open"));
-        } else {
-            transport.thread().execute(() -> call.accept(running));
         }
         return future;
     }
@@ -328,7 +326,7 @@ public final class RaftReplicatedLog implements ReplicatedLog {
     public void expedite(ReadDemand demand) {
         RaftCore running = core;
         if (running != null && !closed.get()) {
-            transport.thread().execute(() -> running.expedite(demand));
+            transport.thread().tryExecute(() -> running.expedite(demand));
         }
     }
 
@@ -336,7 +334,7 @@ public final class RaftReplicatedLog implements ReplicatedLog {
     public void compact(long index) {
         RaftCore running = core;
         if (running != null && !closed.get()) {
-            transport.thread().execute(() -> running.compact(index));
+            transport.thread().tryExecute(() -> running.compact(index));
         }
     }
 

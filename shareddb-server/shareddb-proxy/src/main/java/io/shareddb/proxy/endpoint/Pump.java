@@ -2,6 +2,7 @@ package io.shareddb.proxy.endpoint;
 
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
+import io.shareddb.protocol.transport.EventLoops;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -47,7 +48,7 @@ public final class Pump {
     /** Runs the work on the event loop. May be called from any thread. */
     public void runLater() {
         if (!loop.isShuttingDown()) {
-            loop.execute(this::run);
+            EventLoops.tryExecute(loop, this::run);
         }
     }
 

@@ -4,9 +4,9 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
+import io.shareddb.protocol.transport.EventLoops;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
-import java.util.concurrent.RejectedExecutionException;
 
 /**
  * Applies backpressure to a thread that writes to a channel: the thread blocks while too many bytes are unsent.
@@ -41,6 +41,7 @@ final class WriteWindow {
             unsentBytes += length;
         }
         if (!tryWrite(bytes, future -> onSent(length))) {
+            bytes.release();
             throw new ClosedChannelException();
         }
         awaitCapacity();
@@ -48,18 +49,13 @@ final class WriteWindow {
 
     /** Closes the channel when all bytes have been sent. Does not block. */
     void closeAfterWrites() {
-        boolean unused = tryWrite(Unpooled.EMPTY_BUFFER, ChannelFutureListener.CLOSE);
+        tryWrite(Unpooled.EMPTY_BUFFER, ChannelFutureListener.CLOSE);
     }
 
     /** Returns false if the event loop has terminated, which has closed the channel. */
     private boolean tryWrite(ByteBuf bytes, ChannelFutureListener listener) {
-        try {
-            channel.eventLoop().execute(() -> channel.writeAndFlush(bytes).addListener(listener));
-            return true;
-        } catch (RejectedExecutionException e) {
-            bytes.release();
-            return false;
-        }
+        return EventLoops.tryExecute(
+                channel.eventLoop(), () -> channel.writeAndFlush(bytes).addListener(listener));
     }
 
     private synchronized void onSent(int length) {

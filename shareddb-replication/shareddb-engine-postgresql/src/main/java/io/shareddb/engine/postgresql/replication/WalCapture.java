@@ -30,6 +30,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -150,8 +151,10 @@ public final class WalCapture implements AutoCloseable {
         ended.complete(null);
         writer.close();
         wakeWaiter();
-        if (!loop.isShuttingDown()) {
+        try {
             loop.execute(this::disconnect);
+        } catch (RejectedExecutionException e) {
+            // The loop closed the connection when it terminated.
         }
     }
 
