@@ -24,6 +24,7 @@ import io.shareddb.proxy.postgresql.link.FatalException;
 import io.shareddb.proxy.postgresql.link.Link;
 import io.shareddb.proxy.postgresql.link.ProxyErrors;
 import io.shareddb.proxy.postgresql.node.ProxyNode;
+import io.shareddb.proxy.postgresql.node.ReadIndexClient;
 import io.shareddb.proxy.postgresql.node.ReadProgress;
 import io.shareddb.proxy.postgresql.node.Roles;
 import io.shareddb.proxy.postgresql.session.Principal;
@@ -206,7 +207,7 @@ final class Handshake {
         }
         Duration timeout = node.config().timeouts().ownWriteWait();
         ReadProgress progress = node.progress();
-        await(node.readIndex().fetch(), timeout, readIndex -> {
+        await(node.readIndex().fetch(), ReadIndexClient.TIMEOUT, readIndex -> {
             minSeq = Math.max(minSeq, readIndex.orElse(progress.seenSeq()));
             if (progress.isApplied(minSeq) || progress.isFarBehind(minSeq)) {
                 action.accept(progress.isApplied(minSeq));

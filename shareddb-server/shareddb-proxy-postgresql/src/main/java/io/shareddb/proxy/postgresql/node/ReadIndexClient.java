@@ -3,12 +3,14 @@ package io.shareddb.proxy.postgresql.node;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import io.shareddb.engine.postgresql.wire.MessageWriter;
+import io.shareddb.protocol.transport.EventLoops;
 import io.shareddb.proxy.Topology;
 import io.shareddb.proxy.WireProtocol;
 import io.shareddb.proxy.postgresql.link.Frame;
 import io.shareddb.proxy.postgresql.link.LeaderReport;
 import io.shareddb.proxy.postgresql.link.Link;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -21,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // Failures reach the callers through their results.
 public final class ReadIndexClient {
-    private static final int TIMEOUT_SECONDS = 2;
+    /** The time after which the leader counts as unreachable. */
+    public static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private final Topology cluster;
     private final Connector connector;
@@ -47,7 +50,7 @@ public final class ReadIndexClient {
 
     /** Drops the connection, because the leader may have changed. */
     void reset() {
-        loop.execute(this::disconnect);
+        EventLoops.tryExecute(loop, this::disconnect);
     }
 
     private CompletableFuture<Long> join() {
@@ -64,7 +67,7 @@ public final class ReadIndexClient {
         }
         current = request;
         next = null;
-        Future<?> timer = loop.schedule(this::disconnect, TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        Future<?> timer = loop.schedule(this::disconnect, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         request.whenComplete((seq, failure) -> {
             timer.cancel(false);
             loop.execute(this::startNext);
