@@ -9,6 +9,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +30,9 @@ public final class SessionLimiter implements AutoCloseable {
      * immediately or hangs.
      */
     private static final long GRACE_MILLIS = 5000;
+
+    /** An engine ignores a cancellation that arrives between two statements, so the timer repeats it. */
+    private static final long CANCEL_INTERVAL_MILLIS = 2000;
 
     private final Semaphore sessionPermits = new Semaphore(MAX_SESSIONS);
     private final Semaphore largeRowPermit = new Semaphore(1, true);
@@ -101,8 +105,14 @@ public final class SessionLimiter implements AutoCloseable {
         LimitedSession(DriverSession driver, RowAllowance allowance, long timeoutMillis) {
             this.driver = driver;
             this.allowance = allowance;
-            this.expiryTask = timer.schedule(this::expire, timeoutMillis, TimeUnit.MILLISECONDS);
-            this.abortTask = timer.schedule(this::abort, timeoutMillis + GRACE_MILLIS, TimeUnit.MILLISECONDS);
+            try {
+                this.expiryTask = timer.scheduleWithFixedDelay(
+                        this::expire, timeoutMillis, CANCEL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+                this.abortTask = timer.schedule(this::abort, timeoutMillis + GRACE_MILLIS, TimeUnit.MILLISECONDS);
+            } catch (RejectedExecutionException e) {
+                abort();
+                throw new ProblemException(Problem.unavailable("this node is stopping"));
+            }
         }
 
         @Override
