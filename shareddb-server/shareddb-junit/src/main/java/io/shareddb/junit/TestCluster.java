@@ -222,7 +222,7 @@ public final class TestCluster implements AutoCloseable {
     /** Waits until every running node has applied the commits made before this call. Clients may write meanwhile. */
     public void awaitApplied() {
         TestNode leader = leader();
-        long seq = leader.status().path("committedSeq").asLong();
+        long seq = leader.committedSeq();
         long position = family.enginePosition(leader);
         for (TestNode node : runningNodes()) {
             node.await(

@@ -32,10 +32,11 @@ import org.slf4j.LoggerFactory;
 public final class TestNode {
     static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    private static final Duration HTTP_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration POLL_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
     private static final JsonMapper JSON = JsonMapper.builder().build();
     private static final HttpClient HTTP = HttpClient.newBuilder()
-            .connectTimeout(HTTP_TIMEOUT)
+            .connectTimeout(POLL_TIMEOUT)
             .version(HttpClient.Version.HTTP_1_1)
             .build();
 
@@ -105,7 +106,7 @@ public final class TestNode {
      * @throws IllegalStateException if the node reports no engine
      */
     public int enginePort() {
-        int port = status().at("/engine/port").asInt();
+        int port = status(REQUEST_TIMEOUT).at("/engine/port").asInt();
         if (port == 0) {
             throw new IllegalStateException(name() + " reports no engine");
         }
@@ -300,7 +301,7 @@ public final class TestNode {
 
     /** Opens a connection like {@link #connectEngine()}, to {@code database}. */
     public Connection connectEngine(String database) throws SQLException {
-        JsonNode port = status().at("/engine/port");
+        JsonNode port = status(REQUEST_TIMEOUT).at("/engine/port");
         if (port.isMissingNode()) {
             throw new SQLException(name() + " reports no engine", "08001");
         }
@@ -339,9 +340,27 @@ public final class TestNode {
      * Returns the node's own entry in {@code GET /v1/cluster}, or a {@code MissingNode} if the node does not respond.
      */
     public JsonNode status() {
+        return status(POLL_TIMEOUT);
+    }
+
+    /**
+     * Returns the sequence number of the last commit that the node knows.
+     *
+     * @throws IllegalStateException if the node does not respond within 30 seconds
+     */
+    public long committedSeq() {
+        JsonNode status = status(REQUEST_TIMEOUT);
+        if (status.isMissingNode()) {
+            throw new IllegalStateException(name() + " reports no status");
+        }
+        return status.path("committedSeq").asLong();
+    }
+
+    private JsonNode status(Duration timeout) {
         try {
-            for (JsonNode node :
-                    JSON.readTree(send("GET", "/v1/cluster", "").body()).path("nodes")) {
+            for (JsonNode node : JSON.readTree(
+                            send("GET", "/v1/cluster", "", timeout).body())
+                    .path("nodes")) {
                 if (node.path("name").asText().equals(name())
                         && node.path("ui").asText().endsWith(":" + uiPort())) {
                     return node;
@@ -388,7 +407,7 @@ public final class TestNode {
     /** Returns the status code of {@code GET path}, or 0 if the node does not respond. */
     public int httpStatus(String path) {
         try {
-            return send("GET", path, "").statusCode();
+            return send("GET", path, "", POLL_TIMEOUT).statusCode();
         } catch (IOException e) {
             return 0;
         }
@@ -398,12 +417,15 @@ public final class TestNode {
      * Calls the management API as an administrator.
      *
      * @param json the request body, or an empty string
-     * @throws IOException if the request fails or times out; the timeout is 3 seconds for {@code GET} and 30 seconds
-     *     for other methods
+     * @throws IOException if the request fails or takes more than 30 seconds
      */
     public HttpResponse<String> send(String method, String path, String json) throws IOException {
+        return send(method, path, json, REQUEST_TIMEOUT);
+    }
+
+    private HttpResponse<String> send(String method, String path, String json, Duration timeout) throws IOException {
         HttpRequest request = HttpRequest.newBuilder(URI.create(url() + path))
-                .timeout(method.equals("GET") ? HTTP_TIMEOUT : HTTP_TIMEOUT.multipliedBy(10))
+                .timeout(timeout)
                 .header(
                         "Authorization",
                         "Bearer " + Files.readString(layout.apiToken()).strip())

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class AdministrationPoolIT {
     @Test
     void closingThePoolFailsSessionsOnlyWithEngineException(TestCluster cluster) throws Exception {
-        int port = cluster.leader().status().at("/engine/port").asInt();
+        int port = cluster.leader().enginePort();
         Credentials account = new Credentials(cluster.user(), cluster.password());
         for (int round = 0; round < 50; round++) {
             DataSourceFactory.Connections pool = new AdminPoolFactory().open("127.0.0.1", port, account);

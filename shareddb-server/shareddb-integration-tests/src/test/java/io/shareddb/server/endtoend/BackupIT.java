@@ -449,7 +449,7 @@ class BackupIT {
     }
 
     private static void assertStateOnAllNodes(String database, List<String> expected) throws Exception {
-        long seq = cluster.leader().status().path("committedSeq").asLong();
+        long seq = cluster.leader().committedSeq();
         for (TestNode node : cluster.nodes()) {
             Poll.until(
                     "the engine catches up",

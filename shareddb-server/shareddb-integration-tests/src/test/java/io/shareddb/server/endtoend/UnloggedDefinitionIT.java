@@ -94,13 +94,13 @@ class UnloggedDefinitionIT {
             engine.start();
             node.start();
             cluster.awaitHealthy();
-            long seq = node.status().path("committedSeq").asLong();
+            long seq = node.committedSeq();
             try (Connection connection = node.connect("alone");
                     Statement statement = connection.createStatement()) {
                 assertThat(statement.executeUpdate("INSERT INTO late VALUES (2)"))
                         .isEqualTo(1);
             }
-            assertThat(node.status().path("committedSeq").asLong()).isEqualTo(seq + 1);
+            assertThat(node.committedSeq()).isEqualTo(seq + 1);
             assertThat(seq)
                     .as("transactions for the database and its two tables")
                     .isGreaterThanOrEqualTo(3);

@@ -112,7 +112,7 @@ class PostgresAdoptionIT {
             TestNode node = cluster.leader();
             assertThat(Launcher.run(node, "backup", "create", "--wait").exitCode())
                     .isZero();
-            String seq = node.status().path("committedSeq").asText();
+            String seq = Long.toString(node.committedSeq());
             assertThat(Launcher.run(node, "query", "--at", seq, query).output()).contains("workers=0");
         }
     }

@@ -127,7 +127,7 @@ class PostgresBackupIT {
     private String execute(String sql) throws SQLException {
         try (Connection connection = cluster.leader().connect(database)) {
             Sql.execute(connection, sql);
-            return cluster.leader().status().path("committedSeq").asText();
+            return Long.toString(cluster.leader().committedSeq());
         }
     }
 

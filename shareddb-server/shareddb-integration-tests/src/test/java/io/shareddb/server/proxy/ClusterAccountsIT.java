@@ -361,7 +361,7 @@ class ClusterAccountsIT {
     /** Waits until {@code sql} returns {@code expected} on the engine of every node. */
     private static void awaitOnEngines(String sql, String expected) throws IOException {
         for (TestNode node : cluster.nodes()) {
-            int port = node.status().at("/engine/port").asInt();
+            int port = node.enginePort();
             Poll.until(sql + " gives " + expected + " on " + node, Duration.ofMinutes(1), () -> {
                 try (Connection connection = TestProxy.connect(port, ROOT, "");
                         Statement statement = connection.createStatement();
