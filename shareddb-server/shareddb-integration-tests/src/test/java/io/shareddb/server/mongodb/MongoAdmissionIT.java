@@ -33,10 +33,11 @@ class MongoAdmissionIT {
                         .set(Setting.INIT_DB_NAME, "ignored")
                         .start();
                 WireClient silent = new WireClient(cluster.leader());
-                WireClient plain = new WireClient(cluster.leader());
                 MongoClient first = connectWithTls(cluster.leader());
                 MongoClient second = connectWithTls(cluster.leader())) {
-            assertThat(plain.call("hello: 1").toJson()).contains("TLS is required");
+            try (WireClient plain = new WireClient(cluster.leader())) {
+                assertThat(plain.call("hello: 1").toJson()).contains("TLS is required");
+            }
 
             MongoCollection<Document> items = first.getDatabase("admission").getCollection("items");
             Document item = new Document("text", "abc".repeat(100_000));

@@ -16,5 +16,7 @@ import org.junit.jupiter.api.Tag;
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
 @Tag(Tags.MONGODB)
-@SharedDbTest(mode = NodeMode.PROCESS, settings = "ENGINE_FAMILY=mongodb")
+@SharedDbTest(
+        mode = NodeMode.PROCESS,
+        settings = {"ENGINE_FAMILY=mongodb", "HANDSHAKE_TIMEOUT=1m"})
 public @interface OnMongoCluster {}

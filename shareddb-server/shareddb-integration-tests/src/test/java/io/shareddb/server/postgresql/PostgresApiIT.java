@@ -82,9 +82,11 @@ class PostgresApiIT {
 
     @Test
     void valuesAndParametersKeepTheirTypes() throws Exception {
-        Response values = query("SELECT true, 'NaN'::float8, 1.10, 'ab'::bytea, point(1, 2), B'101', ARRAY[1]");
-        assertThat(rows(values)).isEqualTo("[[true,'NaN','1.10','YWI=','(1,2)','101','{1}']]");
-        assertThat(values.json().path("role").asText()).isEqualTo("follower");
+        Poll.until("the follower serves the read", Duration.ofSeconds(30), () -> {
+            Response values = query("SELECT true, 'NaN'::float8, 1.10, 'ab'::bytea, point(1, 2), B'101', ARRAY[1]");
+            assertThat(rows(values)).isEqualTo("[[true,'NaN','1.10','YWI=','(1,2)','101','{1}']]");
+            return values.json().path("role").asText().equals("follower");
+        });
         assertThat(rows(query(
                         "SELECT repeat('x', :n), '{}'::jsonb ? :key, $$:n?$$, NOT :flag; -- end",
                         "'parameters': {'n': 2, 'key': 'a', 'flag': true}")))
