@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -80,8 +81,12 @@ class PostgresReseedIT {
         follower.stop();
         TestNode leader = cluster.leader();
         notes.add(leader, "missed");
-        List<Path> segments = DamagedFiles.segments(leader.layout());
-        Poll.until("the leader has deleted the segments that the follower needs", Notes.TIMEOUT, () -> {
+        cluster.awaitApplied();
+        List<Path> segments = new ArrayList<>();
+        for (TestNode source : List.of(leader, cluster.follower())) { // A follower can fetch entries from any node.
+            segments.addAll(DamagedFiles.segments(source.layout()));
+        }
+        Poll.until("all nodes have deleted the segments that the follower needs", Notes.TIMEOUT, () -> {
             notes.execute(leader, WRITE_WAL);
             return segments.stream().noneMatch(Files::exists);
         });
