@@ -1,5 +1,6 @@
 package io.shareddb.cluster.role;
 
+import io.shareddb.log.raft.LogSettings;
 import java.time.Duration;
 
 /**
@@ -41,13 +42,18 @@ public record RoleSettings(
         long replayLimit) {
     /** Returns settings that suit nodes on one machine or in one data centre. */
     public static RoleSettings defaults() {
+        return defaults(Duration.ZERO);
+    }
+
+    /** Returns the defaults for a log with the given heartbeat interval, which may prolong a leadership transfer. */
+    public static RoleSettings defaults(Duration heartbeat) {
         return new RoleSettings(
                 Duration.ofMillis(200),
                 Duration.ofSeconds(30),
                 Duration.ofSeconds(10),
                 Duration.ofMillis(200),
                 Duration.ofSeconds(5),
-                Duration.ofSeconds(2),
+                LogSettings.transferTimeout(Duration.ofSeconds(2), heartbeat),
                 Duration.ofSeconds(10),
                 Duration.ofSeconds(20),
                 Duration.ofSeconds(5),

@@ -67,6 +67,15 @@ public record LogSettings(
                 Duration.ofMillis(500));
     }
 
+    /**
+     * Returns the time that the log allows for a leadership transfer, which is at least two heartbeats. MicroRaft waits
+     * one heartbeat if the target lacks an entry, so a shorter timeout would expire just before the transfer succeeds.
+     */
+    public static Duration transferTimeout(Duration requested, Duration heartbeat) {
+        Duration minimum = heartbeat.multipliedBy(2);
+        return requested.compareTo(minimum) < 0 ? minimum : requested;
+    }
+
     /** Returns a copy with the given segment size. */
     public LogSettings withSegmentBytes(int bytes) {
         return new LogSettings(

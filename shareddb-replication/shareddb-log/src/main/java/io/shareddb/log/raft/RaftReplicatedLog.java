@@ -341,10 +341,7 @@ public final class RaftReplicatedLog implements ReplicatedLog {
     @Override
     public CompletionStage<Void> transferLeadership(NodeId to, Duration timeout) {
         CompletableFuture<Void> future = new CompletableFuture<>();
-        // MicroRaft waits one heartbeat if the target lacks an entry. An earlier timeout would report a failure just
-        // before the transfer succeeds.
-        Duration minimum = settings.heartbeat().multipliedBy(2);
-        Duration effective = timeout.compareTo(minimum) < 0 ? minimum : timeout;
+        Duration effective = LogSettings.transferTimeout(timeout, settings.heartbeat());
         return submit(future, running -> running.transferLeadership(to, effective, future));
     }
 

@@ -245,7 +245,7 @@ public final class ClusterMember implements AutoCloseable {
         if (replication.isEmpty()) {
             WitnessRole witness = new WitnessRole(
                     new WitnessRole.Dependencies(id, log, startLog, archive, poller::statuses),
-                    RoleSettings.defaults(),
+                    roleSettings(config),
                     thread,
                     staleReadPolicy);
             role = witness;
@@ -258,13 +258,13 @@ public final class ClusterMember implements AutoCloseable {
                         dependencies,
                         replicaSet.get(),
                         membership.replaces(),
-                        RoleSettings.defaults(),
+                        roleSettings(config),
                         thread,
                         staleReadPolicy);
                 role = setRole;
                 status = setRole::status;
             } else {
-                NodeRole nodeRole = new NodeRole(dependencies, RoleSettings.defaults(), thread);
+                NodeRole nodeRole = new NodeRole(dependencies, roleSettings(config), thread);
                 role = nodeRole;
                 status = new RoleStatus(nodeRole, dependencies, staleReadPolicy)::status;
             }
@@ -388,6 +388,10 @@ public final class ClusterMember implements AutoCloseable {
         var unused =
                 pollThread.schedule(() -> onFailure.accept(cause), FAILURE_DELAY.toMillis(), TimeUnit.MILLISECONDS);
         return cause;
+    }
+
+    private static RoleSettings roleSettings(NodeConfig config) {
+        return RoleSettings.defaults(config.cluster().leaderTimeout().dividedBy(HEARTBEATS_PER_TIMEOUT));
     }
 
     private static RaftReplicatedLog openLog(
