@@ -33,6 +33,7 @@ import io.shareddb.proxy.stats.ProxyCounter;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -207,7 +208,9 @@ final class Handshake {
         }
         Duration timeout = node.config().timeouts().ownWriteWait();
         ReadProgress progress = node.progress();
-        await(node.readIndex().fetch(), ReadIndexClient.TIMEOUT, readIndex -> {
+        Duration leaderWait = Collections.min(List.of(
+                ReadIndexClient.TIMEOUT, node.config().timeouts().handshake().dividedBy(2)));
+        await(node.readIndex().fetch(), leaderWait, readIndex -> {
             minSeq = Math.max(minSeq, readIndex.orElse(progress.seenSeq()));
             if (progress.isApplied(minSeq) || progress.isFarBehind(minSeq)) {
                 action.accept(progress.isApplied(minSeq));
