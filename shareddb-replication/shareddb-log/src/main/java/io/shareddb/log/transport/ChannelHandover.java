@@ -16,6 +16,10 @@ public final class ChannelHandover {
      * @param onMoved runs on {@code target} after a successful move
      */
     public static void move(Channel channel, EventLoop target, Runnable onMoved) {
+        if (target.isShuttingDown()) { // Netty notifies the handlers only if it closes a registered channel.
+            channel.close();
+            return;
+        }
         channel.deregister().addListener(left -> {
             try {
                 target.execute(() -> register(channel, target, onMoved));
