@@ -6,16 +6,19 @@ import io.shareddb.api.admin.operation.Progress;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.peer.NodeStatus;
+import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.cluster.peer.OperationService.DrainRequest;
 import io.shareddb.cluster.peer.OperationService.RemoveRequest;
 import io.shareddb.cluster.peer.OperationService.TransferRequest;
 import io.shareddb.cluster.peer.OperationService.TransferResult;
+import io.shareddb.cluster.peer.PeerException;
 import io.shareddb.cluster.peer.PeerReport;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.io.FailureText;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -33,6 +36,7 @@ public final class ClusterChanges {
     /** The node that handles the request may learn about a new leader with a delay. */
     private static final Duration PROPAGATION_DELAY = Duration.ofSeconds(2);
 
+    private static final Duration REMOVAL_RETRY_PERIOD = Duration.ofSeconds(5);
     private static final long POLL_MILLIS = 20;
     private static final int MAX_ATTEMPTS = 3;
 
@@ -192,14 +196,16 @@ public final class ClusterChanges {
         }
     }
 
-    /** Invites the node at {@code address} to join, and waits until it is a member and has the data. */
+    /** Invites the node at {@code address} to join, and waits until it serves and, if its kind may vote, votes. */
     public Map<String, String> add(String address, Member newMember, Progress progress) throws Exception {
         progress.phase("Waiting for the node to join");
         while (true) { // The node retries on its own, so wait until the operation is cancelled.
             Optional<NodeView> view = monitor.findNode(newMember.id().value());
             if (view.isEmpty()) {
                 await(service.announce(address));
-            } else if (view.get().serves()) {
+            } else if (view.get().serves()
+                    && (!newMember.kind().votes()
+                            || Boolean.TRUE.equals(view.get().votes()))) {
                 return Map.of("node", view.get().id());
             } else {
                 progress.phase(
@@ -216,12 +222,28 @@ public final class ClusterChanges {
         }
     }
 
-    /** Removes {@code node} from the cluster, and waits until the change is committed. */
+    /**
+     * Removes {@code node} from the cluster, and waits until the change is committed. Retries briefly, because a leader
+     * refuses the change right after its election and during another membership change.
+     */
     public Map<String, String> remove(NodeView node, boolean force, Progress progress) throws Exception {
         progress.cancellable(false);
         progress.phase("Committing the membership change");
-        await(service.remove(new RemoveRequest(node.memberId(), force)));
-        return Map.of("node", node.id());
+        long startNanos = System.nanoTime();
+        Set<String> reasons = new LinkedHashSet<>(); // A later refusal must not hide an unknown outcome.
+        do {
+            try {
+                await(service.remove(new RemoveRequest(node.memberId(), force)));
+                return Map.of("node", node.id());
+            } catch (ExecutionException e) {
+                if (!(e.getCause() instanceof OperationException || e.getCause() instanceof PeerException)) {
+                    throw e;
+                }
+                reasons.add(FailureText.of(e));
+            }
+            TimeUnit.MILLISECONDS.sleep(10 * POLL_MILLIS);
+        } while (System.nanoTime() - startNanos < REMOVAL_RETRY_PERIOD.toNanos());
+        throw new ProblemException(Problem.conflict(String.join("; then: ", reasons)));
     }
 
     private static <T> T await(CompletionStage<T> stage) throws Exception {

@@ -240,6 +240,9 @@ class ClusterApiIT {
                 .filter(response -> response.status() == 202));
         assertThat(awaitCompletion(apiNode, started).path("result").path("node").asText())
                 .isEqualTo("node4");
+        assertThat(send(apiNode, "GET", "/v1/cluster", "").body().path("nodes"))
+                .hasSize(4)
+                .allMatch(node -> node.path("votes").asBoolean());
         Response removed = send(apiNode, "DELETE", "/v1/nodes/node4", "");
         assertThat(awaitCompletion(apiNode, removed).path("state").asText()).isEqualTo("done");
     }
