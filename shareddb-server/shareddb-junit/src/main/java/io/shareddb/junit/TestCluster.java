@@ -257,7 +257,14 @@ public final class TestCluster implements AutoCloseable {
             seqs.add(status.path("appliedSeq").asLong());
             seqs.add(status.path("committedSeq").asLong());
         }
-        return leaders == 1 && (!requireInSync || (seqs.size() == 1 && enginesAreInSync()));
+        return leaders == 1 && (!requireInSync || (seqs.size() == 1 && enginesAreInSync() && peersAgree()));
+    }
+
+    /** Returns whether all nodes know that their peers serve. A switchover or a self-check relies on that knowledge. */
+    private boolean peersAgree() {
+        List<String> names = runningNodes().stream().map(TestNode::name).toList();
+        return runningNodes().stream().allMatch(node -> node.knownNames(TestCluster::isLeadingOrFollowing)
+                .containsAll(names));
     }
 
     private boolean enginesAreInSync() {

@@ -24,8 +24,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.StreamSupport;
 import org.slf4j.LoggerFactory;
 
 /** One node of a {@link TestCluster}: an operator and its engine. Thread-safe. */
@@ -357,16 +360,26 @@ public final class TestNode {
     }
 
     private JsonNode status(Duration timeout) {
-        try {
-            for (JsonNode node : JSON.readTree(
-                            send("GET", "/v1/cluster", "", timeout).body())
-                    .path("nodes")) {
-                if (node.path("name").asText().equals(name())
-                        && node.path("ui").asText().endsWith(":" + uiPort())) {
-                    return node;
-                }
+        for (JsonNode node : knownNodes(timeout)) {
+            if (node.path("name").asText().equals(name())
+                    && node.path("ui").asText().endsWith(":" + uiPort())) {
+                return node;
             }
-            return MissingNode.getInstance();
+        }
+        return MissingNode.getInstance();
+    }
+
+    /** Returns the names of the nodes whose status, as this node last received it, satisfies {@code condition}. */
+    Set<String> knownNames(Predicate<JsonNode> condition) {
+        return StreamSupport.stream(knownNodes(POLL_TIMEOUT).spliterator(), false)
+                .filter(condition)
+                .map(node -> node.path("name").asText())
+                .collect(Collectors.toSet());
+    }
+
+    private JsonNode knownNodes(Duration timeout) {
+        try {
+            return JSON.readTree(send("GET", "/v1/cluster", "", timeout).body()).path("nodes");
         } catch (IOException e) {
             return MissingNode.getInstance();
         }
