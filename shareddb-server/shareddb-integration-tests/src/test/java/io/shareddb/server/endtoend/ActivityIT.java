@@ -125,7 +125,8 @@ class ActivityIT {
             JsonNode idle = awaitItem(
                     leader,
                     "/v1/sessions",
-                    fieldContains("id", waiting.path("blockedBy").asText("none")));
+                    fieldContains("id", waiting.path("blockedBy").asText("none"))
+                            .and(item -> item.at("/transaction/rows").isNumber()));
 
             assertThat(waiting.path("statement").asText()).contains("price = 12");
             assertThat(waiting.path("node").asText()).isEqualTo("node" + (blocked + 1));
@@ -171,8 +172,12 @@ class ActivityIT {
             executeAsync(node.index(), "SELECT id, 'secret' FROM product WHERE price > " + node.index())
                     .join();
         }
-        JsonNode summary = awaitItem(0, "/v1/statements", item -> fieldContains("text", "SELECT id, ? FROM")
-                .test(item));
+        JsonNode summary = awaitItem(
+                0,
+                "/v1/statements",
+                fieldContains("text", "SELECT id, ? FROM")
+                        .and(item ->
+                                item.path("count").asInt() >= cluster.nodes().size()));
         assertThat(summary.path("text").asText()).isEqualTo("SELECT id, ? FROM product WHERE price > ?");
         assertThat(summary.path("count").asInt()).isEqualTo(cluster.nodes().size());
         assertThat(summary.path("rowsSent").asDouble()).isEqualTo(3);
@@ -185,6 +190,7 @@ class ActivityIT {
     void unprivilegedAccountSeesOnlyItsOwnSessions() throws Exception {
         int follower = cluster.follower().index();
         executeAsync(follower, "CREATE USER app IDENTIFIED BY 'x'").join();
+        cluster.awaitApplied();
         try (Connection rootConnection = cluster.node(follower).connect("shop")) {
             assertThat(rootConnection.isValid(5)).isTrue();
             JsonNode rootSession = awaitItem(follower, "/v1/sessions", fieldContains("user", "root"));
@@ -210,9 +216,11 @@ class ActivityIT {
         Processes.suspend(pid);
         try {
             for (String path : new String[] {"/v1/sessions", "/v1/statements", "/v1/statements/slow"}) {
-
-                JsonNode partialResult = get(cluster.leader().index(), path);
-                assertThat(partialResult.path("missing").toString()).isEqualTo("[\"" + follower.name() + "\"]");
+                Poll.until(path + " lacks only the suspended node", Duration.ofSeconds(30), () -> get(
+                                cluster.leader().index(), path)
+                        .path("missing")
+                        .toString()
+                        .equals("[\"" + follower.name() + "\"]"));
             }
         } finally {
             Processes.resume(pid);

@@ -139,6 +139,7 @@ class ApiAccessIT {
                 "CREATE USER app@'%' IDENTIFIED BY 'x'",
                 "CREATE USER far@'10.1.1.1' IDENTIFIED BY 'x'",
                 "CREATE USER locked@'%' IDENTIFIED BY 'x' ACCOUNT LOCK");
+        cluster.awaitApplied();
         assertThat(sendForJson(follower, "GET", "/v1/login", "", ROOT)
                         .path("scope")
                         .asText())

@@ -9,6 +9,7 @@ import io.shareddb.junit.internal.FileTrees;
 import io.shareddb.junit.internal.Poll;
 import java.net.ConnectException;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -47,7 +48,8 @@ class TruthfulHealthIT {
         TestNode leader = cluster.leader();
         leader.execute("INSERT INTO " + table + " VALUES (1)");
         long engine = leader.enginePid();
-        FileTrees.delete(leader.layout().data());
+        // The files vanish at once. Otherwise the node could start a new engine during the deletion.
+        FileTrees.delete(Files.move(leader.layout().data(), cluster.directory().resolve("deleted-data")));
         Poll.until("the engine is replaced", Duration.ofMinutes(1), () -> leader.enginePid() != engine);
         cluster.awaitHealthy();
         cluster.leader().execute("INSERT INTO " + table + " VALUES (2)");
