@@ -196,7 +196,7 @@ public final class ClusterChanges {
         }
     }
 
-    /** Invites the node at {@code address} to join, and waits until it serves and, if its kind may vote, votes. */
+    /** Invites the node at {@code address} to join, and waits until it serves. A future voter must also vote. */
     public Map<String, String> add(String address, Member newMember, Progress progress) throws Exception {
         progress.phase("Waiting for the node to join");
         while (true) { // The node retries on its own, so wait until the operation is cancelled.
@@ -231,6 +231,7 @@ public final class ClusterChanges {
         progress.phase("Committing the membership change");
         long startNanos = System.nanoTime();
         Set<String> reasons = new LinkedHashSet<>(); // A later refusal must not hide an unknown outcome.
+        boolean peerFailed = false;
         do {
             try {
                 await(service.remove(new RemoveRequest(node.memberId(), force)));
@@ -240,10 +241,12 @@ public final class ClusterChanges {
                     throw e;
                 }
                 reasons.add(FailureText.of(e));
+                peerFailed |= e.getCause() instanceof PeerException;
             }
             TimeUnit.MILLISECONDS.sleep(10 * POLL_MILLIS);
         } while (System.nanoTime() - startNanos < REMOVAL_RETRY_PERIOD.toNanos());
-        throw new ProblemException(Problem.conflict(String.join("; then: ", reasons)));
+        String detail = String.join("; then: ", reasons);
+        throw new ProblemException(peerFailed ? Problem.unavailable(detail) : Problem.conflict(detail));
     }
 
     private static <T> T await(CompletionStage<T> stage) throws Exception {
