@@ -59,9 +59,10 @@ record Notes(TestCluster cluster, String database) {
         return insert;
     }
 
-    /** Returns the notes in the order of their inserts, as a session with the given read consistency sees them. */
+    /** Returns the notes in the order of their inserts, as a read-only session with that consistency sees them. */
     List<String> read(TestNode node, String consistency) throws SQLException {
-        try (Connection connection = node.connect(database, "&options=-c%20shareddb.consistency=" + consistency)) {
+        try (Connection connection = node.connect(
+                database, "&options=--default_transaction_read_only=on%20--shareddb.consistency=" + consistency)) {
             return read(connection);
         }
     }

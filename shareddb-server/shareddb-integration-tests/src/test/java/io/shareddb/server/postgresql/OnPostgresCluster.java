@@ -16,5 +16,7 @@ import org.junit.jupiter.api.Tag;
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
 @Tag(Tags.POSTGRESQL)
-@SharedDbTest(mode = NodeMode.PROCESS, settings = "ENGINE_FAMILY=postgresql")
+@SharedDbTest(
+        mode = NodeMode.PROCESS,
+        settings = {"ENGINE_FAMILY=postgresql", "ENGINE_OPTIONS=--shareddb.max_read_bloat=8MB"})
 public @interface OnPostgresCluster {}

@@ -53,12 +53,13 @@ class PostgresLeadershipIT {
                 .toList();
         notes.add(leader, "before");
         try (Connection writer = leader.connect(notes.database(), "&socketTimeout=120");
+                Connection reader = leader.connect(notes.database());
                 Connection engine = leader.connectEngine(notes.database())) {
             followers.forEach(Processes::suspend);
             Future<Integer> insert = notes.addUnacknowledged(leader, writer, "waiting");
 
             assertThat(Notes.read(engine)).containsExactly("before");
-            assertThat(notes.read(leader, "eventual")).containsExactly("before");
+            assertThat(Notes.read(reader)).containsExactly("before");
             assertThatThrownBy(insert::get).cause().isInstanceOfSatisfying(SQLException.class, e -> assertThat(
                             e.getSQLState())
                     .isEqualTo("08007"));

@@ -21,7 +21,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests routing, session state, COPY, cancel requests and logins through a follower's node. */
+/** Tests the default sessions, refusals, COPY, cancel requests and logins through a follower's node. */
 @OnPostgresCluster
 class PostgresProxyIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -45,94 +45,37 @@ class PostgresProxyIT {
         client.close();
     }
 
-    /** Repeats a read until it runs locally, because the leader serves it while the follower is slow. */
-    private void assertLocal(String sql, String row) {
-        Poll.until("the follower serves " + sql, TIMEOUT, () -> {
-            assertThat(client.query(sql)).contains(row);
-            return client.servedBy().equals("follower");
-        });
-    }
-
     private void assertOnLeader(String sql, String row) throws IOException {
         assertThat(client.query(sql)).as(sql).contains(row);
         assertThat(client.servedBy()).as(sql).isEqualTo("leader");
     }
 
     @Test
-    void localReadsSeeTheWritesThatTheirLevelPromises() throws IOException {
-        try (WireClient sameNode = WireClient.open(follower, database);
-                WireClient otherNode = WireClient.open(cluster.leader(), database)) {
-            for (int n = 1; n <= 40; n++) {
-                (n <= 20 ? sameNode : otherNode).succeed("INSERT INTO t VALUES (" + n + ")");
-                assertLocal("SELECT max(n) FROM t", "[" + n + "]");
-                if (n == 20) {
-                    client.succeed("SET shareddb.consistency = strong");
-                }
-            }
+    void sessionIsOneProcessOfTheLeaderFromItsLoginOn() throws IOException {
+        try (WireClient unused = WireClient.open(follower, database)) {
+            assertOnLeader("SELECT pg_backend_pid()", "[" + client.processId() + "]");
+            assertOnLeader("SELECT state FROM pg_stat_activity WHERE pid = " + unused.processId(), "[idle]");
         }
     }
 
     @Test
-    void stateInRoutinesViewsAndTriggersPinsTheSessionUntilItIsReleased() throws IOException {
-        client.succeed(
-                "CREATE VIEW locking AS SELECT pg_try_advisory_lock(7)",
-                "CREATE SEQUENCE counter; SELECT nextval('counter')",
-                "CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql"
-                        + " AS 'BEGIN EXECUTE $$SET app.$$ || $$n = 5$$; RETURN NULL; END'",
-                "CREATE TRIGGER noted AFTER INSERT ON t EXECUTE FUNCTION note()",
-                "DISCARD ALL");
-        assertOnLeader("SELECT last_value FROM counter", "[1]");
-        assertLocal("SELECT count(*) FROM t", "[0]");
-        assertOnLeader("TABLE locking", "[t]");
-        assertOnLeader("SELECT 1", "[1]");
-        assertOnLeader("SELECT pg_advisory_unlock(7)", "[t]");
-        assertLocal("SELECT 1", "[1]");
-        client.succeed("INSERT INTO t VALUES (1)");
-        assertOnLeader("SELECT current_setting('app.n')", "[5]");
-        client.succeed("DISCARD ALL");
-        assertLocal("SELECT count(*) FROM t", "[1]");
-        client.succeed("SET default_transaction_isolation = serializable");
+    void functionWithTheNameOfABuiltInStoresItsRow() throws IOException {
+        client.succeed("""
+                CREATE FUNCTION log(text) RETURNS void LANGUAGE plpgsql
+                AS 'BEGIN INSERT INTO t VALUES (1); EXCEPTION WHEN OTHERS THEN NULL; END'""", "SELECT log('a'::text)");
+
         assertOnLeader("SELECT count(*) FROM t", "[1]");
     }
 
     @Test
-    void preparedStatementKeepsItsResultTypeOnAnotherEngine() throws IOException {
-        client.parse("all", "SELECT * FROM t").sync();
-        client.succeed("ALTER TABLE t ADD m int", "BEGIN");
-        assertThat(client.run("all").sync()).containsExactly("ERROR 0A000", "ready E");
-    }
-
-    @Test
-    void preparedStatementKeepsItsParameterTypesOnAnotherEngine() throws IOException {
-        client.parse("find", "SELECT 1 FROM t WHERE n = $1").sync();
-        client.succeed("ALTER TABLE t ALTER n TYPE real", "BEGIN", "INSERT INTO t VALUES (7)");
-        client.message('B')
-                .string("")
-                .string("find")
-                .int16(1)
-                .int16(1)
-                .int16(1)
-                .int32(4)
-                .int32(7)
-                .int16(0)
-                .end();
-        assertThat(client.execute("", 0).sync()).contains("[1]");
-    }
-
-    @Test
-    void stateFromConstraintsAndPipelinesIsNoticed() throws IOException {
-        client.succeed(
-                "CREATE FUNCTION tag() RETURNS text RETURN set_config('app.n', '1', false)",
-                "ALTER TABLE t ADD CHECK (tag() <> '')",
-                "DISCARD ALL",
-                "INSERT INTO t VALUES (1)");
-        assertOnLeader("SELECT current_setting('app.n')", "[1]");
-        client.parse("", "DISCARD ALL")
-                .run("")
-                .parse("", "SELECT tag()")
-                .run("")
-                .sync();
-        assertOnLeader("SELECT current_setting('app.n')", "[1]");
+    void connectionLimitOfARoleCountsTheSessionsOfAllNodes() throws IOException {
+        client.succeed("CREATE USER limited CONNECTION LIMIT 1 PASSWORD '" + database.password() + "'");
+        try (WireClient first = WireClient.open(cluster.leader().clientPort(), database, Map.of("user", "limited"))) {
+            assertThat(logIn(Map.of("user", "limited", "database", database.name()), database.password()))
+                    .endsWith("FATAL 53300");
+            first.succeed("SELECT 1");
+        }
+        client.succeed("DROP USER limited");
     }
 
     @Test
@@ -140,53 +83,12 @@ class PostgresProxyIT {
         client.succeed(
                 "CREATE FUNCTION log(text) RETURNS int LANGUAGE sql AS 'INSERT INTO t VALUES (1) RETURNING n'",
                 "SELECT set_config('synchronous_commit', lower('OFF'), false)");
-        for (int n = 1; n <= 10; n++) {
-            assertOnLeader("SELECT log('a'::text)", "[1]");
-            assertLocal("SELECT count(*) FROM t", "[" + n + "]");
+        try (WireClient reader = WireClient.openReadOnly(follower, database)) {
+            for (int n = 1; n <= 10; n++) {
+                client.succeed("SELECT log('a'::text)");
+                assertThat(reader.query("SELECT count(*) FROM t")).contains("[" + n + "]");
+            }
         }
-    }
-
-    @Test
-    void routineIsNoticedInADoBlock() throws IOException {
-        client.succeed(
-                "CREATE FUNCTION set_tenant() RETURNS text LANGUAGE sql"
-                        + " AS $$SELECT set_config('app.' || 'n', '5', false)$$",
-                "DISCARD ALL");
-        assertLocal("SELECT count(*) FROM t", "[0]");
-        client.succeed("DO $$BEGIN PERFORM set_tenant(); END$$");
-        assertOnLeader("SELECT current_setting('app.n')", "[5]");
-    }
-
-    @Test
-    void triggerIsNoticedThroughAnAtomicBody() throws IOException {
-        client.succeed(
-                "CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql"
-                        + " AS $$BEGIN PERFORM set_config('app.' || 'n', '5', false); RETURN NULL; END$$",
-                "CREATE TRIGGER noted AFTER INSERT ON t EXECUTE FUNCTION note()",
-                "CREATE FUNCTION add_row() RETURNS void BEGIN ATOMIC INSERT INTO t VALUES (1); END",
-                "DISCARD ALL");
-        assertLocal("SELECT count(*) FROM t", "[0]");
-        client.succeed("SELECT add_row()");
-        assertOnLeader("SELECT current_setting('app.n')", "[5]");
-    }
-
-    @Test
-    void resetSettingOfAnExtensionReachesTheEngineThatHasLoadedIt() throws IOException {
-        client.succeed("CREATE EXTENSION pg_trgm", "SET app.n = ''");
-        assertLocal("SET pg_trgm.similarity_threshold = 0.5; SELECT 1", "[1]");
-        assertOnLeader("SELECT show_limit()", "[0.5]");
-        assertLocal("RESET pg_trgm.similarity_threshold; SELECT 1", "[1]");
-        assertOnLeader("SELECT show_limit()", "[0.3]");
-        assertOnLeader("SELECT current_setting('app.n') = '' FROM show_limit()", "[t]");
-    }
-
-    @Test
-    void snapshotUsesNoOperatorFromTheSearchPath() throws IOException {
-        client.succeed(
-                "CREATE FUNCTION trap(oid, regclass) RETURNS boolean RETURN 1 / 0 = 1",
-                "CREATE OPERATOR = (FUNCTION = trap, LEFTARG = oid, RIGHTARG = regclass)",
-                "SET work_mem = 5000");
-        assertLocal("SELECT count(*) FROM t", "[0]");
     }
 
     @Test
@@ -265,33 +167,13 @@ class PostgresProxyIT {
     }
 
     @Test
-    void consistencyLevelAppliesToTheRestOfItsBatch() throws IOException {
-        try (WireClient otherNode = WireClient.open(cluster.leader(), database)) {
-            for (int n = 1; n <= 40; n++) {
-                client.succeed("SET shareddb.consistency = eventual");
-                otherNode.succeed("INSERT INTO t VALUES (" + n + ")");
-                assertThat(client.query("SET shareddb.consistency = strong; SELECT max(n) FROM t"))
-                        .contains("[" + n + "]");
-            }
-        }
-    }
-
-    @Test
-    void resetOfTheConsistencyLevelAppliesToTheRestOfItsBatch() throws IOException {
-        for (int n = 1; n <= 40; n++) {
-            client.succeed("SET shareddb.consistency = eventual", "INSERT INTO t VALUES (" + n + ")");
-            assertThat(client.query("RESET shareddb.consistency; SELECT max(n) FROM t"))
-                    .contains("[" + n + "]");
-        }
-    }
-
-    @Test
     void pinnedSessionCanChangeTheSettingsOfTheProxy() throws IOException {
         for (String pin : List.of("SELECT pg_advisory_lock(7)", "SELECT setseed(0)")) {
-            assertLocal("SELECT 1", "[1]");
-            client.succeed("SET shareddb.report_origin = off", pin, "SET shareddb.report_origin = on");
-            assertOnLeader("SELECT 1", "[1]");
-            client.succeed("DISCARD ALL");
+            try (WireClient pinned =
+                    WireClient.open(follower.clientPort(), database, Map.of("shareddb.report_origin", "off"))) {
+                pinned.succeed(pin, "SET shareddb.report_origin = on", "SELECT pg_advisory_unlock_all()");
+                assertThat(pinned.servedBy()).isEqualTo("leader");
+            }
         }
     }
 
@@ -303,46 +185,20 @@ class PostgresProxyIT {
     }
 
     @Test
-    void stateFromOperatorsAndForgottenPortalsIsNoticed() throws IOException {
-        client.succeed("BEGIN");
-        client.parse("", "SELECT set_config('app.n', '1', false)").bind("first", "");
-        client.parse("", "SELECT 1");
-        for (int i = 0; i < 20; i++) {
-            client.bind("other" + i, "");
+    void terminatedBackendEndsItsSession() throws Exception {
+        for (TestNode node : List.of(follower, cluster.leader())) {
+            try (WireClient idle = WireClient.open(node, database);
+                    WireClient busy = WireClient.open(node, database);
+                    Connection connection = cluster.leader().connectSuperuser("postgres");
+                    Statement statement = connection.createStatement()) {
+                busy.send("SELECT pg_sleep(100)");
+                Poll.until("the statement runs", TIMEOUT, () -> isSleeping(cluster.leader()));
+                for (WireClient victim : List.of(idle, busy)) {
+                    statement.execute("SELECT pg_terminate_backend(" + victim.processId() + ", 10000)");
+                    assertThat(victim.responses()).endsWith("FATAL 57P01");
+                }
+            }
         }
-        client.execute("first", 0).sync();
-        client.succeed("COMMIT");
-        assertLocal("SELECT current_setting('app.n')", "[1]");
-        client.succeed(
-                "CREATE FUNCTION tag(n text) RETURNS text RETURN set_config('app.n', n, false)",
-                "CREATE OPERATOR ### (FUNCTION = tag, RIGHTARG = text)",
-                "DISCARD ALL",
-                "SELECT ### '2'::text");
-        assertOnLeader("SHOW app.n", "[2]");
-    }
-
-    @Test
-    void sessionDoesNotContinueAsAnotherRoleOfTheSameName() throws IOException {
-        client.succeed("CREATE USER bob PASSWORD 'one'");
-        assertLocal("SELECT count(*) FROM t", "[0]");
-        try (WireClient bob = new WireClient(follower.clientPort())) {
-            assertThat(bob.logIn(Map.of("user", "bob", "database", "postgres"), "one"))
-                    .endsWith("ready I");
-            client.succeed("ALTER USER bob RENAME TO former_bob", "CREATE USER bob PASSWORD 'two'");
-            assertThat(bob.query("BEGIN")).containsExactly("FATAL 28000");
-        }
-        client.succeed("DROP USER bob, former_bob");
-    }
-
-    @Test
-    void readThatIsLostOnTheLeaderIsNotRepeated() throws Exception {
-        client.send("SELECT pg_sleep(100) FROM pg_stat_database");
-        Poll.until("the statement runs", TIMEOUT, () -> isSleeping(cluster.leader()));
-        try (Connection connection = cluster.leader().connectSuperuser("postgres");
-                Statement statement = connection.createStatement()) {
-            statement.execute("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE wait_event = 'PgSleep'");
-        }
-        assertThat(client.responses()).endsWith("FATAL 08006");
     }
 
     @Test
@@ -353,7 +209,7 @@ class PostgresProxyIT {
         client.parse("", "INSERT INTO t VALUES (1)").run("");
         assertThat(client.parse("", "DROP ROLE shareddb_cluster").run("").sync())
                 .endsWith("ERROR 42501", "ready I");
-        assertLocal("SELECT count(*) FROM t", "[0]");
+        assertOnLeader("SELECT count(*) FROM t", "[0]");
     }
 
     @Test
@@ -365,7 +221,7 @@ class PostgresProxyIT {
             client.message('c').end();
             assertThat(client.sync()).containsExactly(row.equals("1\n") ? "COPY 100000" : "ERROR 22P02", "ready I");
         }
-        assertLocal("SELECT count(*) FROM t", "[100000]");
+        assertOnLeader("SELECT count(*) FROM t", "[100000]");
     }
 
     @Test
@@ -431,12 +287,14 @@ class PostgresProxyIT {
 
     @Test
     void everyNodeCancelsLocalAndForwardedStatements() throws Exception {
-        for (TestNode node : cluster.nodes()) {
-            for (String sql : List.of("SELECT pg_sleep(100)", "INSERT INTO t SELECT 1 FROM pg_sleep(100)")) {
-                client.send(sql);
-                Poll.until("the statement runs", TIMEOUT, () -> isSleeping(follower) || isSleeping(cluster.leader()));
-                client.cancelThrough(node);
-                assertThat(client.responses()).endsWith("ERROR 57014", "ready I");
+        try (WireClient local = WireClient.openReadOnly(follower, database)) {
+            for (TestNode node : cluster.nodes()) {
+                for (WireClient session : List.of(local, client)) {
+                    session.send("SELECT pg_sleep(100)");
+                    Poll.until("it runs", TIMEOUT, () -> isSleeping(follower) || isSleeping(cluster.leader()));
+                    session.cancelThrough(node);
+                    assertThat(session.responses()).endsWith("ERROR 57014", "ready I");
+                }
             }
         }
     }

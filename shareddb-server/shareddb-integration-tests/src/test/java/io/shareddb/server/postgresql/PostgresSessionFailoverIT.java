@@ -11,8 +11,10 @@ import io.shareddb.junit.internal.Processes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -49,8 +51,12 @@ class PostgresSessionFailoverIT {
     void switchoverKeepsSettingsPreparedStatementsAndChannels() throws IOException {
         List<WireClient> sessions = new ArrayList<>();
         for (TestNode node : cluster.nodes()) {
-            WireClient client =
-                    open(node, "SET app.n = 7", "SET standard_conforming_strings = off", "LISTEN \"Neü's\"");
+            WireClient client = open(
+                    node,
+                    "SET app.n = 7",
+                    "SET standard_conforming_strings = off",
+                    "SET shareddb.resume_listening = on",
+                    "LISTEN \"Neü's\"");
             client.parse("add", "INSERT INTO t VALUES (current_setting('app.n')::int) RETURNING n")
                     .sync();
             sessions.add(client);
@@ -68,6 +74,126 @@ class PostgresSessionFailoverIT {
         for (WireClient client : sessions) {
             assertThat(client.next().type()).isEqualTo(BackendMessages.NOTIFICATION_RESPONSE);
         }
+    }
+
+    @Test
+    void sessionKeepsAllOfItsStateOrEnds() throws IOException {
+        TestNode node = cluster.follower();
+        open(node, """
+                CREATE EXTENSION pg_trgm;
+                CREATE FUNCTION tag() RETURNS text RETURN set_config('app.n', '1', false);
+                CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql
+                    AS 'BEGIN EXECUTE $$SET app.$$ || $$n = 5$$; RETURN NULL; END';
+                CREATE TABLE triggered (n int);
+                CREATE TRIGGER noted AFTER INSERT ON triggered EXECUTE FUNCTION note();
+                CREATE FUNCTION add_row() RETURNS void BEGIN ATOMIC INSERT INTO triggered VALUES (1); END;
+                CREATE TABLE checked (n int CHECK (tag() <> ''));
+                CREATE VIEW locking AS SELECT pg_try_advisory_lock_shared(7);
+                CREATE FUNCTION trap(oid, regclass) RETURNS boolean RETURN 1 / 0 = 1;
+                CREATE OPERATOR = (FUNCTION = trap, LEFTARG = oid, RIGHTARG = regclass)""");
+        Map<String, WireClient> ending = new LinkedHashMap<>();
+        for (String sql : List.of(
+                "TABLE locking",
+                "INSERT INTO triggered VALUES (1)",
+                "INSERT INTO checked VALUES (1)",
+                "SELECT add_row()",
+                "DO 'BEGIN PERFORM tag(); END'",
+                "LISTEN jobs")) {
+            ending.put(sql, open(node, sql));
+        }
+        WireClient pipelined = open(node);
+        pipelined
+                .parse("", "DISCARD ALL")
+                .run("")
+                .parse("", "SELECT tag()")
+                .run("")
+                .sync();
+        ending.put("a pipeline", pipelined);
+        WireClient portals = open(node, "BEGIN");
+        portals.parse("", "SELECT set_config('app.n', '1', false)")
+                .bind("first", "")
+                .parse("", "SELECT 1");
+        IntStream.range(0, 20).forEach(i -> portals.bind("other" + i, ""));
+        portals.execute("first", 0).sync();
+        portals.succeed("COMMIT");
+        WireClient released = open(node, "TABLE locking", "SELECT pg_advisory_unlock_all()", "LISTEN a", "UNLISTEN a");
+        WireClient discarded = open(node, "SELECT tag()", "DISCARD ALL", "SET work_mem = 5000");
+        WireClient local = open(node, "BEGIN; SET LOCAL app.n = 1; COMMIT");
+        WireClient reset = open(node, "SET pg_trgm.similarity_threshold = 0.5", "RESET pg_trgm.similarity_threshold");
+        WireClient readOnly = WireClient.openReadOnly(node, database);
+        clients.add(readOnly);
+        readOnly.succeed("SET app.n = 3");
+
+        assertThat(cluster.switchover()).isEqualTo(node);
+
+        for (var session : ending.entrySet()) {
+            assertThat(session.getValue().responses()).as(session.getKey()).containsExactly("FATAL 57P01");
+        }
+        assertThat(portals.query("SHOW app.n")).contains("[1]");
+        assertThat(released.query("SELECT 1")).contains("[1]");
+        assertThat(discarded.query("SHOW work_mem")).contains("[5000kB]");
+        assertThat(local.query("SELECT current_setting('app.n') = ''")).contains("[t]");
+        assertThat(reset.query("SELECT show_limit()")).contains("[0.3]");
+        assertThat(readOnly.query("SHOW app.n")).contains("[3]");
+        assertThat(readOnly.query("INSERT INTO t VALUES (1)")).contains("ERROR 25006");
+    }
+
+    @Test
+    void preparedStatementKeepsItsTypesOnAnotherEngine() throws IOException {
+        WireClient client = open(cluster.follower());
+        client.parse("all", "SELECT * FROM t")
+                .parse("find", "SELECT 1 FROM t WHERE n = $1")
+                .sync();
+        client.succeed("ALTER TABLE t ALTER n TYPE real", "INSERT INTO t VALUES (7)");
+
+        cluster.switchover();
+
+        assertThat(client.run("all").sync()).containsExactly("ERROR 0A000", "ready I");
+        client.message('B')
+                .string("")
+                .string("find")
+                .int16(1)
+                .int16(1)
+                .int16(1)
+                .int32(4)
+                .int32(7)
+                .int16(0)
+                .end();
+        assertThat(client.execute("", 0).sync()).contains("[1]");
+    }
+
+    @Test
+    void sessionDoesNotContinueWithAnotherRoleOrOtherDefaults() throws IOException {
+        String password = " PASSWORD '" + database.password() + "'";
+        WireClient admin = open(cluster.follower(), "CREATE USER bob" + password, "CREATE USER eve" + password);
+        int port = cluster.follower().clientPort();
+        try (WireClient bob = WireClient.open(port, database, Map.of("user", "bob"));
+                WireClient eve = WireClient.open(port, database, Map.of("user", "eve"))) {
+            admin.succeed(
+                    "ALTER USER bob RENAME TO former_bob", "CREATE USER bob", "ALTER USER eve SET search_path = a");
+
+            cluster.switchover();
+
+            assertThat(bob.responses()).containsExactly("FATAL 57P01");
+            assertThat(eve.responses()).containsExactly("FATAL 57P01");
+        }
+        admin.succeed("DROP USER bob, former_bob, eve");
+    }
+
+    @Test
+    void followerWithoutALeaderDoesNotTrustItsCopyOfTheRoles() throws IOException {
+        TestNode follower = cluster.follower();
+        List<TestNode> others =
+                cluster.nodes().stream().filter(node -> !node.equals(follower)).toList();
+        others.forEach(node -> Processes.suspend(node.operatorPid()));
+        try (WireClient client = new WireClient(follower.clientPort())) {
+            Map<String, String> login = Map.of(
+                    "user", database.user(), "default_transaction_read_only", "on", "shareddb.consistency", "eventual");
+            assertThat(client.logIn(login, database.password())).containsExactly("FATAL 57P03");
+        } finally {
+            others.forEach(node -> Processes.resume(node.operatorPid()));
+        }
+        cluster.awaitHealthy();
     }
 
     @Test

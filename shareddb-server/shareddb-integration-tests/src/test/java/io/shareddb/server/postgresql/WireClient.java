@@ -28,6 +28,7 @@ import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import javax.crypto.Mac;
@@ -55,12 +56,27 @@ final class WireClient implements AutoCloseable {
     }
 
     static WireClient open(int port, TestDatabase database) throws IOException {
+        return open(port, database, Map.of());
+    }
+
+    /** Opens a session that runs on {@code node} itself. */
+    static WireClient openReadOnly(TestNode node, TestDatabase database) throws IOException {
+        return open(node.clientPort(), database, Map.of("default_transaction_read_only", "on"));
+    }
+
+    /** Opens a session whose startup message also has {@code parameters}, which may replace the user. */
+    static WireClient open(int port, TestDatabase database, Map<String, String> parameters) throws IOException {
+        Map<String, String> all = new HashMap<>(
+                Map.of("user", database.user(), "database", database.name(), "shareddb.report_origin", "on"));
+        all.putAll(parameters);
         WireClient client = new WireClient(port);
-        assertThat(client.logIn(
-                        Map.of("user", database.user(), "database", database.name(), "shareddb.report_origin", "on"),
-                        database.password()))
-                .endsWith("ready I");
+        assertThat(client.logIn(all, database.password())).endsWith("ready I");
         return client;
+    }
+
+    /** Returns the process ID that the server has reported at the login. */
+    int processId() {
+        return key.processId();
     }
 
     /** Logs in with SCRAM, and returns the responses to the proof. */

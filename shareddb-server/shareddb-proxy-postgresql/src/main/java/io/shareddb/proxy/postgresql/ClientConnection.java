@@ -6,6 +6,7 @@ import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.util.concurrent.Future;
 import io.shareddb.engine.postgresql.wire.BackendMessages;
 import io.shareddb.engine.postgresql.wire.ErrorResponse;
+import io.shareddb.engine.postgresql.wire.Fields;
 import io.shareddb.engine.postgresql.wire.MalformedMessageException;
 import io.shareddb.engine.postgresql.wire.StartupPacket;
 import io.shareddb.engine.postgresql.wire.TransactionStatus;
@@ -14,6 +15,7 @@ import io.shareddb.proxy.endpoint.ManagedSession;
 import io.shareddb.proxy.endpoint.Pump;
 import io.shareddb.proxy.endpoint.SessionTable;
 import io.shareddb.proxy.postgresql.link.FatalException;
+import io.shareddb.proxy.postgresql.link.Frame;
 import io.shareddb.proxy.postgresql.link.LeaderReport;
 import io.shareddb.proxy.postgresql.link.Link;
 import io.shareddb.proxy.postgresql.link.ProxyErrors;
@@ -45,14 +47,14 @@ import org.slf4j.LoggerFactory;
 final class ClientConnection implements ManagedSession, Handshake.Listener {
     private static final Logger log = LoggerFactory.getLogger(ClientConnection.class);
 
-    /** Marks the process ID in a cancel request that another node has passed on. Session IDs are positive. */
+    /** Marks the process ID in a cancel request that another node has passed on. Process IDs are positive. */
     private static final int RELAYED = Integer.MIN_VALUE;
 
     private static final int PEER_KEEPALIVE_SECONDS = 3;
 
     private final ProxyNode node;
     private final SessionTable<ClientConnection> connections;
-    private final StartupPacket.CancelRequest key;
+    private final long id;
     private final Link link;
     private final Pump pump;
     private final Future<?> loginTimer;
@@ -62,9 +64,7 @@ final class ClientConnection implements ManagedSession, Handshake.Listener {
     private ClientConnection(ProxyNode node, SessionTable<ClientConnection> connections, Channel channel) {
         this.node = node;
         this.connections = connections;
-        this.key = new StartupPacket.CancelRequest(
-                (int) connections.nextId(node.host().nodeNumber()),
-                node.random().nextInt());
+        this.id = connections.nextId(node.host().nodeNumber());
         this.link = new Link(channel);
         this.pump = new Pump(channel.eventLoop(), this::advance);
         this.loginTimer = channel.eventLoop()
@@ -154,7 +154,7 @@ final class ClientConnection implements ManagedSession, Handshake.Listener {
         } else {
             connections.clientAdmitted(id(), address);
         }
-        ProxySession started = new ProxySession(node, principal, key, link, pump);
+        ProxySession started = new ProxySession(node, principal, id, link, pump);
         session = started;
         start(started::advance);
     }
@@ -181,7 +181,12 @@ final class ClientConnection implements ManagedSession, Handshake.Listener {
     }
 
     private void serveReadIndex() {
-        if (!pump.isWaiting() && link.hasRoom() && link.poll() != null) {
+        Frame request = pump.isWaiting() || !link.hasRoom() ? null : link.poll();
+        if (request != null) {
+            long horizon = Fields.int64(request.body());
+            if (horizon >= 0) {
+                node.engine().server().ifPresent(server -> server.retainRows(id, horizon));
+            }
             pump.await(
                     node.host().history().readIndex(),
                     node.config().timeouts().handshake(),
@@ -195,15 +200,16 @@ final class ClientConnection implements ManagedSession, Handshake.Listener {
     /** Passes the request to its session, which may be on another node. The client waits for the disconnect. */
     @Override
     public void onCancelRequest(StartupPacket.CancelRequest request) {
-        int id = request.processId() & ~RELAYED;
-        Optional<ClientConnection> target = connections.find(id);
+        var key = new StartupPacket.CancelRequest(request.processId() & ~RELAYED, request.secret());
+        Optional<ClientConnection> target = connections.all().stream()
+                .filter(other ->
+                        other.session().filter(owner -> owner.hasKey(key)).isPresent())
+                .findAny();
         List<CompletableFuture<?>> deliveries = new ArrayList<>();
-        if (target.isPresent() && target.get().key.secret() == request.secret()) {
+        if (target.isPresent()) {
             deliveries.add(target.get().kill(true).toCompletableFuture());
-        } else if (target.isEmpty()
-                && SessionTable.isSessionId(request.processId())
-                && unknownAddress(node, link.channel()).isEmpty()) {
-            var relayed = new StartupPacket.CancelRequest(id | RELAYED, request.secret());
+        } else if (key.equals(request) && unknownAddress(node, link.channel()).isEmpty()) {
+            var relayed = new StartupPacket.CancelRequest(key.processId() | RELAYED, key.secret());
             node.host()
                     .otherEndpoints()
                     .forEach(other -> deliveries.add(node.connector().cancel(eventLoop(), other, relayed)));
@@ -222,7 +228,7 @@ final class ClientConnection implements ManagedSession, Handshake.Listener {
             if (queryOnly) {
                 return canceled.thenRun(() -> {});
             }
-            // The backends stay open until the request has reached them, but the client is sent nothing more.
+            // The backend stays open until the request has reached it, but the client is sent nothing more.
             work = () -> {};
             return canceled.handle((signaled, failure) -> true)
                     .thenRunAsync(
@@ -237,7 +243,7 @@ final class ClientConnection implements ManagedSession, Handshake.Listener {
 
     @Override
     public long id() {
-        return key.processId();
+        return id;
     }
 
     @Override

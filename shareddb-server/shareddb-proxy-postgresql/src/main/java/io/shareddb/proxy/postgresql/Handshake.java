@@ -1,5 +1,7 @@
 package io.shareddb.proxy.postgresql;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.shareddb.engine.postgresql.server.PostgresServer;
@@ -10,10 +12,11 @@ import io.shareddb.engine.postgresql.wire.MalformedMessageException;
 import io.shareddb.engine.postgresql.wire.Message;
 import io.shareddb.engine.postgresql.wire.MessageWriter;
 import io.shareddb.engine.postgresql.wire.StartupPacket;
+import io.shareddb.engine.postgresql.wire.TransactionStatus;
 import io.shareddb.engine.role.RoleView;
-import io.shareddb.engine.spi.EngineAccount;
 import io.shareddb.log.tls.RefusalLog;
 import io.shareddb.proxy.WireProtocol;
+import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.endpoint.Pump;
 import io.shareddb.proxy.postgresql.auth.Challenge;
 import io.shareddb.proxy.postgresql.auth.Login;
@@ -26,7 +29,7 @@ import io.shareddb.proxy.postgresql.link.ProxyErrors;
 import io.shareddb.proxy.postgresql.node.ProxyNode;
 import io.shareddb.proxy.postgresql.node.ReadIndexClient;
 import io.shareddb.proxy.postgresql.node.ReadProgress;
-import io.shareddb.proxy.postgresql.node.Roles;
+import io.shareddb.proxy.postgresql.node.Role;
 import io.shareddb.proxy.postgresql.session.Principal;
 import io.shareddb.proxy.postgresql.sql.Refusals;
 import io.shareddb.proxy.stats.ProxyCounter;
@@ -36,8 +39,10 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -50,6 +55,7 @@ final class Handshake {
     private static final RefusalLog REFUSALS =
             new RefusalLog(LoggerFactory.getLogger(Handshake.class), System::nanoTime);
     private static final int MAX_ANSWER_BYTES = 2_000;
+    private static final Duration RETRY_DELAY = Duration.ofMillis(50);
 
     private final ProxyNode node;
     private final Link client;
@@ -57,6 +63,7 @@ final class Handshake {
     private final Listener listener;
     private final Set<StartupPacket.EncryptionRequest> requested =
             EnumSet.noneOf(StartupPacket.EncryptionRequest.class);
+    private final long startNanos = System.nanoTime();
     private InetSocketAddress address;
     private long minSeq;
     private @Nullable BooleanSupplier step = this::readStartup; // Returns false if it needs more input.
@@ -138,14 +145,34 @@ final class Handshake {
         negotiateVersion(startup);
         Login login = Login.of(startup.parameters());
         if (login.user().equals(WireProtocol.PEER_USER)) {
-            verify(login, new PeerChallenge(node.logins().peerKeys(), startup, node.random()), () -> login.forwarded()
-                    .ifPresentOrElse(
-                            forwarded -> accept(forwarded, Principal.Origin.PEER), listener::onControlConnection));
+            verify(login, new PeerChallenge(node.logins().peerKeys(), startup, node.random()), () -> onPeer(login));
         } else if (node.api().isApiLogin(login.attributes())) {
             onApiLogin(login);
         } else {
             checkClient();
             authenticate(login, Principal.Origin.CLIENT);
+        }
+    }
+
+    private void onPeer(Login login) {
+        Optional<Login> forwarded = login.forwarded();
+        if (forwarded.isEmpty()) {
+            listener.onControlConnection();
+        } else if (login.isLookup()) {
+            CompletionStage<Role> role = node.host().history().readIndex().thenCompose(seq -> node.roles()
+                    .findLocal(forwarded.get()));
+            await(role, ReadIndexClient.TIMEOUT, found -> {
+                found.orElseThrow(() -> new FatalException(ProxyErrors.NOT_LEADER))
+                        .toParameters()
+                        .forEach((name, value) -> MessageWriter.begin(client.output(), BackendMessages.PARAMETER_STATUS)
+                                .string(name, ISO_8859_1)
+                                .string(value, ISO_8859_1)
+                                .end());
+                TransactionStatus.IDLE.write(client.output());
+                client.closeAfterPeer();
+            });
+        } else {
+            accept(forwarded.get(), Principal.Origin.PEER, "");
         }
     }
 
@@ -169,7 +196,7 @@ final class Handshake {
                 node.api().isReadOnly(login.attributes()) ? Principal.Origin.READ_ONLY_API : Principal.Origin.API;
         if (login.user().equals(PostgresServer.CLUSTER_ROLE) || login.user().equals(PostgresServer.METADATA_ROLE)) {
             minSeq = node.host().history().committedSeq();
-            accept(login, origin);
+            accept(login.complete(address, Map.of()), origin, "");
         } else {
             authenticate(login, origin);
         }
@@ -195,56 +222,55 @@ final class Handshake {
     private void authenticate(Login login, Principal.Origin origin) {
         after(
                 node.failedLogins().remainingDelay(address.getAddress(), login.user()),
-                () -> catchUp(upToDate -> findRole(login, origin, upToDate)));
+                () -> findRole(login, role -> checkPassword(login, origin, role)));
     }
 
-    /** Lets a follower's engine reach the leader, so that a role or password from any node is in effect. */
-    private void catchUp(Consumer<Boolean> action) {
-        RoleView role = node.host().role();
-        minSeq = node.host().history().committedSeq();
-        if (role.writable() || !role.readable()) {
-            action.accept(role.writable());
-            return;
-        }
-        Duration timeout = node.config().timeouts().ownWriteWait();
-        ReadProgress progress = node.progress();
-        Duration leaderWait = Collections.min(List.of(
-                ReadIndexClient.TIMEOUT, node.config().timeouts().handshake().dividedBy(2)));
-        await(node.readIndex().fetch(), leaderWait, readIndex -> {
-            minSeq = Math.max(minSeq, readIndex.orElse(progress.seenSeq()));
-            if (progress.isApplied(minSeq) || progress.isFarBehind(minSeq)) {
-                action.accept(progress.isApplied(minSeq));
+    /**
+     * Finds the role as of the last commit in the cluster. An outdated copy is never used, because it could accept a
+     * former password while a client keeps the leader busy.
+     */
+    private void findRole(Login login, Consumer<Role> action) {
+        ProxyConfig.Timeouts timeouts = node.config().timeouts();
+        Duration limit = Collections.min(List.of(
+                timeouts.leaderWait(), timeouts.handshake().multipliedBy(4).dividedBy(5)));
+        Duration remaining = limit.minusNanos(System.nanoTime() - startNanos);
+        CompletionStage<Role> lookup = node.readIndex()
+                .fetch()
+                .thenComposeAsync(this::catchUp, client.channel().eventLoop())
+                .thenCompose(upToDate -> upToDate
+                        ? node.roles().findLocal(login)
+                        : node.roles().findOnLeader(login, client.channel().eventLoop()));
+        await(lookup, Collections.max(List.of(remaining, ReadIndexClient.TIMEOUT)), found -> {
+            if (found.isPresent()) {
+                action.accept(node.roles().admits(login.user()) ? found.get() : Role.NONE);
+            } else if (System.nanoTime() - startNanos < limit.toNanos()) {
+                after(RETRY_DELAY, () -> findRole(login, action));
             } else {
-                await(
-                        progress.whenApplied(minSeq, timeout, client.channel().eventLoop()),
-                        timeout,
-                        applied -> action.accept(applied.orElse(false)));
+                throw new FatalException(ProxyErrors.ROLES_UNAVAILABLE);
             }
         });
     }
 
-    private void findRole(Login login, Principal.Origin origin, boolean upToDate) {
-        await(
-                node.roles().find(login.user(), upToDate),
-                node.config().timeouts().handshake(),
-                found -> {
-                    Optional<EngineAccount> role =
-                            found.orElseThrow(() -> new FatalException(ProxyErrors.ROLES_UNAVAILABLE)).stream()
-                                    .filter(account -> node.roles().admits(account.user()))
-                                    .findFirst();
-                    verify(
-                            login,
-                            passwordChallenge(
-                                    login.user(),
-                                    role.map(Roles::storedPassword).orElse("")),
-                            () -> {
-                                if (role.orElseThrow().locked()) {
-                                    throw new FatalException(ProxyErrors.loginRefused(
-                                            "the role \"" + login.user() + "\" may not log in (NOLOGIN)"));
-                                }
-                                accept(login, origin);
-                            });
-                });
+    /** Returns whether this node's engine has the transaction {@code seq}, after a short wait. */
+    private CompletionStage<Boolean> catchUp(long seq) {
+        minSeq = seq;
+        RoleView role = node.host().role();
+        ReadProgress progress = node.progress();
+        if (role.writable() || !role.readable() || progress.isApplied(seq) || progress.isFarBehind(seq)) {
+            return CompletableFuture.completedFuture(role.writable() || (role.readable() && progress.isApplied(seq)));
+        }
+        return progress.whenApplied(
+                seq, node.config().timeouts().ownWriteWait(), client.channel().eventLoop());
+    }
+
+    private void checkPassword(Login login, Principal.Origin origin, Role role) {
+        verify(login, passwordChallenge(login.user(), role.password()), () -> {
+            if (!role.canLogIn()) {
+                throw new FatalException(
+                        ProxyErrors.loginRefused("the role \"" + login.user() + "\" may not log in (NOLOGIN)"));
+            }
+            accept(login.complete(address, role.defaults()), origin, role.identity());
+        });
     }
 
     private Challenge passwordChallenge(String user, String stored) {
@@ -293,12 +319,12 @@ final class Handshake {
         });
     }
 
-    private void accept(Login login, Principal.Origin origin) {
+    private void accept(Login login, Principal.Origin origin, String identity) {
         if (login.user().equals(PostgresServer.OPERATOR_ROLE)
                 || (login.database().equals(PostgresServer.METADATA_DATABASE)
                         && !login.user().equals(PostgresServer.METADATA_ROLE))) {
             throw new FatalException(Refusals.refuse("the login " + login, "it is reserved for the cluster"));
         }
-        listener.onLogin(new Principal(login, origin, address, minSeq));
+        listener.onLogin(new Principal(login, origin, address, minSeq, identity));
     }
 }

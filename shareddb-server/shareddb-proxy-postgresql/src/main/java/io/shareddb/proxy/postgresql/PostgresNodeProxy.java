@@ -47,7 +47,7 @@ final class PostgresNodeProxy implements NodeProxy {
 
     @Override
     public List<EngineAccount> findAccounts(String user) {
-        return proxy.roles().findLocal(user);
+        return List.of(); // The proxies ask the leader on its client port.
     }
 
     @Override

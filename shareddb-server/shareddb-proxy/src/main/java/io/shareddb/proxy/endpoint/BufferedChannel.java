@@ -32,7 +32,6 @@ public class BufferedChannel extends ChannelInboundHandlerAdapter {
     private ByteBuf input = Unpooled.EMPTY_BUFFER;
     private @Nullable ByteBuf output;
     private long receivedBytes;
-    private boolean holding;
     private boolean closed;
 
     /** Creates a handler that reads until it has {@code inputBytes}. The caller adds it to the channel's pipeline. */
@@ -75,46 +74,21 @@ public class BufferedChannel extends ChannelInboundHandlerAdapter {
         return output;
     }
 
-    /** Returns whether the owner may produce more output. Sends a full buffer, which ends a {@link #hold}. */
+    /** Returns whether the owner may produce more output. Sends a full buffer. */
     public boolean hasRoom() {
         if (output != null && output.readableBytes() >= OUTPUT_BYTES) {
-            holding = false;
             send();
         }
         return channel.isWritable();
     }
 
-    /** Withholds the following output until {@link #endHold}, or until the buffer is full. */
-    public void hold() {
-        send();
-        holding = true;
-    }
-
-    public boolean isHolding() {
-        return holding;
-    }
-
-    public void endHold() {
-        holding = false;
-    }
-
-    /** Drops the withheld output, if there is any. */
-    public void discardHeld() {
-        if (holding) {
-            output().clear();
-            holding = false;
-        }
-    }
-
-    /** Sends the output unless it is withheld, and resumes reading. Invalidates all views of the input. */
+    /** Sends the output, and resumes reading. Invalidates all views of the input. */
     public void flush() {
         if (!input.isReadable()) {
             releaseInput();
         }
         updateReading();
-        if (!holding) {
-            send();
-        }
+        send();
     }
 
     private void send() {
@@ -159,7 +133,6 @@ public class BufferedChannel extends ChannelInboundHandlerAdapter {
             return false;
         }
         closed = true;
-        holding = false;
         releaseInput();
         flush();
         if (channel.isOpen()) {

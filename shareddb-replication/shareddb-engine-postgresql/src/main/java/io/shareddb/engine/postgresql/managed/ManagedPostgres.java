@@ -200,6 +200,16 @@ public final class ManagedPostgres implements EngineProcess, DataDirectory, Post
     }
 
     @Override
+    public boolean isServing() {
+        return server().filter(RunningServer::isServing).isPresent();
+    }
+
+    @Override
+    public void retainRows(long reader, long xid) {
+        capture().ifPresent(current -> current.retainRows(reader, xid));
+    }
+
+    @Override
     public boolean hasReplayed(WalPosition position) {
         return server().filter(running -> running.relay().progress().hasReplayed(position))
                 .isPresent();

@@ -139,9 +139,13 @@ final class RunningServer {
         postmaster.kill();
     }
 
+    boolean isServing() {
+        return !stopping && postmaster.isAlive();
+    }
+
     Connection connection() throws SQLException {
         // A stopping server ends its sessions long before it exits. The pool would warn about each of them.
-        if (stopping || !postmaster.isAlive()) {
+        if (!isServing()) {
             throw new SQLException("the engine is not running", "57P03");
         }
         return pool.getConnection();

@@ -8,12 +8,13 @@ import io.shareddb.engine.postgresql.wire.StartupPacket;
 import java.util.Map;
 
 /**
- * The messages of a replication connection. Each of the three kinds below is the body of a CopyData. Stateless.
+ * The messages of a replication connection. Each of the four kinds below is the body of a CopyData. Stateless.
  *
  * <pre>
  * 'w' | i64 start LSN | i64 end of the server's WAL | i64 clock | WAL
  * 'k' | i64 end of the server's WAL | i64 clock | u8 1 if the standby must reply
  * 'r' | i64 written LSN | i64 flushed LSN | i64 replayed LSN | i64 clock | u8 1 if the server must reply
+ * 'h' | i64 clock | i32 oldest transaction ID | i32 its epoch | i64 the same for catalogs, or 0
  * </pre>
  *
  * @see <a href="https://www.postgresql.org/docs/current/protocol-replication.html">Streaming replication protocol</a>
@@ -22,6 +23,7 @@ final class StreamMessages {
     static final byte WAL_DATA = 'w';
     static final byte KEEPALIVE = 'k';
     static final byte STANDBY_STATUS = 'r';
+    static final byte STANDBY_FEEDBACK = 'h';
 
     /** PostgreSQL sends at most 128 KiB of WAL in one message. */
     static final int MAX_BODY_BYTES = 1 << 20;
@@ -62,6 +64,16 @@ final class StreamMessages {
                 .int64(lsn)
                 .int64(clock())
                 .int8(0)
+                .end();
+    }
+
+    /** Asks the server to retain the rows that {@code xid}, which includes its epoch, can see; 0 retains none. */
+    static ByteBuf standbyFeedback(ByteBuf out, long xid) {
+        return begin(out, STANDBY_FEEDBACK)
+                .int64(clock())
+                .int32((int) xid)
+                .int32((int) (xid >>> Integer.SIZE))
+                .int64(0)
                 .end();
     }
 

@@ -24,8 +24,10 @@ import io.shareddb.log.transport.DomainSockets;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -50,6 +52,8 @@ public final class WalCapture implements AutoCloseable {
     /** Records without a commit wait this long for one, so that they rarely cost a log entry of their own. */
     private static final int FLUSH_DELAY_MILLIS = 20;
 
+    private static final int HORIZON_LEASE_SECONDS = 5;
+
     private final EventLoop loop;
     private final StageTimings timings;
     private final EpochWriter<Ticket> writer;
@@ -58,6 +62,8 @@ public final class WalCapture implements AutoCloseable {
     private volatile @Nullable Receiver receiver; // Written only on the event loop.
 
     private record Ticket(long endLsn, long receivedNanos) {}
+
+    private record Horizon(long xid, long receivedNanos) {}
 
     public WalCapture(EngineReplication.Context context, StageTimings timings) {
         this.loop = context.logLoop().next();
@@ -89,6 +95,14 @@ public final class WalCapture implements AutoCloseable {
             }
             receiver = new Receiver(socket, timelines.iterator(), startLsn);
         });
+    }
+
+    /** Implements {@link io.shareddb.engine.postgresql.server.PostgresServer#retainRows}. */
+    public void retainRows(long reader, long xid) {
+        Receiver current = receiver;
+        if (current != null) {
+            loop.execute(() -> current.retain(reader, new Horizon(xid, System.nanoTime())));
+        }
     }
 
     /** Stops the stream permanently, so that none of the engine's commits is acknowledged after this call. Blocks. */
@@ -206,6 +220,8 @@ public final class WalCapture implements AutoCloseable {
     private final class Receiver extends ByteToMessageDecoder {
         private final Iterator<TimelineHistory> timelines;
         private final Channel channel;
+        private final Map<Long, Horizon> horizons = new HashMap<>();
+        private long retainedXid = Long.MAX_VALUE; // The slot may have a value from before a restart.
         private long timelineStartLsn;
         private @Nullable PieceAssembler assembler; // Null between two timelines.
         private boolean flushScheduled;
@@ -253,6 +269,7 @@ public final class WalCapture implements AutoCloseable {
                     channel.alloc().buffer(),
                     "START_REPLICATION SLOT " + NAME + " PHYSICAL " + WalPosition.formatLsn(timelineStartLsn)
                             + " TIMELINE " + history.timeline().number()));
+            sendFeedback();
         }
 
         private void receive(ByteBuf body) {
@@ -294,6 +311,35 @@ public final class WalCapture implements AutoCloseable {
             if (assembler != null) {
                 channel.writeAndFlush(
                         StreamMessages.standbyStatus(channel.alloc().buffer(), lsn));
+            }
+        }
+
+        void retain(long reader, Horizon horizon) {
+            if (horizon.xid() == 0) {
+                horizons.remove(reader);
+            } else {
+                horizons.put(reader, horizon);
+                loop.schedule(
+                        () -> {
+                            horizons.remove(reader, horizon);
+                            sendFeedback();
+                        },
+                        HORIZON_LEASE_SECONDS,
+                        TimeUnit.SECONDS);
+            }
+            sendFeedback();
+        }
+
+        private void sendFeedback() {
+            long oldest =
+                    horizons.values().stream().mapToLong(Horizon::xid).min().orElse(0);
+            if (assembler != null && oldest != retainedXid) {
+                ByteBuf out = channel.alloc().buffer();
+                if (oldest < retainedXid) {
+                    StreamMessages.standbyFeedback(out, 0); // The engine moves a slot only forward, unless it is empty.
+                }
+                channel.writeAndFlush(StreamMessages.standbyFeedback(out, oldest));
+                retainedXid = oldest;
             }
         }
 

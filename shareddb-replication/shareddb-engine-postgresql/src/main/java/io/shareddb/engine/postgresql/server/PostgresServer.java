@@ -44,6 +44,17 @@ public interface PostgresServer {
      */
     Connection operatorConnection() throws SQLException;
 
+    /** Returns whether the engine runs, and the operator has not begun to stop it. Does not block. */
+    boolean isServing();
+
+    /**
+     * Keeps this leader's engine from removing the rows that a follower's reads can see. The request replaces the
+     * previous one of the same reader, and expires after five seconds. Does not block, and does nothing on a follower.
+     *
+     * @param xid the oldest transaction ID to protect, with its epoch; 0 for none
+     */
+    void retainRows(long reader, long xid);
+
     /** Returns whether this follower's engine shows all commits up to {@code position}. Cheap; does not block. */
     boolean hasReplayed(WalPosition position);
 

@@ -1,10 +1,12 @@
 package io.shareddb.proxy.postgresql.auth;
 
+import io.netty.util.NetUtil;
 import io.shareddb.engine.postgresql.wire.ErrorResponse;
 import io.shareddb.proxy.WireProtocol;
 import io.shareddb.proxy.postgresql.link.FatalException;
 import io.shareddb.proxy.postgresql.link.ProxyErrors;
 import io.shareddb.proxy.postgresql.sql.Refusals;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -14,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * The parameters of a startup message, with the content of {@code options} resolved.
@@ -25,11 +28,16 @@ public record Login(String user, String database, Map<String, String> settings, 
     /** The prefix of the names of protocol extensions. The proxy supports none. */
     public static final String EXTENSION_PREFIX = "_pq_.";
 
+    /** The setting with which a client asks for a session on its own node. */
+    public static final String READ_ONLY = "default_transaction_read_only";
+
     private static final String ATTRIBUTE_PREFIX = "shareddb_";
     private static final String PEER_ROLE = ATTRIBUTE_PREFIX + "role";
+    private static final String PEER_LOOKUP = ATTRIBUTE_PREFIX + "lookup";
     private static final int MAX_NAME_LENGTH = 63;
     private static final int MAX_PARAMETERS = 100;
     private static final Set<String> NOT_SETTINGS = Set.of("", "user", "database", "options", "replication");
+    private static final Pattern TRUE = Pattern.compile("(?i)on|1|t|tr|tru|true|y|ye|yes");
     private static final Set<String> FALSE = Set.of("false", "off", "no", "0");
 
     /**
@@ -112,6 +120,20 @@ public record Login(String user, String database, Map<String, String> settings, 
         return new FatalException(ErrorResponse.fatal("42601", message));
     }
 
+    /** Returns a copy with the client's address, and with those {@code defaults} that the client has not replaced. */
+    public Login complete(InetSocketAddress client, Map<String, String> defaults) {
+        Map<String, String> all = new LinkedHashMap<>(defaults);
+        all.putAll(settings);
+        all.put("shareddb.client_address", NetUtil.toAddressString(client.getAddress()));
+        all.put("shareddb.client_port", Integer.toString(client.getPort()));
+        return new Login(user, database, all, attributes);
+    }
+
+    /** Returns whether the session starts with {@value #READ_ONLY}. */
+    public boolean isReadOnly() {
+        return TRUE.matcher(settings.getOrDefault(READ_ONLY, "")).matches();
+    }
+
     /** Returns the parameters with which the proxy logs in to its engine. */
     public Map<String, String> forEngine() {
         Map<String, String> parameters = new LinkedHashMap<>(settings);
@@ -129,6 +151,16 @@ public record Login(String user, String database, Map<String, String> settings, 
         parameters.put("user", WireProtocol.PEER_USER);
         parameters.put(PEER_ROLE, user);
         return parameters;
+    }
+
+    /** Returns the parameters with which the proxy asks the leader's proxy for this login's role. */
+    public Map<String, String> forLookup() {
+        return Map.of("user", WireProtocol.PEER_USER, "database", database, PEER_ROLE, user, PEER_LOOKUP, "");
+    }
+
+    /** Returns whether a peer wants only the role of the {@link #forwarded} login, and no session. */
+    public boolean isLookup() {
+        return attributes.containsKey(PEER_LOOKUP);
     }
 
     /** Returns the login on whose behalf a peer connects; empty for a control connection. */

@@ -7,7 +7,8 @@ import io.shareddb.proxy.postgresql.sql.Effects;
 
 /**
  * The message that the leader's proxy sends to a peer before each {@code ReadyForQuery}, commit and notification. On a
- * control connection, it answers an empty message of the same type.
+ * control connection, it answers a message of the same type with one Int64: the oldest transaction ID whose rows the
+ * follower's reads need, 0 for none, or -1 for no news.
  *
  * <pre>Byte1 'y' | Int32 length | Int64 seq | Int64 catalogSeq | Int32 effects</pre>
  *

@@ -5,7 +5,6 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /** The errors that the proxy itself reports. Stateless. */
 public final class ProxyErrors {
@@ -17,14 +16,18 @@ public final class ProxyErrors {
             "25P02", "current transaction is aborted, commands ignored until end of transaction block");
     public static final ErrorResponse OUTCOME_UNKNOWN = ErrorResponse.error(
             "08007",
-            "the leader was lost during a commit, so its outcome is unknown; check whether the change exists"
-                    + " before you repeat it");
-    public static final ErrorResponse LEADER_LOST =
-            ErrorResponse.error("08006", "the connection to the leader was lost during the statement");
+            "the leader was lost during a statement that may have committed, so the outcome is unknown; check whether"
+                    + " a change exists before you repeat it");
     public static final ErrorResponse STATE_LOST = ErrorResponse.error(
             "57P01",
             "the connection to the engine was lost with session state that cannot be recreated, such as "
-                    + "temporary tables or advisory locks; any open transaction was rolled back");
+                    + "temporary tables, advisory locks or LISTEN; any open transaction was rolled back");
+    public static final ErrorResponse IDENTITY_CHANGED = ErrorResponse.error(
+            "57P01",
+            "the session cannot continue on another engine, because its role, its database or their default settings"
+                    + " have changed since the login; connect again");
+    public static final ErrorResponse LOCAL_LOCK = ErrorResponse.error(
+            "25006", "a read-only session cannot take advisory locks, because other nodes would not respect them");
     public static final ErrorResponse SHUTDOWN =
             ErrorResponse.error("57P01", "this node is shutting down; connect to another node");
     public static final ErrorResponse KILLED = ErrorResponse.error("57P01", "an administrator has ended this session");
@@ -34,7 +37,7 @@ public final class ProxyErrors {
     public static final ErrorResponse RESTORING =
             ErrorResponse.error("57P03", "a restore is being applied; nothing was executed, try again when it is done");
     public static final ErrorResponse ROLES_UNAVAILABLE =
-            ErrorResponse.error("57P03", "no engine is available to check the login; try again");
+            ErrorResponse.error("57P03", "no leader is available to check the login; try again");
     public static final ErrorResponse TOO_MANY_CLIENTS =
             ErrorResponse.error("53300", "this node has reached its limit of client connections");
     public static final ErrorResponse TOO_MANY_FROM_ADDRESS =
@@ -59,14 +62,19 @@ public final class ProxyErrors {
         return UNAVAILABLE.contains(error.sqlState());
     }
 
+    /** Returns whether an engine has ended a session on a signal, as after {@code pg_terminate_backend}. */
+    public static boolean isTermination(ErrorResponse error) {
+        return error.sqlState().equals(KILLED.sqlState()) && error.routine().equals("ProcessInterrupts");
+    }
+
     /** Returns whether {@code error} is of the class that promises nothing about a running statement. */
     public static boolean isConnectionLoss(ErrorResponse error) {
         return error.sqlState().startsWith("08");
     }
 
     /** Returns whether an engine sends {@code error} only while it waits for the next statement. */
-    public static boolean precedesExecution(@Nullable ErrorResponse error) {
-        return error != null && error.sqlState().equals(IDLE.sqlState());
+    public static boolean precedesExecution(ErrorResponse error) {
+        return error.sqlState().equals(IDLE.sqlState());
     }
 
     public static ErrorResponse protocolViolation(String problem) {
@@ -95,6 +103,13 @@ public final class ProxyErrors {
                 "57P03",
                 "no leader was available for " + waited.toMillis()
                         + " ms (LEADER_WAIT); nothing was executed, try again");
+    }
+
+    public static ErrorResponse behind(Duration waited) {
+        return ErrorResponse.error(
+                "57P03",
+                "this node has not caught up in " + waited.toMillis() + " ms (LEADER_WAIT); try again, use a session"
+                        + " that is not read-only, or SET shareddb.consistency = eventual");
     }
 
     public static ErrorResponse staleRead(Duration withoutLeader) {

@@ -26,6 +26,7 @@ public record ProxyNode(
         Connector connector,
         ReadProgress progress,
         ReadIndexClient readIndex,
+        ReadFeedback feedback,
         CatalogCache catalogs,
         PoisonQueryGuard poisonQueries,
         NodeMemory memory,
@@ -45,6 +46,7 @@ public record ProxyNode(
         LocalEngine engine = new LocalEngine(host);
         Connector connector = new Connector(config, logins.peerKeys().get(0), random);
         ReadProgress progress = new ReadProgress(host.history(), engine);
+        ReadIndexClient readIndex = new ReadIndexClient(host, connector, progress, loop);
         return new ProxyNode(
                 config,
                 logins,
@@ -53,10 +55,11 @@ public record ProxyNode(
                 ApiLogin.create(random),
                 new FailedLogins(System::nanoTime),
                 engine,
-                new Roles(host, engine, logins.admitsUser()),
+                new Roles(host, engine, connector, logins.admitsUser()),
                 connector,
                 progress,
-                new ReadIndexClient(host, connector, progress, loop),
+                readIndex,
+                new ReadFeedback(host, engine, readIndex, progress, loop),
                 new CatalogCache(host.history(), engine, progress),
                 new PoisonQueryGuard(System::nanoTime),
                 new NodeMemory(Runtime.getRuntime().maxMemory()),

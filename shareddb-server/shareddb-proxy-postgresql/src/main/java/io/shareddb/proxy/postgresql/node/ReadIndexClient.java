@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,7 @@ public final class ReadIndexClient {
     private final Connector connector;
     private final ReadProgress progress;
     private final EventLoop loop;
+    private final AtomicLong unsentHorizon = new AtomicLong(-1);
     private @Nullable Link link;
     private @Nullable CompletableFuture<Long> current;
     private @Nullable CompletableFuture<Long> next;
@@ -46,6 +48,12 @@ public final class ReadIndexClient {
         return cluster.role().writable()
                 ? cluster.history().readIndex()
                 : CompletableFuture.supplyAsync(this::join, loop).thenCompose(result -> result);
+    }
+
+    /** Fetches the read index, and asks the leader to retain the rows from {@code xid} on; 0 retains none. */
+    CompletionStage<Long> report(long xid) {
+        unsentHorizon.set(xid);
+        return fetch();
     }
 
     /** Drops the connection, because the leader may have changed. */
@@ -93,8 +101,10 @@ public final class ReadIndexClient {
         });
     }
 
-    private static void send(Link leader) {
-        MessageWriter.begin(leader.output(), LeaderReport.TYPE).end();
+    private void send(Link leader) {
+        MessageWriter.begin(leader.output(), LeaderReport.TYPE)
+                .int64(unsentHorizon.getAndSet(-1))
+                .end();
         leader.flush();
     }
 

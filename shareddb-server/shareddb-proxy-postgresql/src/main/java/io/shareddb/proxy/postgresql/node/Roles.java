@@ -1,29 +1,34 @@
 package io.shareddb.proxy.postgresql.node;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.netty.channel.EventLoop;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.role.RoleView;
-import io.shareddb.engine.spi.EngineAccount;
 import io.shareddb.proxy.ProxyHost;
+import io.shareddb.proxy.postgresql.auth.Login;
 import io.shareddb.proxy.postgresql.sql.Refusals;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.time.Duration;
-import java.util.HexFormat;
-import java.util.List;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /** Reads the engine's roles, for logins and for the rights of administrators. Thread-safe. */
 @SuppressWarnings("FutureReturnValueIgnored") // A failed check is repeated.
 public final class Roles {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
     private static final String VALID = "coalesce(rolvaliduntil > now(), true) AND rolpassword IS NOT NULL";
-    private static final String FIND =
-            "SELECT rolname, rolpassword, rolcanlogin FROM pg_authid WHERE rolname = ?::name AND " + VALID;
+    // The order of the defaults is that of their precedence. A database's default does not ask for a local session.
+    private static final String FIND = """
+            SELECT rolpassword, rolcanlogin, %s, ARRAY(
+                SELECT entry FROM pg_db_role_setting, unnest(setconfig) AS entry
+                WHERE setrole IN (0, r.oid) AND setdatabase IN (0, d.oid)
+                    AND (entry ^@ '%s=' OR entry ^@ '%s=' AND setrole <> 0) ORDER BY setrole, setdatabase)
+            FROM pg_authid r LEFT JOIN pg_database d ON datname = ?::name WHERE rolname = ?::name AND %s
+            """.formatted(Role.IDENTITY, Refusals.CONSISTENCY, Login.READ_ONLY, VALID);
     private static final String USABLE =
             "SELECT rolname FROM pg_authid WHERE rolcanlogin AND " + VALID + " ORDER BY oid LIMIT 1000";
     private static final String MAY_SEE_ALL = "SELECT pg_has_role(?::name, 'pg_read_all_stats', 'USAGE')";
@@ -34,11 +39,13 @@ public final class Roles {
 
     private final ProxyHost host;
     private final LocalEngine engine;
+    private final Connector connector;
     private final Predicate<String> admitsUser;
     private final AtomicLong nextCheckNanos = new AtomicLong(System.nanoTime());
     private volatile boolean lockedOut;
 
-    Roles(ProxyHost host, LocalEngine engine, Predicate<String> admitsUser) {
+    Roles(ProxyHost host, LocalEngine engine, Connector connector, Predicate<String> admitsUser) {
+        this.connector = connector;
         this.host = host;
         this.engine = engine;
         this.admitsUser = admitsUser;
@@ -49,47 +56,31 @@ public final class Roles {
         return !Refusals.isInternalRole(user) && admitsUser.test(user);
     }
 
-    /**
-     * Returns the role {@code user} from this node's engine, if it has a password that has not expired. Blocks.
-     *
-     * @throws EngineException if the engine cannot be read
-     */
-    public List<EngineAccount> findLocal(String user) {
-        if (!isServing()) {
-            throw new EngineException("this node's engine serves no reads now");
+    /** Reads a role from this node's engine, which the caller knows to be up to date. */
+    public CompletionStage<Role> findLocal(Login login) {
+        return engine.submit(() -> engine.query(FIND, Roles::read, login.database(), login.user()).stream()
+                .findFirst()
+                .orElse(Role.NONE));
+    }
+
+    private static Role read(ResultSet row) throws SQLException {
+        Map<String, String> defaults = new HashMap<>();
+        for (String entry : (String[]) row.getArray(4).getArray()) {
+            int equals = entry.indexOf('=');
+            defaults.put(entry.substring(0, equals), entry.substring(equals + 1));
         }
-        return engine.query(
-                FIND,
-                row -> new EngineAccount(
-                        row.getString(1),
-                        "%",
-                        "password",
-                        HexFormat.of().formatHex(row.getString(2).getBytes(UTF_8)),
-                        !row.getBoolean(3)),
-                user);
+        return new Role(row.getString(1), row.getBoolean(2), row.getString(3), defaults);
     }
 
-    /** Returns the {@code rolpassword} of an account. */
-    public static String storedPassword(EngineAccount account) {
-        return new String(HexFormat.of().parseHex(account.stored()), UTF_8);
-    }
-
-    /**
-     * Looks for a role on this node and on the others, and returns the first answer.
-     *
-     * @param localFirst whether this node's engine is up to date
-     */
-    public CompletionStage<List<EngineAccount>> find(String user, boolean localFirst) {
-        Supplier<List<EngineAccount>> local = () -> findLocal(user);
-        Supplier<List<EngineAccount>> remote = () -> {
-            try {
-                return host.findAccountsOnPeers(user);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        };
-        return engine.submit(localFirst ? local : remote)
-                .exceptionallyCompose(failure -> engine.submit(localFirst ? remote : local));
+    /** Asks the leader for a role. The stage fails unless a leader confirms its quorum. */
+    public CompletionStage<Role> findOnLeader(Login login, EventLoop loop) {
+        return host.leaderEndpoint()
+                .map(leader -> connector.connect(loop, leader, login.forLookup()))
+                .orElseGet(() -> CompletableFuture.failedFuture(new EngineException("no leader is known")))
+                .thenApply(connected -> {
+                    connected.link().close();
+                    return Role.of(connected.parameters());
+                });
     }
 
     /** Returns whether the last check found no role that can log in. Starts another check if that one is old. */

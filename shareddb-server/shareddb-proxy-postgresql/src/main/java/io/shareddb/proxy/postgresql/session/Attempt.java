@@ -17,14 +17,10 @@ import io.shareddb.proxy.postgresql.sql.CatalogEffects;
 import io.shareddb.proxy.postgresql.sql.Effects;
 import io.shareddb.proxy.postgresql.sql.SqlStatement;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** One execution of a batch on one backend. Relays the responses, except for {@code ReadyForQuery}. Event loop only. */
 final class Attempt {
-    /** The errors with which a standby refuses a statement, or ends it because of a conflict with recovery. */
-    private static final Set<String> STANDBY_ERRORS = Set.of("25006", "0A000", "55000", "40001", "40P01", "XX000");
-
     private final Session session;
     private final Backend backend;
     private final Link client;
@@ -35,7 +31,6 @@ final class Attempt {
     private final RequestSender sender;
     private final boolean startedFree;
     private Visibility visibility = Visibility.NOTHING;
-    private boolean refused;
     private boolean ownError;
     private @Nullable ErrorResponse farewell;
 
@@ -43,8 +38,6 @@ final class Attempt {
         RUNNING,
         /** The backend has sent {@code ReadyForQuery}. */
         ANSWERED,
-        /** The standby could not execute the batch, and the client has been sent nothing. */
-        REFUSED,
         LOST
     }
 
@@ -70,9 +63,6 @@ final class Attempt {
         this.guard = new CommitGuard(session, backend);
         this.sender = new RequestSender(session, batch, backend, catalog, changes, guard);
         this.startedFree = !session.state().inTransaction() && !session.state().isPinned();
-        if (backend.kind() == Backend.Kind.STANDBY && startedFree && batch.isComplete() && batch.isRepeatable()) {
-            client.hold();
-        }
     }
 
     Backend backend() {
@@ -111,21 +101,12 @@ final class Attempt {
 
     /** Returns whether the batch needed no state of this backend, and the client has been sent no response. */
     boolean isUndoable() {
-        return startedFree && (visibility == Visibility.NOTHING || client.isHolding());
+        return startedFree && visibility == Visibility.NOTHING;
     }
 
-    /** Ends an attempt that {@link #isUndoable}, as if it had not happened. */
-    void undo() {
-        client.discardHeld();
-        visibility = Visibility.NOTHING;
-        changes.finish(false);
-        session.state().onAttemptUndone();
-    }
-
-    /** Ends an attempt whose responses the client is sent. */
-    void keep() {
-        client.endHold();
-        changes.finish(true);
+    /** Releases the memory of the attempt. */
+    void finish() {
+        changes.finish();
     }
 
     /** Relays in both directions until one of them has to wait. */
@@ -138,7 +119,7 @@ final class Attempt {
     }
 
     private Outcome receive() {
-        while (refused || client.hasRoom()) {
+        while (client.hasRoom()) {
             if (isWithinMessage() && server.input().isReadable()) {
                 client.output().writeBytes(server.readTail());
                 onForwarded();
@@ -163,7 +144,7 @@ final class Attempt {
             if (frame.type() == BackendMessages.READY_FOR_QUERY) {
                 return onReady(TransactionStatus.read(frame.body()));
             }
-            if (inspect(frame) && !refused) {
+            if (inspect(frame)) {
                 frame.write(client.output());
                 onForwarded();
             }
@@ -180,7 +161,7 @@ final class Attempt {
         if (sender.onAnswered().type() == FrontendMessages.QUERY) {
             changes.onClosed("");
         }
-        return refused ? Outcome.REFUSED : Outcome.ANSWERED;
+        return Outcome.ANSWERED;
     }
 
     /** Updates the session from one message, and returns whether the client is sent that message. */
@@ -273,7 +254,6 @@ final class Attempt {
     private boolean onError(ErrorResponse error) {
         Expected request = oldest();
         ErrorResponse refusal = request.refusal();
-        refused = client.isHolding() && STANDBY_ERRORS.contains(error.sqlState());
         recorder.onFailed(
                 request.prepared() == null ? running() : request.prepared().sql());
         if (request.type() == FrontendMessages.PARSE && "".equals(request.name())) {

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A session's connection to this node's engine or to the leader's proxy, and its state there. Event loop only. */
 final class Backend {
+    /** The parameter in which a proxy tells a peer the ID of its session. */
+    static final String SESSION_ID = "shareddb.session_id";
+
     private static final int MAX_RESULT_BYTES = 128 << 10;
     private static final int ROW_BYTES = 200;
 
@@ -25,11 +28,11 @@ final class Backend {
     private final RoleView openedIn;
     private final Connector.Connected connection;
     private final Map<String, Optional<Prepared>> prepared = new HashMap<>(); // Empty for a placeholder.
-    private final List<String> obsolete = new ArrayList<>();
-    private StateSnapshot snapshot = StateSnapshot.INITIAL;
+    private final long id;
     private TransactionStatus status = TransactionStatus.IDLE;
     private Commits commits = Commits.UNCHECKED;
-    private boolean identified;
+    private boolean restored;
+    private boolean hasObsoleteUnnamed;
     private @Nullable Query query;
 
     enum Kind {
@@ -67,6 +70,8 @@ final class Backend {
         this.kind = kind;
         this.openedIn = openedIn;
         this.connection = connection;
+        String sessionId = connection.parameters().remove(SESSION_ID);
+        this.id = sessionId == null ? connection.key().processId() : Long.parseLong(sessionId);
     }
 
     Kind kind() {
@@ -79,6 +84,11 @@ final class Backend {
 
     StartupPacket.CancelRequest key() {
         return connection.key();
+    }
+
+    /** Returns the ID of the engine's process, or that of the session on the leader's proxy. */
+    long id() {
+        return id;
     }
 
     Map<String, String> initialParameters() {
@@ -94,21 +104,13 @@ final class Backend {
         };
     }
 
-    /** Returns whether the role of this connection is known to be the one of the session's first connection. */
-    boolean isIdentified() {
-        return identified;
+    /** Returns whether this connection has been given the state of the session's previous one. */
+    boolean isRestored() {
+        return restored;
     }
 
-    void onIdentified() {
-        identified = true;
-    }
-
-    StateSnapshot snapshot() {
-        return snapshot;
-    }
-
-    void snapshot(StateSnapshot restored) {
-        snapshot = restored;
+    void onRestored() {
+        restored = true;
     }
 
     TransactionStatus status() {
@@ -144,17 +146,16 @@ final class Backend {
         prepared.remove(name);
     }
 
-    /** Schedules the statement {@code name} to be closed, unless it is {@code current}. */
-    void retire(String name, @Nullable Prepared current) {
-        if ((current == null || !has(name, current)) && prepared.remove(name) != null) {
-            obsolete.add(name);
-        }
+    /** Schedules the unnamed statement to be closed. */
+    void retireUnnamed() {
+        hasObsoleteUnnamed |= prepared.remove("") != null;
     }
 
-    /** Passes each statement that must be closed to {@code close}, once. */
-    void drainObsolete(Consumer<String> close) {
-        obsolete.forEach(close);
-        obsolete.clear();
+    /** Returns true once after {@link #retireUnnamed}, so that the caller closes the statement. */
+    boolean takeObsoleteUnnamed() {
+        boolean obsolete = hasObsoleteUnnamed;
+        hasObsoleteUnnamed = false;
+        return obsolete;
     }
 
     /**

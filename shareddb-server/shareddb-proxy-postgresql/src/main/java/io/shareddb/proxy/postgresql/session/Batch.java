@@ -4,7 +4,6 @@ import io.shareddb.engine.postgresql.wire.ErrorResponse;
 import io.shareddb.engine.postgresql.wire.FrontendMessages;
 import io.shareddb.proxy.core.SessionMemory;
 import io.shareddb.proxy.postgresql.link.FatalException;
-import io.shareddb.proxy.postgresql.link.Link;
 import io.shareddb.proxy.postgresql.sql.Effect;
 import io.shareddb.proxy.postgresql.sql.Effects;
 import io.shareddb.proxy.postgresql.sql.SqlStatement;
@@ -14,8 +13,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's requests up to the next {@code ReadyForQuery}. They all run on one backend. A small batch is gathered
- * before it is routed, and is kept so that it can run again elsewhere. Event loop only.
+ * A client's requests up to the next {@code ReadyForQuery}. A small batch is gathered before it is sent, and is kept
+ * so that it can run again on the next leader. Event loop only.
  */
 final class Batch {
     private static final int MAX_KEPT_BYTES = 1 << 20;
@@ -46,7 +45,7 @@ final class Batch {
         return gathered.isEmpty();
     }
 
-    /** Reads the requests that have arrived, and returns whether the batch must be routed now. */
+    /** Reads the requests that have arrived, and returns whether the batch must start now. */
     boolean gather() {
         boolean flushed = false;
         for (Request request = poll(); request != null; request = poll()) {
@@ -115,16 +114,11 @@ final class Batch {
         if (uses && name != null && !isDefined(FrontendMessages.PARSE, Request::preparedName, name)) {
             Prepared prepared = session.state().prepared(name);
             statement = prepared == null ? SqlStatement.UNKNOWN : prepared.sql();
-            if (prepared != null && prepared.parseBody() == null) {
-                requireLeader();
-            }
         } else if (uses
                 && name == null
                 && portal != null
                 && !isDefined(FrontendMessages.BIND, Request::portal, portal)) {
             statement = session.state().portal(portal);
-        } else if (request.type() == FrontendMessages.PARSE && request.bodyBytes() > Link.HEAD_BYTES) {
-            requireLeader();
         }
         if (statement != null) {
             statements.add(statement);
@@ -156,6 +150,11 @@ final class Batch {
         return executes;
     }
 
+    /** Returns whether a gathered request starts a statement, instead of fetching more rows of an earlier one. */
+    boolean startsStatement() {
+        return gathered.stream().anyMatch(r -> r.type() == FrontendMessages.BIND || r.type() == FrontendMessages.QUERY);
+    }
+
     /** Returns whether any request so far has or binds a text that may leave a transaction block open. */
     boolean mayOpenBlock() {
         return mayOpenBlock;
@@ -178,10 +177,6 @@ final class Batch {
     /** Records an error that concerns the whole batch, so that the client cannot tell which request has failed. */
     void onFailed(ErrorResponse error) {
         failure = error;
-    }
-
-    void requireLeader() {
-        effects = effects.with(Effects.of(Effect.NEEDS_LEADER));
     }
 
     /** Returns whether all requests were gathered. */

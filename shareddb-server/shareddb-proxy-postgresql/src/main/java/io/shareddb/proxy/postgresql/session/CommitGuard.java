@@ -71,7 +71,7 @@ final class CommitGuard {
         return mayCommit;
     }
 
-    /** Returns whether an apparent read would have committed any write in a view, an operator or a cast. */
+    /** Returns whether an apparent read would have committed any write in a function or a view. */
     boolean mayCommitUnseen() {
         return readOutsideBlock;
     }

@@ -8,9 +8,9 @@ import io.shareddb.proxy.postgresql.auth.Login;
 import io.shareddb.proxy.postgresql.link.FatalException;
 import io.shareddb.proxy.postgresql.link.ProxyErrors;
 import io.shareddb.proxy.postgresql.node.ProxyNode;
+import io.shareddb.proxy.postgresql.node.Role;
 import io.shareddb.proxy.postgresql.sql.CatalogEffects;
 import io.shareddb.proxy.postgresql.sql.Effect;
-import io.shareddb.proxy.postgresql.sql.SqlStatement;
 import io.shareddb.proxy.stats.ProxyCounter;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
@@ -19,21 +19,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the backend for one batch and makes it ready: connected, recent enough, and with the session's state. Each step
- * reads the node's role again. Event loop only.
+ * Makes the session's backend ready for one batch: connected to the right engine, recent enough, and with the session's
+ * state. Each step reads the node's role again. Event loop only.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // Each callback handles failures itself.
 final class Dispatch implements Router.RoutingContext {
     private static final Logger log = LoggerFactory.getLogger(Dispatch.class);
     private static final Duration RETRY_DELAY = Duration.ofMillis(25);
     private static final Duration CATALOG_TIMEOUT = Duration.ofSeconds(3);
-    private static final String ROLE_ID =
-            "SELECT pg_catalog.to_regrole(pg_catalog.quote_ident(session_user::pg_catalog.text))" + "::pg_catalog.oid";
     private static final String ABORTED_TRANSACTION = "BEGIN; SELECT 'the transaction was lost in a failover'::integer";
 
     private final Session session;
@@ -45,13 +44,14 @@ final class Dispatch implements Router.RoutingContext {
     private @Nullable ErrorResponse failure;
     private OptionalLong waitingSinceNanos = OptionalLong.empty();
     private boolean countedAsWaiting;
-    private boolean avoidsStandby;
+    private boolean prefersStandby;
 
     Dispatch(Session session, Batch batch) {
         this.session = session;
         this.node = session.node();
         this.batch = batch;
         this.gate = new ReadGate(session, batch);
+        this.prefersStandby = session.principal().isReadOnly();
     }
 
     /** Returns the reason why the batch cannot run, or null. */
@@ -73,7 +73,10 @@ final class Dispatch implements Router.RoutingContext {
         if (session.isPeer() && !role.writable()) {
             throw new FatalException(ProxyErrors.NOT_LEADER);
         }
-        Router.Route route = route(role);
+        Router.Route route = Router.route(
+                Router.Role.of(role),
+                prefersStandby ? Router.EngineRequirement.ANY_ENGINE : Router.EngineRequirement.LEADER,
+                this);
         if (route == Router.Route.WAIT) {
             retryLater();
             return null;
@@ -81,9 +84,15 @@ final class Dispatch implements Router.RoutingContext {
         boolean onStandby = route == Router.Route.LOCAL;
         switch (gate.check(onStandby, role)) {
             case OPEN -> {
-                return prepare(onStandby ? session.standby() : session.leader(), onStandby, role);
+                return prepare(onStandby, role);
             }
-            case BEHIND -> avoidsStandby = true;
+            case BEHIND -> {
+                if (isReadOnlyApi() && !inTransaction()) {
+                    prefersStandby = false; // The API reports which node has answered.
+                } else {
+                    retryLater(ProxyErrors::behind);
+                }
+            }
             case STALE ->
                 failure =
                         ProxyErrors.staleRead(node.host().readRefusalDuration().orElse(Duration.ZERO));
@@ -93,29 +102,17 @@ final class Dispatch implements Router.RoutingContext {
         return null;
     }
 
-    private Router.Route route(RoleView role) {
-        Backend standby = session.standby();
-        if (standby != null && standby.status() != TransactionStatus.IDLE) {
-            return Router.Route.LOCAL;
-        }
-        boolean known = batch.isEmpty() || (batch.isComplete() && batch.isRepeatable());
-        boolean anyEngine = !avoidsStandby && (isReadOnlyApi() || (known && !batch.has(Effect.NEEDS_LEADER)));
-        return Router.route(
-                Router.Role.of(role),
-                anyEngine ? Router.EngineRequirement.ANY_ENGINE : Router.EngineRequirement.LEADER,
-                this);
-    }
-
     private boolean isReadOnlyApi() {
         return session.principal().origin() == Principal.Origin.READ_ONLY_API;
     }
 
-    private @Nullable Backend prepare(@Nullable Backend backend, boolean onStandby, RoleView role) {
+    private @Nullable Backend prepare(boolean onStandby, RoleView role) {
+        Backend backend = session.backend();
         if (backend == null) {
             connect(
                     onStandby ? Backend.Kind.STANDBY : role.writable() ? Backend.Kind.PRIMARY : Backend.Kind.PEER,
                     role);
-        } else if (backend.isStale(role)) {
+        } else if (backend.isStale(role) || onStandby != hasLocalConnection()) {
             backend.link().close();
         } else if (checkCatalog(backend) && (backend.status() != TransactionStatus.IDLE || synchronize(backend))) {
             return backend;
@@ -145,22 +142,18 @@ final class Dispatch implements Router.RoutingContext {
     }
 
     private void onConnectFailed(Backend.Kind kind, Throwable cause) {
-        log.debug(
-                "session {} cannot connect: backend={} cause={}", session.key().processId(), kind, cause.toString());
-        if (kind == Backend.Kind.STANDBY) {
-            avoidsStandby = true;
-        } else if (cause instanceof FatalException refused && !ProxyErrors.isUnavailable(refused.error())) {
+        log.debug("session {} cannot connect: backend={} cause={}", session.id(), kind, cause.toString());
+        if (cause instanceof FatalException refused && !ProxyErrors.isUnavailable(refused.error())) {
             failure = refused.error();
         } else {
             retryLater();
         }
     }
 
-    /** Returns whether the catalog is loaded, and allows the batch on {@code backend}. */
+    /** Returns whether the catalog is loaded or not needed. Otherwise starts to load it. */
     private boolean checkCatalog(Backend backend) {
-        boolean onStandby = backend.kind() == Backend.Kind.STANDBY;
         if (backend.kind() == Backend.Kind.PEER
-                || (onStandby && isReadOnlyApi())
+                || isReadOnlyApi()
                 || batch.isEmpty()
                 || (batch.isComplete() && !batch.has(Effect.READS))) {
             return true;
@@ -176,25 +169,17 @@ final class Dispatch implements Router.RoutingContext {
                             node.catalogs().load(database),
                             CATALOG_TIMEOUT,
                             loaded -> catalog = loaded.orElse(CatalogEffects.UNKNOWN));
-            return false;
         }
-        for (SqlStatement statement : batch.statements()) {
-            if (onStandby && catalog.of(statement).has(Effect.NEEDS_LEADER)) {
-                batch.requireLeader();
-                return false;
-            }
-        }
-        return true;
+        return catalog != null;
     }
 
     /** Returns whether an idle backend has the session's state. Otherwise starts the next query towards that. */
     private boolean synchronize(Backend backend) {
-        StateSnapshot wanted = session.state().snapshot();
-        if (!backend.isIdentified() && !isPeer()) {
+        if (!session.isGreeted()) {
+            backend.onRestored();
+        } else if (!backend.isRestored()) {
             backend.query(
-                    ROLE_ID, rows -> rows.ifPresentOrElse(id -> identify(backend, id), () -> retryAfter(backend)));
-        } else if (!wanted.equals(backend.snapshot())) {
-            backend.query(wanted.restoreScript(), rows -> onRestored(backend, wanted, rows.isPresent()));
+                    Role.CURRENT_IDENTITY + ";" + session.state().restoreScript(), rows -> onRestored(backend, rows));
         } else if (session.state().inTransaction()) {
             backend.query(ABORTED_TRANSACTION, rows -> {});
         } else if (backend.kind() == Backend.Kind.PRIMARY && backend.commits() == Backend.Commits.UNCHECKED) {
@@ -203,42 +188,31 @@ final class Dispatch implements Router.RoutingContext {
         return !backend.isQuerying();
     }
 
-    private void identify(Backend backend, List<List<String>> roleId) {
-        if (!session.checkRoleId(roleId.get(0).get(0))) {
-            throw new FatalException(ProxyErrors.loginRefused("another role has taken the name of the session's role"));
+    private void onRestored(Backend backend, Optional<List<List<String>>> result) {
+        List<List<String>> rows = result.orElseThrow(() -> new FatalException(ProxyErrors.STATE_LOST));
+        String identity = session.principal().identity();
+        if (!identity.isEmpty() && !identity.equals(rows.get(0).get(0))) {
+            throw new FatalException(ProxyErrors.IDENTITY_CHANGED);
         }
-        backend.onIdentified();
+        backend.onRestored();
     }
 
-    private void onRestored(Backend backend, StateSnapshot wanted, boolean succeeded) {
-        if (succeeded) {
-            backend.snapshot(wanted);
-        } else if (backend.kind() == Backend.Kind.STANDBY) {
-            avoidsStandby = true;
-            if (!backend.snapshot().equals(StateSnapshot.INITIAL)) {
-                backend.link().close(); // Its old settings may be the cause.
-            }
-        } else {
-            throw new FatalException(ProxyErrors.STATE_LOST);
-        }
-    }
-
-    /** Prepares another attempt, after one on {@code failed} has had no effect. */
-    void retryAfter(Backend failed) {
+    /** Prepares another attempt, after one that has had no effect. */
+    void retry() {
         catalog = null;
-        if (failed.kind() == Backend.Kind.STANDBY) {
-            avoidsStandby = true;
-        } else {
-            retryLater();
-        }
+        retryLater();
     }
 
     private void retryLater() {
+        retryLater(ProxyErrors::noLeader);
+    }
+
+    private void retryLater(Function<Duration, ErrorResponse> timeout) {
         long now = System.nanoTime();
         waitingSinceNanos = OptionalLong.of(waitingSinceNanos.orElse(now));
         Duration limit = session.timeouts().leaderWait();
         if (now - waitingSinceNanos.getAsLong() >= limit.toNanos()) {
-            failure = ProxyErrors.noLeader(limit);
+            failure = timeout.apply(limit);
             session.count(ProxyCounter.LEADER_TIMEOUTS);
             return;
         }
@@ -246,7 +220,6 @@ final class Dispatch implements Router.RoutingContext {
             countedAsWaiting = true;
             node.metrics().waitingForLeader.increment();
         }
-        avoidsStandby &= !gate.isBehind(); // The standby may catch up before a leader appears.
         session.pump().pause(RETRY_DELAY);
     }
 
@@ -279,7 +252,9 @@ final class Dispatch implements Router.RoutingContext {
 
     @Override
     public boolean isPinned() {
-        return inTransaction() || session.state().isPinned() || session.state().isListening();
+        return session.backend() != null
+                && !hasLocalConnection()
+                && (inTransaction() || session.state().isPinned());
     }
 
     @Override
@@ -290,12 +265,15 @@ final class Dispatch implements Router.RoutingContext {
     @Override
     public boolean hasLeaderConnection() {
         // During an election, a commit sent to the previous leader would probably have an unknown outcome.
-        return session.leader() != null && node.host().role().leader().isPresent();
+        return session.backend() != null
+                && !hasLocalConnection()
+                && node.host().role().leader().isPresent();
     }
 
     @Override
     public boolean hasLocalConnection() {
-        return session.standby() != null;
+        Backend backend = session.backend();
+        return backend != null && backend.kind() == Backend.Kind.STANDBY;
     }
 
     @Override

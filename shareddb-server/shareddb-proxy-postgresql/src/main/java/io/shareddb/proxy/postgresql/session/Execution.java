@@ -14,9 +14,10 @@ import io.shareddb.proxy.stats.ProxyCounter;
 import io.shareddb.proxy.stats.SessionActivity;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Takes one batch from its routing to its {@code ReadyForQuery}, in one or more attempts. Event loop only. */
+/** Takes one batch from the wait for its backend to its {@code ReadyForQuery}, in one or more attempts. Event loop only. */
 final class Execution {
     private static final String REPORT_ORIGIN = "shareddb.report_origin";
 
@@ -26,12 +27,12 @@ final class Execution {
     private final Dispatch dispatch;
     private final StatementRecorder recorder;
     private final boolean wasPinned;
-    private Phase phase = Phase.ROUTING;
+    private Phase phase = Phase.WAITING;
     private @Nullable Attempt attempt;
     private boolean canceled;
 
     enum Phase {
-        ROUTING,
+        WAITING,
         RELAYING,
         /** The backend has answered. The proxy takes a snapshot of the session, or applies flow control. */
         FINISHING,
@@ -83,7 +84,7 @@ final class Execution {
 
     SessionActivity.Phase activity() {
         return switch (phase) {
-            case ROUTING -> SessionActivity.Phase.WAITING_FOR_NODE;
+            case WAITING -> SessionActivity.Phase.WAITING_FOR_NODE;
             case RELAYING, FINISHING ->
                 session.pump().isWaiting() ? SessionActivity.Phase.WAITING_FOR_LOG : SessionActivity.Phase.EXECUTING;
             case SKIPPING, DONE -> SessionActivity.Phase.IDLE;
@@ -93,7 +94,7 @@ final class Execution {
     /** Prevents further attempts. The caller cancels the one that is running. */
     void cancel() {
         canceled = true;
-        if (phase == Phase.ROUTING) {
+        if (phase == Phase.WAITING) {
             dispatch.stop();
         }
     }
@@ -101,7 +102,7 @@ final class Execution {
     /** Takes one step, and returns whether another one is possible without a new event. */
     boolean advance() {
         switch (phase) {
-            case ROUTING -> route();
+            case WAITING -> dispatchBatch();
             case RELAYING -> {
                 return relay(requireNonNull(attempt));
             }
@@ -117,7 +118,7 @@ final class Execution {
         return true;
     }
 
-    private void route() {
+    private void dispatchBatch() {
         ErrorResponse failure = dispatch.failure();
         if (state.isRollbackUnreported() && !startsWithRollback()) {
             session.count(ProxyCounter.ROLLBACKS);
@@ -150,12 +151,11 @@ final class Execution {
 
     private void failUnsent(ErrorResponse error) {
         dispatch.stop();
-        Backend leader = session.leader();
         if (error.isFatal()) {
             throw new FatalException(error);
         }
-        if (leader != null && state.inTransaction()) {
-            session.detach(leader); // An error aborts the transaction.
+        if (state.inTransaction()) {
+            session.detach(); // An error aborts the transaction.
         }
         fail(error);
     }
@@ -173,7 +173,6 @@ final class Execution {
                 return false;
             }
             case ANSWERED -> onAnswered(current);
-            case REFUSED -> retry(current, ProxyCounter.REROUTED_STATEMENTS);
             case LOST -> onLost(current);
         }
         return true;
@@ -186,10 +185,8 @@ final class Execution {
             onCommit(current.guard());
         }
         if (backend.status() == TransactionStatus.IDLE && !session.isPeer() && state.needsSnapshot()) {
-            backend.query(state.snapshotQuery(), rows -> {
-                rows.map(StateSnapshot::of).ifPresent(state::onSnapshot);
-                backend.snapshot(state.snapshot());
-            });
+            backend.query(
+                    state.snapshotQuery(), rows -> rows.map(StateSnapshot::of).ifPresent(state::onSnapshot));
         }
     }
 
@@ -215,17 +212,10 @@ final class Execution {
         Backend backend = current.backend();
         boolean onStandby = backend.kind() == Backend.Kind.STANDBY;
         boolean pinned = state.isPinned() && backend.status() == TransactionStatus.IDLE && !session.isPeer();
-        if (pinned && onStandby && current.isUndoable() && batch.isRepeatable()) {
-            retry(current, ProxyCounter.REROUTED_STATEMENTS); // The new state cannot be copied to the leader.
-            return;
-        }
-        if (pinned && onStandby) {
-            throw new FatalException(ProxyErrors.STATE_LOST);
-        }
         if (pinned && !wasPinned) {
             session.node().metrics().recordPin(state.pins().iterator().next().label());
         }
-        current.keep();
+        current.finish();
         session.reportProgress(backend, current.effects().within(Effects.INHERITED));
         if (reportsOrigin()) {
             long seq = onStandby
@@ -262,7 +252,7 @@ final class Execution {
     private void sendReadyAfterOwnError(boolean inBlock, long commitWaitNanos) {
         if (batch.replacesUnnamed()) {
             state.setPrepared("", null);
-            session.forEachBackend(backend -> backend.retire("", null));
+            Optional.ofNullable(session.backend()).ifPresent(Backend::retireUnnamed);
         }
         sendReady(inBlock || batch.mayOpenBlock() ? TransactionStatus.FAILED : TransactionStatus.IDLE, commitWaitNanos);
     }
@@ -279,18 +269,6 @@ final class Execution {
         phase = Phase.DONE;
     }
 
-    private void retry(Attempt failed, ProxyCounter counter) {
-        Backend backend = failed.backend();
-        if (state.isPinned() || backend.status() != TransactionStatus.IDLE) {
-            session.detach(backend);
-        }
-        failed.undo();
-        batch.rewind();
-        session.count(counter);
-        dispatch.retryAfter(backend);
-        phase = Phase.ROUTING;
-    }
-
     private void onLost(Attempt lost) {
         ErrorResponse farewell = lost.farewell();
         boolean executed = !ProxyErrors.NOT_LEADER.equals(farewell);
@@ -299,31 +277,29 @@ final class Execution {
         if (suspect) {
             recordCrash(lost);
         }
-        session.detach(lost.backend());
-        if (executed && lost.guard().mayCommit() && !ProxyErrors.precedesExecution(farewell)) {
+        lost.finish();
+        session.detach();
+        if (farewell != null && session.isEndedBy(lost.backend(), farewell)) {
+            throw new FatalException(farewell);
+        }
+        if (executed && (lost.guard().mayCommit() || lost.guard().mayCommitUnseen())) {
             session.count(ProxyCounter.UNKNOWN_OUTCOMES);
             throw new FatalException(ProxyErrors.OUTCOME_UNKNOWN);
         }
-        if (farewell != null
-                && !ProxyErrors.isUnavailable(farewell)
-                && lost.backend().kind() != Backend.Kind.STANDBY) {
-            throw new FatalException(farewell);
-        }
-        if (executed && lost.guard().mayCommitUnseen()) {
-            throw new FatalException(ProxyErrors.LEADER_LOST);
-        }
         if (!suspect && lost.isUndoable() && batch.isRepeatable() && !session.isPeer()) {
-            retry(lost, ProxyCounter.RETRIED_STATEMENTS);
+            state.onAttemptUndone();
+            batch.rewind();
+            session.count(ProxyCounter.RETRIED_STATEMENTS);
+            dispatch.retry();
+            phase = Phase.WAITING;
             return;
         }
-
         if (session.isPeer() && !suspect) {
             throw new FatalException(ProxyErrors.SHUTDOWN);
         }
         if (lost.isWithinMessage() || session.isPeer()) {
             session.client().close();
         }
-        lost.keep();
         session.count(ProxyCounter.ROLLBACKS);
         fail(ProxyErrors.ROLLED_BACK);
     }

@@ -2,7 +2,7 @@ package io.shareddb.proxy.postgresql.session;
 
 import java.util.Locale;
 
-/** A kind of session state that exists only on the leader's engine, and is lost with it. */
+/** A kind of session state that cannot move to another engine, so the session ends with its engine. */
 public enum Pin {
     TEMPORARY_OBJECT("""
             EXISTS (SELECT FROM pg_catalog.pg_depend WHERE refclassid = 'pg_catalog.pg_namespace'::pg_catalog.regclass
@@ -12,6 +12,9 @@ public enum Pin {
             + " AND pid = pg_catalog.pg_backend_pid())"),
     CURSOR("EXISTS (SELECT FROM pg_catalog.pg_cursor() WHERE is_holdable)"),
     SQL_PREPARED_STATEMENT("EXISTS (SELECT FROM pg_catalog.pg_prepared_statement() WHERE from_sql)"),
+    /** A listener would miss the notifications between its two connections, which a client must accept explicitly. */
+    LISTENER("EXISTS (SELECT FROM pg_catalog.pg_listening_channels())"
+            + " AND NOT coalesce(pg_catalog.current_setting('shareddb.resume_listening', true) = 'on', false)"),
     /** State that the engine cannot list, or that is too large to copy. */
     UNKNOWN_STATE("false");
 

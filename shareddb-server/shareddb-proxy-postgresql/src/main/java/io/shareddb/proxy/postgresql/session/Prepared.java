@@ -35,7 +35,7 @@ final class Prepared {
         return sql;
     }
 
-    /** Returns the body of the {@code Parse}, or null if the statement exists only on the leader. */
+    /** Returns the body of the {@code Parse}, or null if the statement was too long to keep. */
     @Nullable
     ByteBuf parseBody() {
         return parseBody;

@@ -3,22 +3,17 @@ package io.shareddb.proxy.postgresql.session;
 import io.shareddb.engine.postgresql.wire.ErrorResponse;
 import io.shareddb.proxy.postgresql.link.ProxyErrors;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The changes that one attempt makes to the session's prepared statements. The session adopts them only when the client
- * has been sent their responses. Event loop only.
- */
+/** Applies one attempt's requests and responses to the session's prepared statements. Event loop only. */
 final class PreparedChanges {
     private final Session session;
     private final Backend backend;
     // An empty value is a closed statement. A failed request makes the server skip all that were sent after it.
     private final Map<String, Optional<Prepared>> sent = new HashMap<>();
-    private final Map<String, Optional<Prepared>> confirmed = new HashMap<>();
+
     private long reservedBytes;
 
     PreparedChanges(Session session, Backend backend) {
@@ -61,33 +56,25 @@ final class PreparedChanges {
 
     void onParsed(String name, Prepared statement) {
         backend.onParsed(name, statement);
-        confirmed.put(name, Optional.of(statement));
+        session.state().setPrepared(name, statement);
+        if (!name.isEmpty()) {
+            session.memory().retain(-statement.heapBytes());
+            reservedBytes -= statement.heapBytes();
+        }
     }
 
     void onClosed(String name) {
         backend.onClosed(name);
-        if (confirmed.containsKey(name) || session.state().prepared(name) != null) {
-            confirmed.put(name, Optional.empty());
-        }
+        session.state().setPrepared(name, null);
     }
 
     void onAllDeallocated() {
-        Set<String> names = new HashSet<>(session.state().preparedNames());
-        names.addAll(confirmed.keySet());
-        names.remove("");
-        names.forEach(this::onClosed);
+        session.state().preparedNames().stream().filter(name -> !name.isEmpty()).forEach(this::onClosed);
     }
 
-    /** Ends the attempt. The session adopts the confirmed changes unless the client never learns of them. */
-    void finish(boolean adopt) {
+    /** Releases the memory of the statements that the engine has not accepted. */
+    void finish() {
         session.memory().retain(-reservedBytes);
         reservedBytes = 0;
-        confirmed.forEach((name, statement) -> {
-            if (adopt) {
-                session.state().setPrepared(name, statement.orElse(null));
-            }
-            session.forEachBackend(any -> any.retire(name, session.state().prepared(name)));
-        });
-        confirmed.clear();
     }
 }

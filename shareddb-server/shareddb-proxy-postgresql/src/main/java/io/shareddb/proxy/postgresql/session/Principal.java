@@ -1,6 +1,7 @@
 package io.shareddb.proxy.postgresql.session;
 
 import io.shareddb.proxy.postgresql.auth.Login;
+import io.shareddb.proxy.postgresql.node.Role;
 import java.net.InetSocketAddress;
 
 /**
@@ -8,8 +9,14 @@ import java.net.InetSocketAddress;
  *
  * @param address the client's address, or the caller's for a session of the management API
  * @param minSeq a sequence number that covers the commits that were known at the login
+ * @param identity the value of {@link Role#IDENTITY} at the login; empty if this node has not authenticated a role
  */
-public record Principal(Login login, Origin origin, InetSocketAddress address, long minSeq) {
+public record Principal(Login login, Origin origin, InetSocketAddress address, long minSeq, String identity) {
+
+    /** Returns whether the session runs on its own node, instead of on the leader. */
+    boolean isReadOnly() {
+        return origin == Origin.READ_ONLY_API || (origin == Origin.CLIENT && login.isReadOnly());
+    }
     /** The kind of program that has logged in. */
     public enum Origin {
         CLIENT,

@@ -29,11 +29,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The session of a logged-in client or peer. It runs one {@link Batch} at a time, and watches its backends in between.
+ * The session of a logged-in client or peer. It runs one {@link Batch} at a time, and watches its backend in between.
  * Event loop only, unless noted otherwise.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // Timers and cancel requests need no result.
@@ -41,24 +42,22 @@ public final class ProxySession {
     /** The time in which a former leader may still answer. */
     private static final Duration STALE_GRACE = Duration.ofMillis(500);
 
-    private static final Duration RECONNECT_DELAY = Duration.ofSeconds(1);
-
     private final Session session;
     private final SessionState state;
     private final RequestReader reader;
     private final OutputProgress output = new OutputProgress();
     private Batch nextBatch;
-    private @Nullable Dispatch opening; // Opens a backend without a request: for the login, or for LISTEN.
+    private @Nullable Dispatch opening; // Opens a backend without a request: for the login, or to reconnect.
     private volatile @Nullable Execution execution;
     private volatile long phaseStartNanos = System.nanoTime();
     private @Nullable SqlStatement lastStatement;
     private CompletableFuture<?> cancellation = CompletableFuture.completedFuture(null);
-    private boolean greeted;
+    private boolean reconnectDue = true;
     private boolean shuttingDown;
 
     /** Creates a session for an authenticated client. {@code pump} calls {@link #advance}. */
-    public ProxySession(ProxyNode node, Principal principal, StartupPacket.CancelRequest key, Link client, Pump pump) {
-        this.session = new Session(node, principal, key, client, pump);
+    public ProxySession(ProxyNode node, Principal principal, long id, Link client, Pump pump) {
+        this.session = new Session(node, principal, id, client, pump);
         this.state = session.state();
         this.reader = new RequestReader(session);
         this.nextBatch = new Batch(session, reader);
@@ -67,6 +66,11 @@ public final class ProxySession {
     /** Returns the identity of the client. May be called from any thread. */
     public Principal principal() {
         return session.principal();
+    }
+
+    /** Returns whether the client was sent {@code key}. May be called from any thread. */
+    public boolean hasKey(StartupPacket.CancelRequest key) {
+        return key.equals(session.key());
     }
 
     /**
@@ -78,9 +82,9 @@ public final class ProxySession {
     public void advance() {
         Link client = session.client();
         do {
-            session.forEachBackend(this::watch);
+            withBackend(this::watch);
         } while (client.isOpen() && !isWaiting() && step());
-        session.forEachBackend(backend -> backend.link().flush());
+        withBackend(backend -> backend.link().flush());
         client.flush();
         if (client.channel().isWritable()) {
             session.memory().responseDrained();
@@ -89,21 +93,25 @@ public final class ProxySession {
         }
     }
 
+    private void withBackend(Consumer<Backend> action) {
+        Backend backend = session.backend();
+        if (backend != null) {
+            action.accept(backend);
+        }
+    }
+
     private boolean isWaiting() {
-        Backend standby = session.standby();
-        Backend leader = session.leader();
-        return session.pump().isWaiting()
-                || (standby != null && standby.isQuerying())
-                || (leader != null && leader.isQuerying());
+        Backend backend = session.backend();
+        return session.pump().isWaiting() || (backend != null && backend.isQuerying());
     }
 
     private boolean step() {
         Execution current = execution;
-        if (current == null || current.phase() == Execution.Phase.ROUTING) {
+        if (current == null || current.phase() == Execution.Phase.WAITING) {
             checkStateExists();
         }
         if (current == null) {
-            return greeted ? stepIdle() : open();
+            return session.isGreeted() ? stepIdle() : open();
         }
         if (current.phase() != Execution.Phase.DONE) {
             return current.advance();
@@ -114,13 +122,9 @@ public final class ProxySession {
         return true;
     }
 
-    /** Ends a session whose state was lost with the leader. A peer has the state of its session itself. */
+    /** Ends a session whose state was lost with its backend. A peer has the state of its session itself. */
     private void checkStateExists() {
-        Backend standby = session.standby();
-        if (session.leader() != null || (standby != null && standby.status() != TransactionStatus.IDLE)) {
-            return;
-        }
-        if (session.isPeer() ? greeted : state.isPinned()) {
+        if (session.backend() == null && (session.isPeer() ? session.isGreeted() : state.isPinned())) {
             throw new FatalException(session.isPeer() ? ProxyErrors.NOT_LEADER : ProxyErrors.STATE_LOST);
         }
     }
@@ -134,7 +138,7 @@ public final class ProxySession {
             return false;
         }
         if (!nextBatch.gather()) {
-            return (opening != null || (state.isListening() && session.leader() == null)) && open();
+            return (opening != null || (reconnectDue && session.backend() == null)) && open();
         }
         stopOpening();
         phaseStartNanos = System.nanoTime();
@@ -148,16 +152,16 @@ public final class ProxySession {
             opening = new Dispatch(session, new Batch(session, reader));
         }
         ErrorResponse failure = opening.failure();
-        if (failure != null && (failure.isFatal() || !greeted)) {
+        if (failure != null && (failure.isFatal() || !session.isGreeted())) {
             throw new FatalException(failure);
         }
         Backend backend = failure == null ? opening.advance() : null;
-        if (failure != null) {
+        if (failure != null || backend != null) {
             stopOpening();
-            session.pump().pause(RECONNECT_DELAY);
-        } else if (backend != null) {
-            stopOpening();
-            greet(backend);
+            reconnectDue = false;
+        }
+        if (backend != null && !session.isGreeted()) {
+            session.greet(backend);
         }
         return true;
     }
@@ -169,18 +173,9 @@ public final class ProxySession {
         }
     }
 
-    private void greet(Backend backend) {
-        if (!greeted) {
-            greeted = true;
-            backend.initialParameters().forEach(session::sendParameter);
-            TransactionStatus.IDLE.write(session.key().writeKey(session.client().output()));
-        }
-    }
-
     /** Handles the input and the loss of a backend that is not executing a batch. */
     private void watch(Backend backend) {
-        Attempt running = running();
-        if (running != null && (running.backend().equals(backend) || running.isWithinMessage())) {
+        if (running() != null) {
             return;
         }
         Link link = backend.link();
@@ -202,16 +197,13 @@ public final class ProxySession {
             }
         }
         if (!link.isOpen()) {
-            session.detach(backend);
+            session.detach();
+            reconnectDue = state.isListening(); // Other idle sessions let the busy ones reach a new leader first.
         }
     }
 
     private void onFarewell(Backend backend, ErrorResponse error) {
-        // The engine's idle timeout ends only the backend, because the client may be busy on the other one.
-        if (backend.kind() != Backend.Kind.STANDBY
-                && !ProxyErrors.isUnavailable(error)
-                && !ProxyErrors.isConnectionLoss(error)
-                && !ProxyErrors.precedesExecution(error)) {
+        if (session.isEndedBy(backend, error)) {
             throw new FatalException(error);
         }
         backend.link().close();
@@ -223,16 +215,15 @@ public final class ProxySession {
     }
 
     private boolean isInUse(Backend backend) {
-        Attempt running = running();
-        return backend.isQuerying() || (running != null && running.backend().equals(backend));
+        return backend.isQuerying() || running() != null;
     }
 
-    /** Gives up the backends that no longer fit the node's role. */
+    /** Gives up a backend that no longer fits the node's role. */
     public void roleChanged() {
         Execution current = execution;
         Optional.ofNullable(current == null ? opening : current.dispatch()).ifPresent(Dispatch::abortConnect);
         RoleView role = session.node().host().role();
-        session.forEachBackend(backend -> {
+        withBackend(backend -> {
             if (backend.isStale(role) && !isInUse(backend)) {
                 backend.link().close();
             } else if (backend.isStale(role) && backend.kind() != Backend.Kind.STANDBY) {
@@ -293,6 +284,7 @@ public final class ProxySession {
         boolean unknown = current != null
                 && current.mayHaveCommitted()
                 && !ProxyErrors.isConnectionLoss(error)
+                && !ProxyErrors.isTermination(error)
                 && !ProxyErrors.precedesExecution(error);
         return Optional.of(
                 unknown
@@ -303,7 +295,8 @@ public final class ProxySession {
     }
 
     /**
-     * Applies the timeouts.
+     * Applies the timeouts, and reconnects an idle session. A connection counts against the limits of its role, and keeps
+     * its database from being dropped or renamed.
      *
      * @throws FatalException if the session has been idle for too long
      */
@@ -319,6 +312,9 @@ public final class ProxySession {
                 && nowNanos - phaseStartNanos > timeouts.idle().toNanos()) {
             session.count(ProxyCounter.IDLE_CUT);
             throw new FatalException(ProxyErrors.IDLE);
+        } else if (session.backend() == null && !state.inTransaction()) {
+            reconnectDue = true;
+            session.pump().runLater();
         }
     }
 
@@ -343,7 +339,7 @@ public final class ProxySession {
     }
 
     public ManagedSession.WorkState workState() {
-        Backend leader = session.leader();
+        Backend leader = session.backend();
         if (leader == null || leader.kind() != Backend.Kind.PRIMARY) {
             return ManagedSession.WorkState.NONE;
         }
@@ -358,12 +354,11 @@ public final class ProxySession {
     /** Describes the session for the management API. */
     public SessionActivity activity() {
         Execution current = execution;
-        Attempt running = running();
-        Backend backend = running == null ? session.leader() : running.backend();
+        Backend backend = session.backend();
         SqlStatement statement = current == null ? lastStatement : current.statement();
         long now = System.nanoTime();
         return new SessionActivity(
-                session.key().processId(),
+                session.id(),
                 session.isPeer(),
                 session.login().user(),
                 NetUtil.toSocketAddressString(principal().address()),
@@ -376,11 +371,11 @@ public final class ProxySession {
                         ? List.of()
                         : state.pins().stream().map(Pin::label).toList(),
                 state.inTransaction() ? TimeUnit.NANOSECONDS.toMillis(now - state.transactionStartNanos()) : -1,
-                backend == null ? 0 : backend.key().processId(),
+                backend == null ? 0 : backend.id(),
                 backend != null && backend.kind() != Backend.Kind.PEER);
     }
 
-    /** Closes the backends, and returns the session's memory to the node. */
+    /** Closes the backend, and returns the session's memory to the node. */
     public void close() {
         Execution current = execution;
         if (current != null) {
@@ -388,7 +383,7 @@ public final class ProxySession {
         }
         execution = null;
         stopOpening();
-        session.forEachBackend(session::detach);
+        session.detach();
         session.memory().commandEnded(0);
         session.memory().responseDrained();
     }

@@ -1,5 +1,6 @@
 package io.shareddb.proxy.postgresql.session;
 
+import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.ReadDemand;
 import io.shareddb.proxy.config.Consistency;
@@ -10,6 +11,7 @@ import io.shareddb.proxy.postgresql.sql.SqlStatement;
 import io.shareddb.proxy.stats.ProxyCounter;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** Delays one batch until an engine satisfies its consistency level. Event loop only. */
 final class ReadGate {
@@ -18,6 +20,7 @@ final class ReadGate {
     private final Session session;
     private final ProxyNode node;
     private final boolean reads;
+    private final boolean takesSnapshot;
     private final Consistency consistency;
     private long minSeq;
     private ReadIndex readIndex;
@@ -27,7 +30,7 @@ final class ReadGate {
         OPEN,
         /** The session's pump waits for a result. */
         WAITING,
-        /** The standby is too slow, so the leader must serve the batch. */
+        /** The standby has not caught up in the usual time. */
         BEHIND,
         /** The node has had no leader for too long. */
         STALE,
@@ -44,12 +47,10 @@ final class ReadGate {
     ReadGate(Session session, Batch batch) {
         this.session = session;
         this.node = session.node();
-        // A transaction may read later, when it can no longer wait.
-        this.reads = !session.state().inTransaction()
-                && !batch.has(Effect.WRITES)
-                && (batch.has(Effect.READS) || batch.has(Effect.BEGINS));
+        this.reads = reads(session, batch);
+        this.takesSnapshot = !batch.isEmpty() && !session.login().user().equals(PostgresServer.METADATA_ROLE);
         // The proxy learns a new level only after the batch, whose reads must already satisfy it.
-        Consistency strictest = levelAssignedBy(batch);
+        Consistency strictest = batch.isEmpty() && reads ? sessionConsistency() : levelAssignedBy(batch);
         for (SqlStatement statement : reads ? batch.statements() : List.<SqlStatement>of()) {
             Consistency level = statement.hint().consistency().orElseGet(this::sessionConsistency);
             strictest = level.compareTo(strictest) > 0 ? level : strictest;
@@ -64,6 +65,20 @@ final class ReadGate {
                     case SESSION, STRONG -> session.seenSeq();
                     case NODE -> Math.max(session.seenSeq(), node.progress().seenSeq());
                 });
+    }
+
+    private static boolean reads(Session session, Batch batch) {
+        if (batch.isEmpty()) {
+            return session.principal().isReadOnly(); // A standby must have the role and the database of a login.
+        }
+        Backend backend = session.backend();
+        if (session.state().inTransaction()) { // On a primary, the check at the start covers the whole transaction.
+            return backend != null
+                    && backend.kind() == Backend.Kind.STANDBY
+                    && batch.has(Effect.READS)
+                    && batch.startsStatement();
+        }
+        return !batch.has(Effect.WRITES) && (batch.has(Effect.READS) || batch.has(Effect.BEGINS));
     }
 
     private Consistency levelAssignedBy(Batch batch) {
@@ -109,6 +124,13 @@ final class ReadGate {
             return Verdict.STALE;
         }
         node.host().history().expedite(ReadDemand.READING);
+        if (takesSnapshot) {
+            CompletableFuture<?> retained = node.feedback().retainRows();
+            if (!retained.isDone()) {
+                session.pump().await(retained, READ_INDEX_TIMEOUT, done -> {});
+                return Verdict.WAITING;
+            }
+        }
         if (node.progress().isApplied(minSeq)) {
             behind = false;
             return Verdict.OPEN;
@@ -126,10 +148,5 @@ final class ReadGate {
             }
         });
         return Verdict.WAITING;
-    }
-
-    /** Returns whether the last verdict on the standby was {@link Verdict#BEHIND}. */
-    boolean isBehind() {
-        return behind;
     }
 }

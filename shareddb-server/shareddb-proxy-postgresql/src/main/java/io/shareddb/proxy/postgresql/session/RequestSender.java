@@ -72,7 +72,9 @@ final class RequestSender {
         this.catalog = catalog;
         this.changes = changes;
         this.guard = guard;
-        backend.drainObsolete(this::addClose);
+        if (backend.takeObsoleteUnnamed()) {
+            addClose("");
+        }
     }
 
     /** Returns the effects of the statements that have been sent. */
@@ -228,7 +230,7 @@ final class RequestSender {
                 own = own.with(session.state().onStatement(used.sql(), resolve(used.sql())));
             }
         }
-        Optional<ErrorResponse> refusal = checkAdmission(statement);
+        Optional<ErrorResponse> refusal = checkAdmission(statement, own);
         if (refusal.isPresent()) {
             refuse(request, refusal.get());
             return;
@@ -243,8 +245,11 @@ final class RequestSender {
         return catalog == null ? statement.effects() : catalog.of(statement);
     }
 
-    private Optional<ErrorResponse> checkAdmission(SqlStatement statement) {
+    private Optional<ErrorResponse> checkAdmission(SqlStatement statement, Effects resolved) {
         ProxyNode node = session.node();
+        if (backend.kind() == Backend.Kind.STANDBY && resolved.has(Effect.LOCKS)) {
+            return Optional.of(ProxyErrors.LOCAL_LOCK);
+        }
         if (backend.kind() == Backend.Kind.PRIMARY && statement.has(Effect.WRITES)) {
             if (node.host().restoreFence().filter(RestoreFence::isClosed).isPresent()
                     && !session.login().user().equals(PostgresServer.METADATA_ROLE)) {

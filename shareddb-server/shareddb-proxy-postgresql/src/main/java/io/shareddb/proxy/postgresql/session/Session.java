@@ -3,7 +3,9 @@ package io.shareddb.proxy.postgresql.session;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.netty.channel.EventLoop;
+import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.postgresql.wire.BackendMessages;
+import io.shareddb.engine.postgresql.wire.ErrorResponse;
 import io.shareddb.engine.postgresql.wire.Fields;
 import io.shareddb.engine.postgresql.wire.MessageWriter;
 import io.shareddb.engine.postgresql.wire.StartupPacket;
@@ -15,32 +17,31 @@ import io.shareddb.proxy.postgresql.auth.Login;
 import io.shareddb.proxy.postgresql.link.Frame;
 import io.shareddb.proxy.postgresql.link.LeaderReport;
 import io.shareddb.proxy.postgresql.link.Link;
+import io.shareddb.proxy.postgresql.link.ProxyErrors;
 import io.shareddb.proxy.postgresql.node.ProxyNode;
 import io.shareddb.proxy.postgresql.sql.Effect;
 import io.shareddb.proxy.postgresql.sql.Effects;
 import io.shareddb.proxy.stats.ProxyCounter;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The data and the connections of one session, which all its parts share. Event loop only. */
+/** The data and the two connections of one session, which all its parts share. Event loop only. */
 final class Session {
     private final ProxyNode node;
     private final Principal principal;
-    private final StartupPacket.CancelRequest key;
+    private final long id;
     private final Link client;
     private final Pump pump;
     private final SessionMemory memory;
     private final SessionState state;
-    private @Nullable Backend standby;
-    private @Nullable Backend leader;
-    private @Nullable String roleId;
+    private @Nullable Backend backend;
+    private volatile StartupPacket.@Nullable CancelRequest key; // Null before the greeting.
     private long seenSeq;
     private int writerRound = -1;
 
-    Session(ProxyNode node, Principal principal, StartupPacket.CancelRequest key, Link client, Pump pump) {
+    Session(ProxyNode node, Principal principal, long id, Link client, Pump pump) {
         this.node = node;
         this.principal = principal;
-        this.key = key;
+        this.id = id;
         this.client = client;
         this.pump = pump;
         this.memory = new SessionMemory(node.memory(), pump::runLater);
@@ -60,19 +61,33 @@ final class Session {
         return principal.login();
     }
 
-    /** Returns whether {@code id} is the OID that the session's first backend reported for its role. */
-    boolean checkRoleId(String id) {
-        roleId = roleId == null ? id : roleId;
-        return roleId.equals(id);
-    }
-
     boolean isPeer() {
         return principal.origin() == Principal.Origin.PEER;
     }
 
-    /** Returns the key that the client was sent. Its process ID is the session's ID. */
-    StartupPacket.CancelRequest key() {
+    long id() {
+        return id;
+    }
+
+    /** Returns the key that the client was sent, or null before the greeting. May be called from any thread. */
+    StartupPacket.@Nullable CancelRequest key() {
         return key;
+    }
+
+    /** Completes the login. The client gets the engine's process ID, which SQL functions and views also use. */
+    void greet(Backend first) {
+        first.initialParameters().forEach(this::sendParameter);
+        if (isPeer()) {
+            sendParameter(Backend.SESSION_ID, Long.toString(id));
+        }
+        var own = new StartupPacket.CancelRequest(
+                first.key().processId(), node.random().nextInt());
+        key = own;
+        TransactionStatus.IDLE.write(own.writeKey(client.output()));
+    }
+
+    boolean isGreeted() {
+        return key != null;
     }
 
     Link client() {
@@ -116,8 +131,7 @@ final class Session {
     /** Returns whether the client is in an aborted transaction that no backend has. */
     boolean isAbortedWithoutBackend() {
         return state.status() == TransactionStatus.FAILED
-                && (standby == null || standby.status() == TransactionStatus.IDLE)
-                && (leader == null || leader.status() == TransactionStatus.IDLE);
+                && (backend == null || backend.status() == TransactionStatus.IDLE);
     }
 
     boolean mayHoldLocks() {
@@ -126,42 +140,40 @@ final class Session {
                 || state.transactionEffects().has(Effect.WRITES);
     }
 
+    /** Returns the connection to the engine, or null while the session has none. */
     @Nullable
-    Backend standby() {
-        return standby;
+    Backend backend() {
+        return backend;
     }
 
-    @Nullable
-    Backend leader() {
-        return leader;
+    void attach(Backend opened) {
+        opened.link().onEvent(pump::run);
+        backend = opened;
     }
 
-    void forEachBackend(Consumer<Backend> action) {
-        if (standby != null) {
-            action.accept(standby);
-        }
-        if (leader != null) {
-            action.accept(leader);
-        }
-    }
-
-    void attach(Backend backend) {
-        backend.link().onEvent(pump::run);
-        if (backend.kind() == Backend.Kind.STANDBY) {
-            standby = backend;
-        } else {
-            leader = backend;
+    /** Closes the backend, if there is one. The engine rolls back its transaction. */
+    void detach() {
+        Backend former = backend;
+        backend = null;
+        if (former != null) {
+            if (former.status() != TransactionStatus.IDLE) {
+                state.onTransactionLost();
+            }
+            former.close();
         }
     }
 
-    /** Closes a backend, which rolls back its transaction. */
-    void detach(Backend backend) {
-        standby = backend.equals(standby) ? null : standby;
-        leader = backend.equals(leader) ? null : leader;
-        if (backend.status() != TransactionStatus.IDLE) {
-            state.onTransactionLost();
+    /** Returns whether the last message of {@code source} is meant for the client, unlike that of a lost engine. */
+    boolean isEndedBy(Backend source, ErrorResponse farewell) {
+        if (ProxyErrors.isTermination(farewell)) { // An engine that shuts down sends the same error.
+            return source.kind() == Backend.Kind.PEER
+                    || (!source.isStale(node.host().role())
+                            && node.engine()
+                                    .server()
+                                    .filter(PostgresServer::isServing)
+                                    .isPresent());
         }
-        backend.close();
+        return !ProxyErrors.isUnavailable(farewell) && !ProxyErrors.isConnectionLoss(farewell);
     }
 
     /** Returns a sequence number that covers everything that this session has written, or has read on the leader. */
@@ -191,7 +203,7 @@ final class Session {
     /** Forwards a notification. Clients recognize their own by the process ID of their key. */
     void forwardNotification(Backend source, Frame notification) {
         reportProgress(source, Effects.NONE);
-        if (Fields.int32(notification.body()) == source.key().processId()) {
+        if (key != null && Fields.int32(notification.body()) == source.key().processId()) {
             notification.head().setInt(0, key.processId());
         }
         if (notification.isWhole()) {
@@ -199,12 +211,12 @@ final class Session {
         }
     }
 
-    /** Sends a {@code ParameterStatus}, whose texts have one character per byte. Every node looks like a primary. */
+    /** Sends a {@code ParameterStatus}, whose texts have one character per byte. */
     void sendParameter(String name, String value) {
         state.onParameter(name, value);
         MessageWriter.begin(client.output(), BackendMessages.PARAMETER_STATUS)
                 .string(name, ISO_8859_1)
-                .string(name.equals("in_hot_standby") ? "off" : value, ISO_8859_1)
+                .string(value, ISO_8859_1)
                 .end();
     }
 }

@@ -146,6 +146,11 @@ final class SessionState {
         return StateSnapshot.query(customSettings);
     }
 
+    /** Returns the statements that give a new connection of the same login this state. */
+    String restoreScript() {
+        return snapshot.restoreScript(customSettings);
+    }
+
     StateSnapshot snapshot() {
         return snapshot;
     }

@@ -63,9 +63,9 @@ record StateSnapshot(Map<String, String> settings, List<String> channels, Set<Pi
         return snapshot;
     }
 
-    /** Returns the statements that give another connection of the same login these settings and channels. */
-    String restoreScript() {
-        StringBuilder script = new StringBuilder("RESET SESSION AUTHORIZATION; RESET ROLE; RESET ALL;");
+    /** Returns the statements that define {@code customSettings}, and then assign these settings and channels. */
+    String restoreScript(Collection<String> customSettings) {
+        StringBuilder script = new StringBuilder();
         for (String channel : channels) {
             script.append(" LISTEN U&\"");
             channel.codePoints()
@@ -73,11 +73,14 @@ record StateSnapshot(Map<String, String> settings, List<String> channels, Set<Pi
             script.append("\";");
         }
         script.append(" SELECT 1");
-        settings.forEach((name, value) -> {
-            String argument = value.isEmpty() && name.contains(".") ? emptyOrDefault(name) : encode(value);
-            script.append(", pg_catalog.set_config(" + encode(name) + ", " + argument + ", false) IS NULL");
-        });
+        customSettings.forEach(name -> appendAssignment(script, name, "NULL", true));
+        settings.forEach((name, value) -> appendAssignment(
+                script, name, value.isEmpty() && name.contains(".") ? emptyOrDefault(name) : encode(value), false));
         return script.toString();
+    }
+
+    private static void appendAssignment(StringBuilder script, String name, String value, boolean local) {
+        script.append(", pg_catalog.set_config(" + encode(name) + ", " + value + ", " + local + ") IS NULL");
     }
 
     /**

@@ -103,9 +103,9 @@ final class StatementRecorder {
                     .slow()
                     .add(new SlowStatement(
                             System.currentTimeMillis(),
-                            session.key().processId(),
+                            session.id(),
                             session.isPeer(),
-                            backend == null ? 0 : backend.key().processId(),
+                            backend == null ? 0 : backend.id(),
                             session.login().user(),
                             database,
                             Digest.redact(statement.text()),

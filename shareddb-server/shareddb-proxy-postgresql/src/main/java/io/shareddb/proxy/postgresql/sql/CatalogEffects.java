@@ -32,11 +32,7 @@ public final class CatalogEffects {
             return statement.effects();
         }
         if (this == UNKNOWN) {
-            // A list of columns looks like a call, so a write counts only if it runs code as CALL and DO do.
-            boolean runsCode = statement.has(Effect.WRITES)
-                    ? statement.has(Effect.EVADES_QUORUM) && !statement.has(Effect.CHANGES_CATALOG)
-                    : statement.has(Effect.CALLS);
-            return statement.effects().with(runsCode ? Effects.INHERITED : Effects.OPAQUE);
+            return statement.effects().with(Effects.UNIDENTIFIED);
         }
         Table table = statement.has(Effect.WRITES) ? whenWritten : whenRead;
         Effects inherited = table.lookUp(statement.names());
@@ -86,28 +82,31 @@ public final class CatalogEffects {
     public static final class Builder {
         private static final int MAX_BYTES = 8 << 20;
         private static final int MAX_ROUNDS = 100;
-        private static final Effects ON_SESSION = Effects.of(
-                Effect.CHANGES_STATE,
-                Effect.RELEASES_STATE,
-                Effect.HIDES_STATE,
-                Effect.EVADES_QUORUM,
-                Effect.CHANGES_CATALOG);
+        private static final Effects PASSED_ON = Effects.INHERITED.with(Effects.of(Effect.CHANGES_CATALOG));
 
         private final List<Definition> definitions = new ArrayList<>();
         private long bytes;
 
-        private record Definition(int name, StoredCode.Use use, Effects effects, Names names, boolean writes) {}
+        private record Definition(int name, boolean onlyWhenWritten, Effects effects, Names names) {
+            Effects resolve(Table table) {
+                return effects.with(table.lookUp(names)).within(PASSED_ON);
+            }
+        }
 
         public Builder add(StoredCode stored) {
             SqlStatement body = Classifier.classifyBody(stored.code());
+            Effects effects = body.effects();
             // The engine cannot list custom settings, and the caller's text does not name them.
-            Effects effects = body.customSettings().isEmpty()
-                    ? body.effects()
-                    : body.effects().with(Effects.of(Effect.HIDES_STATE));
+            if (body.has(Effect.CHANGES_STATE) && !body.customSettings().isEmpty()) {
+                effects = effects.with(Effects.of(Effect.HIDES_STATE));
+            }
+            if (body.has(Effect.WRITES)) {
+                effects = effects.with(Effects.of(Effect.CALLS));
+            }
             bytes += 4L * ENTRY_BYTES + 2L * Integer.BYTES * body.names().count();
             if (bytes <= MAX_BYTES) {
                 int hash = Lexer.of(stored.name(), false).next().nameHash();
-                definitions.add(new Definition(hash, stored.use(), effects, body.names(), body.has(Effect.WRITES)));
+                definitions.add(new Definition(hash, stored.onlyWhenWritten(), effects, body.names()));
             }
             return this;
         }
@@ -118,10 +117,10 @@ public final class CatalogEffects {
             for (int round = 0; round < MAX_ROUNDS && bytes <= MAX_BYTES; round++) {
                 boolean changed = false;
                 for (Definition definition : definitions) {
-                    changed |= whenWritten.add(definition.name(), inherit(definition, whenWritten));
-                    if (definition.use() != StoredCode.Use.WRITE) {
-                        changed |= whenRead.add(
-                                definition.name(), inherit(definition, definition.writes() ? whenWritten : whenRead));
+                    changed |= whenWritten.add(definition.name(), definition.resolve(whenWritten));
+                    if (!definition.onlyWhenWritten()) {
+                        Table used = definition.effects().has(Effect.WRITES) ? whenWritten : whenRead;
+                        changed |= whenRead.add(definition.name(), definition.resolve(used));
                     }
                 }
                 if (!changed) {
@@ -129,16 +128,6 @@ public final class CatalogEffects {
                 }
             }
             return UNKNOWN;
-        }
-
-        private static Effects inherit(Definition definition, Table table) {
-            Effects all = definition.effects().with(table.lookUp(definition.names()));
-            if (definition.use() == StoredCode.Use.READ) {
-                return all.within(Effects.INHERITED);
-            }
-            // Calls and writes go to the leader anyway, so a column with the name of a harmless routine stays local.
-            Effects kept = all.within(ON_SESSION);
-            return kept.equals(Effects.NONE) ? kept : kept.with(Effects.of(Effect.NEEDS_LEADER, Effect.CALLS));
         }
     }
 }

@@ -8,17 +8,16 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * Finds the {@link Effect}s of SQL text in one pass over its tokens. An unknown statement counts as a write, and an
- * unknown function needs the leader. The static methods are thread-safe and accept any input.
+ * Finds the {@link Effect}s of SQL text in one pass over its tokens. An unknown statement counts as a write. The
+ * static methods are thread-safe and accept any input.
  */
 public final class Classifier {
     private static final int MAX_TEXT_BYTES = 1_000;
     private static final int MAX_NESTING = 2; // A routine's body, and the dynamic SQL in it.
-    private static final Effects WRITE = Effects.of(Effect.NEEDS_LEADER, Effect.WRITES, Effect.NEEDS_SPACE);
+    private static final Effects WRITE = Effects.of(Effect.WRITES, Effect.NEEDS_SPACE);
     private static final Effects DEFINITION = Effects.OPAQUE.with(Effects.of(Effect.CHANGES_CATALOG));
     private static final Set<String> BLOCK_STARTS = Builtins.words("begin then else loop");
     private static final Set<String> DATA_VERBS = Builtins.words("select insert update delete merge with values call");
-    private static final Set<String> BEFORE_ALIAS = Builtins.words("as with recursive");
     private static final Set<String> BEFORE_TEMPORARY = Builtins.words("create replace into local global");
 
     private final Lexer lexer;
@@ -131,30 +130,21 @@ public final class Classifier {
 
     private void onVerb(Token verb) {
         context = Context.QUERY;
+        Lexer rest = lexer.fork();
         switch (verb.text()) {
             case "select", "with", "values", "table", "(", ";" -> {}
             case "set" -> {
                 context = Context.SETTING;
-                SettingRules.set(lexer.fork(), findings);
+                SettingRules.set(rest, findings);
             }
             case "reset" -> {
                 context = Context.SETTING;
                 findings.add(Effect.CHANGES_STATE, Effect.EVADES_QUORUM, Effect.CONFIGURES_PROXY);
-                String name = lexer.fork().next().text();
+                String name = rest.next().text();
                 if (name.equals("all") || name.startsWith("shareddb")) {
                     findings.add(Effect.RESETS_CONSISTENCY);
                 }
             }
-            default -> {
-                findings.add(Effect.NEEDS_LEADER);
-                onLeaderVerb(verb);
-            }
-        }
-    }
-
-    private void onLeaderVerb(Token verb) {
-        Lexer rest = lexer.fork();
-        switch (verb.text()) {
             case "begin", "start" -> {
                 blockOpen = true;
                 findings.add(previous.isEnd() ? Effects.of(Effect.BEGINS) : Effects.NONE);
@@ -163,7 +153,8 @@ public final class Classifier {
             case "rollback", "abort" -> onRollback(rest.next(), rest.next());
             case "show", "explain", "savepoint", "release", "lock", "checkpoint" -> {}
             case "notify" -> findings.add(Effect.CALLS);
-            case "listen", "unlisten" -> findings.add(Effect.CHANGES_STATE);
+            case "listen" -> findings.add(Effect.CHANGES_STATE);
+            case "unlisten" -> findings.add(Effect.CHANGES_STATE, Effect.RELEASES_STATE);
             case "discard" ->
                 findings.add(
                         Effect.CHANGES_STATE, Effect.RELEASES_STATE, Effect.EVADES_QUORUM, Effect.RESETS_CONSISTENCY);
@@ -249,7 +240,7 @@ public final class Classifier {
         if (name.is("atomic") && previous.is("begin")) {
             atomicBodies++;
         }
-        findings.add(name.isObscure() ? Effects.INHERITED : Builtins.effectsOf(name.text()));
+        findings.add(name.isObscure() ? Effects.UNIDENTIFIED : Builtins.effectsOf(name.text()));
         if (name.text().equals("pg_settings") && !previous.is("from") && !previous.is("join")) {
             findings.add(Effects.OPAQUE); // An update of this view calls set_config.
         }
@@ -272,10 +263,10 @@ public final class Classifier {
         boolean locksRows = previous.is("for") || previous.is("key");
         switch (word.text()) {
             case "into", "delete", "create" -> findings.add(WRITE);
-            case "update" -> findings.add(locksRows ? Effects.of(Effect.NEEDS_LEADER) : WRITE);
-            case "share" -> findings.add(locksRows ? Effects.of(Effect.NEEDS_LEADER) : Effects.NONE);
+            case "update" -> findings.add(locksRows ? Effects.NONE : WRITE);
+
             case "execute" -> {
-                findings.add(Effect.NEEDS_LEADER, Effect.CALLS, Effect.RUNS_DEFERRED);
+                findings.add(Effect.CALLS, Effect.RUNS_DEFERRED);
                 addPreparedName(lexer.fork().next());
             }
             case "from", "to" -> {
@@ -304,8 +295,7 @@ public final class Classifier {
                 context = Context.ROUTINE;
                 findings.add(DEFINITION);
             }
-            case "view", "rule", "policy", "extension", "sequence", "rename", "database" ->
-                findings.add(Effect.CHANGES_CATALOG);
+            case "view", "rule", "policy", "extension", "rename", "database" -> findings.add(Effect.CHANGES_CATALOG);
             case "set" -> SettingRules.clause(lexer.fork(), findings);
             default -> {}
         }
@@ -322,25 +312,11 @@ public final class Classifier {
     }
 
     private void onCall(String function) {
-        if (Builtins.isPortable(function) || beforePrevious.isAnyOf(BEFORE_ALIAS)) {
-            if (function.equals("current_setting")
-                    && isBuiltInSetting(lexer.fork().next())) {
-                findings.add(Effect.NEEDS_LEADER);
-            }
-        } else {
-            findings.add(Effect.NEEDS_LEADER, Effect.CALLS);
-        }
         if (function.equals("set_config")) {
-            findings.add(Effect.NEEDS_LEADER);
             SettingRules.setConfig(lexer.fork(), findings);
         } else if (context == Context.QUERY) {
             findings.refuse(Refusals.ofFunction(function));
         }
-    }
-
-    /** Returns whether the argument may name a setting such as {@code transaction_read_only}. */
-    private static boolean isBuiltInSetting(Token argument) {
-        return !argument.is(")") && !argument.text().contains(".");
     }
 
     private void onString(Token string) {

@@ -4,13 +4,13 @@ package io.shareddb.proxy.postgresql.sql;
 public enum Effect {
     /** The result depends on stored data, so the consistency level applies. */
     READS,
-    /** A follower would refuse the statement or answer differently. */
-    NEEDS_LEADER,
+    /** The statement takes an advisory lock, which excludes only the sessions of the same engine. */
+    LOCKS,
     /** The statement changes data or definitions. */
     WRITES,
     /** The write needs disk space, unlike {@code DROP} and {@code TRUNCATE}. */
     NEEDS_SPACE,
-    /** The statement calls a function that may write. */
+    /** The statement runs code that may write, although its text is no write. */
     CALLS,
     /** The text starts by opening a transaction block. */
     BEGINS,
@@ -20,7 +20,7 @@ public enum Effect {
     COMMITS,
     /** The session's state may change in a way that the engine can list. */
     CHANGES_STATE,
-    /** The statement may release state that pins the session to the leader. */
+    /** The statement may release state that pins the session to its engine. */
     RELEASES_STATE,
     /** The session's state may change in a way that the engine cannot list. */
     HIDES_STATE,

@@ -7,11 +7,13 @@ public record Effects(int bits) {
     public static final Effects NONE = new Effects(0);
 
     /** The effects of code that the proxy cannot read. */
-    public static final Effects OPAQUE =
-            of(Effect.NEEDS_LEADER, Effect.CALLS, Effect.CHANGES_STATE, Effect.EVADES_QUORUM);
+    public static final Effects OPAQUE = of(Effect.CALLS, Effect.CHANGES_STATE, Effect.EVADES_QUORUM);
+
+    /** The effects of an object that the proxy cannot identify. */
+    public static final Effects UNIDENTIFIED = OPAQUE.with(of(Effect.HIDES_STATE, Effect.RELEASES_STATE));
 
     /** The effects that a routine, a view or a cursor passes on to the statements that use it. */
-    public static final Effects INHERITED = OPAQUE.with(of(Effect.HIDES_STATE, Effect.RELEASES_STATE));
+    public static final Effects INHERITED = UNIDENTIFIED.with(of(Effect.LOCKS));
 
     public static Effects of(Effect... effects) {
         int bits = 0;

@@ -47,7 +47,7 @@ final class Findings {
         if (list.size() < MAX_LISTED_NAMES) {
             list.add(name);
         } else {
-            add(Effect.NEEDS_LEADER, Effect.HIDES_STATE);
+            add(Effect.HIDES_STATE);
         }
     }
 

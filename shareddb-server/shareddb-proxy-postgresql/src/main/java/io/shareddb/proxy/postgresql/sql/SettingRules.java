@@ -34,9 +34,7 @@ final class SettingRules {
         while (name.length() <= MAX_NAME_LENGTH && rest.next().is(".")) {
             name.append('.').append(rest.next().text());
         }
-        if (name.indexOf(".") < 0 && (first.is("transaction") || first.is("constraints"))) {
-            findings.add(Effect.NEEDS_LEADER);
-        } else {
+        if (name.indexOf(".") >= 0 || !(first.is("transaction") || first.is("constraints"))) {
             assign(name.toString(), rest.next(), local, findings);
         }
     }
@@ -97,11 +95,13 @@ final class SettingRules {
         if (!SELF_CONTAINED.contains(name)) {
             findings.add(Effect.READS);
         }
-        findings.add(local ? Effect.NEEDS_LEADER : Effect.CHANGES_STATE);
+        if (!local) {
+            findings.add(Effect.CHANGES_STATE);
+        }
         if (name.equals("seed") || (!known && !local)) {
-            findings.add(Effect.NEEDS_LEADER, Effect.HIDES_STATE);
-        } else if (!local && name.contains(".")) {
-            findings.addCustomSetting(name);
+            findings.add(Effect.HIDES_STATE);
+        } else if (known && name.contains(".")) {
+            findings.addCustomSetting(name); // Even a local assignment defines the name for the rest of the session.
         }
     }
 }

@@ -23,8 +23,7 @@ public record SqlStatement(
         ReadHint hint,
         @Nullable ErrorResponse refusal) {
     /** A prepared statement or portal whose text the proxy does not have. */
-    public static final SqlStatement UNKNOWN =
-            of(Effects.of(Effect.NEEDS_LEADER, Effect.CALLS, Effect.COMMITS, Effect.RUNS_DEFERRED));
+    public static final SqlStatement UNKNOWN = of(Effects.of(Effect.CALLS, Effect.COMMITS, Effect.RUNS_DEFERRED));
 
     private static final int OVERHEAD_BYTES = 400;
     private static final int NAME_BYTES = 200;

@@ -22,10 +22,10 @@ class ClassifierTest {
                 "WITH x(a) AS (VALUES (1)) TABLE x",
                 "SELECT 'a; DELETE', $q$ $$; DELETE $q$, E'\\'; DELETE', \"update\" /* /* */ ; DELETE */ -- ; DELETE",
                 "SELECT current_setting('app.tenant')",
-                "SET search_path = a, b"
+                "SELECT * FROM t FOR NO KEY UPDATE"
             })
-    void plainReadsAndSettingsRunOnAnyEngine(String sql) {
-        assertThat(classify(sql).has(Effect.NEEDS_LEADER)).isFalse();
+    void plainReadHasNoOtherEffect(String sql) {
+        assertThat(classify(sql).effects()).isEqualTo(Effects.of(Effect.READS));
     }
 
     @ParameterizedTest
@@ -33,9 +33,8 @@ class ClassifierTest {
             SELECT '\\'; DELETE FROM t                        | WRITES
             WITH x AS (UPDATE t SET a = 1) SELECT 1          | WRITES
             SELECT 1 INTO t                                  | WRITES
-            SELECT * FROM t FOR KEY SHARE                    | NEEDS_LEADER
-            SELECT * FROM pg_stat_activity                   | NEEDS_LEADER
-            SELECT DISTINCT ON (a) "f" /* */ (a) FROM t      | CALLS
+            SELECT "nextval" /* */ ('s')                     | CALLS
+            SELECT pg_try_advisory_xact_lock(1)              | LOCKS
             SELECT pg_advisory_lock(1)                       | CHANGES_STATE
             DECLARE c CURSOR WITH HOLD FOR SELECT 1          | CHANGES_STATE
             SELECT set_config($1, $2, false)                 | HIDES_STATE
@@ -85,9 +84,9 @@ class ClassifierTest {
     @Test
     void triggerPassesItsEffectsToWritesOnly() {
         CatalogEffects catalog = new CatalogEffects.Builder()
-                .add(new StoredCode("add_row", StoredCode.Use.CALL, "INSERT INTO \"Tä b\" VALUES (1)"))
-                .add(new StoredCode("\"Tä b\"", StoredCode.Use.WRITE, "SELECT note()"))
-                .add(new StoredCode("note", StoredCode.Use.CALL, "BEGIN SET app.a = 1; END"))
+                .add(new StoredCode("add_row", false, "INSERT INTO \"Tä b\" VALUES (1)"))
+                .add(new StoredCode("\"Tä b\"", true, "SELECT note()"))
+                .add(new StoredCode("note", false, "BEGIN SET app.a = 1; END"))
                 .build();
         assertThat(catalog.of(classify("SELECT add_row()")).has(Effect.HIDES_STATE))
                 .isTrue();
@@ -101,13 +100,20 @@ class ClassifierTest {
     }
 
     @Test
-    void procedureOfAnUnknownCatalogMayHideState() {
-        Effects call = CatalogEffects.UNKNOWN.of(classify("CALL set_tenant(1)"));
-        Effects block = CatalogEffects.UNKNOWN.of(classify("DO 'BEGIN PERFORM set_tenant(1); END'"));
-        Effects insert = CatalogEffects.UNKNOWN.of(classify("INSERT INTO t (a) VALUES (1)"));
-        assertThat(call.has(Effect.HIDES_STATE)).isTrue();
-        assertThat(block.has(Effect.HIDES_STATE)).isTrue();
-        assertThat(insert.has(Effect.HIDES_STATE)).isFalse();
+    void anyObjectOfAnUnknownCatalogMayHideState() {
+        assertThat(CatalogEffects.UNKNOWN
+                        .of(classify("INSERT INTO t VALUES (1)"))
+                        .has(Effect.HIDES_STATE))
+                .isTrue();
+    }
+
+    @Test
+    void routineThatWritesIsFoundEvenWithTheNameOfABuiltIn() {
+        CatalogEffects catalog = new CatalogEffects.Builder()
+                .add(new StoredCode("log", false, "INSERT INTO t VALUES (1)"))
+                .build();
+
+        assertThat(catalog.of(classify("SELECT log('a')")).has(Effect.CALLS)).isTrue();
     }
 
     @Test

@@ -1,0 +1,125 @@
+package io.shareddb.server.postgresql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestDatabase;
+import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Poll;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests the sessions that run on a follower's own engine. */
+@OnPostgresCluster
+class PostgresReadOnlySessionIT {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    private final TestDatabase database;
+    private final TestNode follower;
+    private final WireClient sameNode;
+    private final WireClient otherNode;
+    private final WireClient reader;
+
+    PostgresReadOnlySessionIT(TestCluster cluster, TestDatabase database) throws IOException {
+        this.database = database;
+        this.follower = cluster.follower();
+        this.sameNode = WireClient.open(follower, database);
+        this.otherNode = WireClient.open(cluster.leader(), database);
+        sameNode.succeed("CREATE TABLE t (n int)");
+        this.reader = WireClient.openReadOnly(follower, database);
+    }
+
+    @AfterEach
+    void disconnect() throws IOException {
+        for (WireClient client : List.of(sameNode, otherNode, reader)) {
+            client.close();
+        }
+    }
+
+    private void assertReads(String sql, Object value) throws IOException {
+        assertThat(reader.query(sql)).as(sql).contains("[" + value + "]");
+        assertThat(reader.servedBy()).isEqualTo("follower");
+    }
+
+    @Test
+    void readsSeeTheWritesThatTheirLevelPromisesAlsoInATransaction() throws IOException {
+        for (int n = 1; n <= 60; n++) {
+            (n <= 20 ? sameNode : otherNode).succeed("INSERT INTO t VALUES (" + n + ")");
+            assertReads("SELECT max(n) FROM t", n);
+            if (n % 20 == 0) {
+                reader.succeed(n == 20 ? "SET shareddb.consistency = strong" : n == 40 ? "BEGIN" : "COMMIT");
+            }
+        }
+    }
+
+    @Test
+    void changeOfTheConsistencyLevelAppliesToTheRestOfItsBatch() throws IOException {
+        for (int n = 1; n <= 60; n++) {
+            boolean strong = n % 2 == 0;
+            reader.succeed("SET shareddb.consistency = eventual");
+            (strong ? otherNode : sameNode).succeed("INSERT INTO t VALUES (" + n + ")");
+            String change = strong ? "SET shareddb.consistency = strong" : "RESET shareddb.consistency";
+            assertReads(change + "; SELECT max(n) FROM t", n);
+        }
+    }
+
+    @Test
+    void defaultOfARoleMakesItsSessionsLocalUnlessTheClientDeclines() throws IOException {
+        sameNode.succeed(
+                "CREATE USER analyst PASSWORD '" + database.password() + "'",
+                "ALTER USER analyst SET default_transaction_read_only = true");
+        int port = follower.clientPort();
+        try (WireClient local = WireClient.open(port, database, Map.of("user", "analyst"));
+                WireClient forwarded = WireClient.open(
+                        port, database, Map.of("user", "analyst", "options", "-c default_transaction_read_only=off"))) {
+            assertThat(local.query("SELECT pg_is_in_recovery()")).contains("[t]");
+            assertThat(forwarded.query("SELECT pg_is_in_recovery()")).contains("[f]");
+        }
+        sameNode.succeed("DROP USER analyst");
+    }
+
+    @Test
+    void writesAndAdvisoryLocksAreRefused() throws IOException {
+        sameNode.succeed("CREATE VIEW locking AS SELECT pg_try_advisory_xact_lock(7)");
+
+        for (String sql : List.of("INSERT INTO t VALUES (1)", "SELECT pg_advisory_lock(7)", "TABLE locking")) {
+            assertThat(reader.query(sql)).as(sql).containsExactly("ERROR 25006", "ready I");
+        }
+    }
+
+    @Test
+    void snapshotSurvivesAVacuumAndThenReleasesItsRows() throws IOException {
+        sameNode.succeed("INSERT INTO t SELECT generate_series(1, 1000)");
+        reader.succeed("BEGIN ISOLATION LEVEL REPEATABLE READ");
+        assertReads("SELECT count(*) FROM t", 1000);
+
+        sameNode.succeed("DELETE FROM t", "VACUUM t", "INSERT INTO t VALUES (1)");
+
+        assertReads("SELECT count(*) FROM t", 1000); // It waits until the follower has replayed the vacuum.
+        reader.succeed("COMMIT");
+        Poll.until("a vacuum removes the rows", TIMEOUT, () -> {
+            sameNode.succeed("DELETE FROM t", "VACUUM t");
+            return sameNode.query("SELECT pg_relation_size('t')").contains("[0]");
+        });
+    }
+
+    @Test
+    void snapshotThatExceedsTheBoundOnBloatIsCanceled() throws IOException {
+        sameNode.succeed("INSERT INTO t SELECT generate_series(1, 1000)", "CREATE TABLE filler (n int)");
+        reader.succeed("BEGIN ISOLATION LEVEL REPEATABLE READ", "SELECT count(*) FROM t");
+        sameNode.succeed("DELETE FROM t");
+
+        Poll.until("the follower gives the snapshot up", TIMEOUT, () -> {
+            sameNode.succeed("INSERT INTO filler SELECT generate_series(1, 20000)", "VACUUM (TRUNCATE false) t");
+            List<String> responses = reader.query("SELECT count(*) FROM t");
+            assertThat(responses).containsAnyOf("[1000]", "ERROR 40001");
+            return responses.contains("ERROR 40001");
+        });
+        reader.succeed("ROLLBACK");
+        assertReads("SELECT count(*) FROM t", 0);
+    }
+}
