@@ -32,7 +32,10 @@ final class PostgresChaos implements SqlChaos {
 
     @Override
     public List<Workload> workloads(History history, TestCluster cluster, String database) {
-        return List.of(new CancelledInserts(history), new BulkLoads(history));
+        return List.of(
+                new CancelledInserts(history),
+                new BulkLoads(history),
+                new ReadOnlySessions(history, cluster, database));
     }
 
     @Override
