@@ -222,29 +222,38 @@ final class Handshake {
     private void authenticate(Login login, Principal.Origin origin) {
         after(
                 node.failedLogins().remainingDelay(address.getAddress(), login.user()),
-                () -> findRole(login, role -> checkPassword(login, origin, role)));
+                () -> findRole(login, acceptsStaleRole(login, origin), role -> checkPassword(login, origin, role)));
+    }
+
+    /** Returns whether the API asks for a check without a leader. It then grants only the right to read. */
+    private boolean acceptsStaleRole(Login login, Principal.Origin origin) {
+        return origin == Principal.Origin.READ_ONLY_API
+                && "eventual".equals(login.settings().get(Refusals.CONSISTENCY))
+                && node.host().role().leader().isEmpty();
     }
 
     /**
-     * Finds the role as of the last commit in the cluster. An outdated copy is never used, because it could accept a
-     * former password while a client keeps the leader busy.
+     * Finds the role as of the last commit in the cluster. A timeout never leads to an outdated copy, which could
+     * accept a former password while a client keeps the leader busy.
      */
-    private void findRole(Login login, Consumer<Role> action) {
+    private void findRole(Login login, boolean acceptsStale, Consumer<Role> action) {
         ProxyConfig.Timeouts timeouts = node.config().timeouts();
         Duration limit = Collections.min(List.of(
                 timeouts.leaderWait(), timeouts.handshake().multipliedBy(4).dividedBy(5)));
         Duration remaining = limit.minusNanos(System.nanoTime() - startNanos);
-        CompletionStage<Role> lookup = node.readIndex()
-                .fetch()
-                .thenComposeAsync(this::catchUp, client.channel().eventLoop())
-                .thenCompose(upToDate -> upToDate
-                        ? node.roles().findLocal(login)
-                        : node.roles().findOnLeader(login, client.channel().eventLoop()));
+        CompletionStage<Boolean> usesLocalCopy = acceptsStale
+                ? CompletableFuture.completedFuture(true)
+                : node.readIndex()
+                        .fetch()
+                        .thenComposeAsync(this::catchUp, client.channel().eventLoop());
+        CompletionStage<Role> lookup = usesLocalCopy.thenCompose(local -> local
+                ? node.roles().findLocal(login)
+                : node.roles().findOnLeader(login, client.channel().eventLoop()));
         await(lookup, Collections.max(List.of(remaining, ReadIndexClient.TIMEOUT)), found -> {
             if (found.isPresent()) {
                 action.accept(node.roles().admits(login.user()) ? found.get() : Role.NONE);
             } else if (System.nanoTime() - startNanos < limit.toNanos()) {
-                after(RETRY_DELAY, () -> findRole(login, action));
+                after(RETRY_DELAY, () -> findRole(login, acceptsStale, action));
             } else {
                 throw new FatalException(ProxyErrors.ROLES_UNAVAILABLE);
             }

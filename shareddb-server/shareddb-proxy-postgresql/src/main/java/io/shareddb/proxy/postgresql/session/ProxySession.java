@@ -312,7 +312,9 @@ public final class ProxySession {
                 && nowNanos - phaseStartNanos > timeouts.idle().toNanos()) {
             session.count(ProxyCounter.IDLE_CUT);
             throw new FatalException(ProxyErrors.IDLE);
-        } else if (session.backend() == null && !state.inTransaction()) {
+        } else if (session.backend() == null
+                && !state.inTransaction()
+                && session.node().host().role().leader().isPresent()) {
             reconnectDue = true;
             session.pump().runLater();
         }

@@ -173,7 +173,9 @@ final class Session {
                                     .filter(PostgresServer::isServing)
                                     .isPresent());
         }
-        return !ProxyErrors.isUnavailable(farewell) && !ProxyErrors.isConnectionLoss(farewell);
+        // A standby ends a connection whose idle transaction conflicts with the replay. Only the transaction is lost.
+        boolean conflict = farewell.sqlState().equals(ProxyErrors.ROLLED_BACK.sqlState());
+        return !conflict && !ProxyErrors.isUnavailable(farewell) && !ProxyErrors.isConnectionLoss(farewell);
     }
 
     /** Returns a sequence number that covers everything that this session has written, or has read on the leader. */
