@@ -239,13 +239,14 @@ class ClusterServerTest {
     /** A node sends this query to its peers when a client connects while the cluster is starting. */
     @Test
     void synchronousOperationFailureReachesCaller() {
-        assertThatThrownBy(() -> await(client.fetchAccounts(address, new AccountQuery("early"))))
+        assertThatThrownBy(() -> await(client.fetchAccounts(address, new AccountQuery("early", 0))))
                 .hasMessageContaining("the engine has not started");
     }
 
     @Test
     void returnsAccountsAndChangesPasswords() {
-        assertThat(await(client.fetchAccounts(address, new AccountQuery("app"))).accounts())
+        assertThat(await(client.fetchAccounts(address, new AccountQuery("app", 0)))
+                        .accounts())
                 .containsExactly(new EngineAccount("app", "%", "mysql_native_password", "2a41", false));
         assertThat(await(client.setPassword(address, new PasswordRequest("new", "%", "a password"))))
                 .isEqualTo(new PasswordResult(true));
@@ -426,7 +427,7 @@ class ClusterServerTest {
                 .isInstanceOf(IOException.class);
         assertThat(warnings.poll(10, TimeUnit.SECONDS))
                 .startsWith("node1 has no connection with a peer at 127.0.0.1:")
-                .contains("it has no certificate");
+                .contains("has no certificate");
     }
 
     @Test
@@ -438,7 +439,7 @@ class ClusterServerTest {
             byte[] response = socket.getInputStream().readAllBytes();
             assertThat(new String(response, StandardCharsets.ISO_8859_1)).doesNotContain("HTTP");
         }
-        assertThat(warnings.poll(10, TimeUnit.SECONDS)).contains("it does not use TLS");
+        assertThat(warnings.poll(10, TimeUnit.SECONDS)).contains("CLUSTER_TLS=off");
     }
 
     @Test

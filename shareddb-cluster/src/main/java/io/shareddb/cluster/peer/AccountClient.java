@@ -19,8 +19,9 @@ public interface AccountClient {
      * A request for the accounts on another node's engine that may match a client.
      *
      * @param user the user name that the client sent
+     * @param minSeq the last transaction that the asking node knows of; a node that lacks it must not answer
      */
-    record AccountQuery(String user) {}
+    record AccountQuery(String user, long minSeq) {}
 
     /**
      * The accounts of an engine, sent to a node whose own engine is not running.

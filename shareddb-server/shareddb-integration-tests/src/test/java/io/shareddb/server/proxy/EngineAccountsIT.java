@@ -8,7 +8,10 @@ import io.shareddb.engine.Credentials;
 import io.shareddb.proxy.config.AddressAllowList;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.mysql.accounts.EngineAccounts;
+import io.shareddb.proxy.mysql.auth.Accounts;
 import io.shareddb.proxy.stats.ProxyCounter;
+import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -91,6 +94,25 @@ class EngineAccountsIT {
 
     private static String currentUser(Connection connection) throws SQLException {
         return ProxyEngine.queryValue(connection, "SELECT CURRENT_USER()");
+    }
+
+    @Test
+    void engineThatLacksAnAccountChangeVerifiesNoLoginAndNoPrivilege() {
+        EngineAccounts.Source current = engine.accountSource();
+        EngineAccounts.Source lagging = new EngineAccounts.Source(
+                current.administration(), current.dialect(), current.host(), Optional.of("SELECT -1"));
+        try (EngineAccounts stale = new EngineAccounts(user -> true, () -> Optional.of(lagging), user -> {
+            throw new IOException("no other node responds");
+        })) {
+            assertThat(stale.find("alice", InetAddress.getLoopbackAddress()))
+                    .failsWithin(Duration.ofSeconds(30))
+                    .withThrowableThat()
+                    .withMessageContaining("cannot check the login");
+            assertThat(stale.privileges(new Accounts.Account("alice", Optional.of("alice@%"), false)))
+                    .failsWithin(Duration.ofSeconds(30))
+                    .withThrowableThat()
+                    .withMessageContaining("has not applied the last account change");
+        }
     }
 
     /** Returns the error number and message of a failed login. */

@@ -40,8 +40,17 @@ public final class AccountOperations {
         this.peers = peers;
     }
 
-    /** Returns the matching accounts of this node's engine. */
+    /** Returns the matching accounts of this node's engine, unless this node's log is behind the asking node's. */
     public AccountResponse findLocal(AccountQuery query) {
+        try {
+            member.archive().awaitRecentCommit(query.minSeq());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        if (member.archive().committed().seq() < query.minSeq()) {
+            throw new OperationException(
+                    "this node lacks transaction " + query.minSeq() + ", which may change accounts");
+        }
         try {
             return new AccountResponse(proxy.findAccounts(query.user()));
         } catch (EngineException e) {
@@ -60,10 +69,11 @@ public final class AccountOperations {
         List<Member> candidates = new ArrayList<>(member.members());
         candidates.removeIf(peer -> peer.id().equals(member.localId()));
         candidates.sort((a, b) -> Boolean.compare(b.id().equals(leader), a.id().equals(leader)));
+        AccountQuery query = new AccountQuery(user, member.archive().committed().seq());
         String lastError = "there is no other node";
         for (Member peer : candidates) {
             try {
-                return peers.fetchAccounts(peer.apiAddress(), new AccountQuery(user))
+                return peers.fetchAccounts(peer.apiAddress(), query)
                         .toCompletableFuture()
                         .join()
                         .accounts();

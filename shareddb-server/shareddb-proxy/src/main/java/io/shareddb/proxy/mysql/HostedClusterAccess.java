@@ -29,10 +29,7 @@ import javax.sql.DataSource;
 
 /** Derives the MySQL proxy's view of the cluster from its node. Thread-safe and non-blocking. */
 final class HostedClusterAccess implements ClusterAccess {
-    /**
-     * The maximum time that a login waits for account changes to be applied. After that, the login is checked against
-     * the engine's current accounts.
-     */
+    /** The maximum time that a check of an account waits for this node's engine to apply account changes. */
     private static final Duration ACCOUNT_SYNC_TIMEOUT = Duration.ofSeconds(2);
 
     private final ProxyHost host;
@@ -41,6 +38,9 @@ final class HostedClusterAccess implements ClusterAccess {
             new LoggedStatements(() -> history().expedite(ReadDemand.WAITING));
     private final StoredPrograms programs = new StoredPrograms(this::adminDataSource);
     private final SessionDefaultsCache defaults = new SessionDefaultsCache(this::adminDataSource);
+
+    // This node has not examined the transactions up to this one, so any of them may have changed accounts.
+    private volatile long unobservedSeq;
 
     HostedClusterAccess(ProxyHost host) {
         this.host = host;
@@ -55,11 +55,12 @@ final class HostedClusterAccess implements ClusterAccess {
     /** Starts to look for DDL and account changes in the transactions that {@code archive} commits. */
     void observe(LogArchive archive) {
         archive.addObserver(statements);
+        unobservedSeq = archive.committed().seq();
     }
 
     @Override
     public long accountsSeq() {
-        return statements.accountsSeq();
+        return Math.max(unobservedSeq, statements.accountsSeq());
     }
 
     @Override
@@ -122,10 +123,10 @@ final class HostedClusterAccess implements ClusterAccess {
      * wait is needed.
      */
     private Optional<String> accountSyncStatement(MySqlProcess engine) {
-        CommittedHistory history = history();
-        return role().writable() || accountsSeq() <= history.appliedSeq()
+        return hasCurrentAccounts()
                 ? Optional.empty()
-                : Optional.of(engine.flavor().sessions().awaitAppliedQuery(history.position(), ACCOUNT_SYNC_TIMEOUT));
+                : Optional.of(
+                        engine.flavor().sessions().awaitAppliedQuery(history().position(), ACCOUNT_SYNC_TIMEOUT));
     }
 
     private Optional<DataSource> adminDataSource() {

@@ -7,6 +7,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.shareddb.engine.mysql.admin.AccountReader;
 import io.shareddb.engine.mysql.flavor.AccountDialect;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
+import io.shareddb.engine.sql.Jdbc;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.protocol.auth.Credential;
 import io.shareddb.protocol.auth.LoginSecret;
@@ -20,7 +21,6 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -36,7 +36,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,7 +43,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Authenticates clients against the accounts of the engine. Each login queries this node's engine, so changes to
- * accounts take effect immediately. If the engine does not respond, another node is queried.
+ * accounts take effect immediately. If the engine does not respond or lacks the last account change, another node is
+ * queried.
  *
  * <p>The proxy verifies the password against the engine's stored hash. The engine enforces locks, expiry, limits and
  * privileges itself when the session's backend logs in with that account.
@@ -101,10 +101,20 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
      * @param await a query that waits until the engine has applied the last account change; empty if it already has
      */
     public record Source(DataSource administration, AccountDialect dialect, String host, Optional<String> await) {
-        /** Returns the statements to execute before reading accounts. */
-        List<String> setupStatements() {
-            return Stream.concat(dialect.showHashesStatement().stream(), await.stream())
-                    .toList();
+        /**
+         * Prepares {@code connection} for reading accounts and privileges.
+         *
+         * @throws SQLException if the engine lacks the last account change, because a client can provoke that lag
+         */
+        void prepare(Connection connection) throws SQLException {
+            if (dialect.showHashesStatement().isPresent()) {
+                Jdbc.execute(connection, dialect.showHashesStatement().get());
+            }
+            if (await.isPresent()
+                    && !Jdbc.query(connection, row -> "0".equals(row.getString(1)), await.get())
+                            .contains(true)) {
+                throw new SQLException("this node's engine has not applied the last account change");
+            }
         }
     }
 
@@ -269,6 +279,7 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
             return false;
         }
         try (Connection connection = source.get().administration().getConnection()) {
+            source.get().prepare(connection);
             return privileges(connection, account).contains("PROCESS");
         } catch (SQLException e) {
             log.warn("privileges cannot be read: {}", FailureText.of(e));
@@ -283,6 +294,7 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
             return false;
         }
         try (Connection connection = source.get().administration().getConnection()) {
+            source.get().prepare(connection);
             Set<String> killerPrivileges = privileges(connection, killer);
             boolean mayKillOthers = killerPrivileges.stream().anyMatch(KILL_PRIVILEGES::contains);
             return mayKillOthers
@@ -300,6 +312,7 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
         submitLookup(result, result, executor, () -> {
             Source source = engine.get().orElseThrow(() -> new IOException("this node's engine is not running"));
             try (Connection connection = source.administration().getConnection()) {
+                source.prepare(connection);
                 return privileges(connection, account);
             }
         });
@@ -339,11 +352,7 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
     /** Returns the accounts in {@code source} that may match a client with the given user name. */
     public static List<AccountReader.Account> read(Connection connection, Source source, String user)
             throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            for (String setupSql : source.setupStatements()) {
-                statement.execute(setupSql);
-            }
-        }
+        source.prepare(connection);
         return AccountReader.find(connection, user);
     }
 

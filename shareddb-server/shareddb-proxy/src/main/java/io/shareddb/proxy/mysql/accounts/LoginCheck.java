@@ -6,7 +6,6 @@ import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.proxy.NodeProxy.LoginProblem;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executors;
@@ -79,7 +78,7 @@ public final class LoginCheck implements AutoCloseable {
 
     private Optional<LoginProblem> findProblem(EngineAccounts.Source source) throws SQLException {
         try (Connection connection = source.administration().getConnection()) {
-            prepare(connection, source);
+            source.prepare(connection);
             if (!AccountReader.anyMatch(connection, this::isUsable)) {
                 return Optional.of(LoginProblem.NO_USABLE_ACCOUNT);
             }
@@ -88,14 +87,6 @@ public final class LoginCheck implements AutoCloseable {
                                     connection, account -> isUsable(account) && !LOCAL_HOSTS.contains(account.host()))
                     ? Optional.empty()
                     : Optional.of(LoginProblem.LOCAL_ACCOUNTS_ONLY);
-        }
-    }
-
-    private static void prepare(Connection connection, EngineAccounts.Source source) throws SQLException {
-        for (String setupSql : source.setupStatements()) {
-            try (Statement statement = connection.createStatement()) {
-                statement.execute(setupSql);
-            }
         }
     }
 

@@ -11,6 +11,11 @@ public interface ClusterAccess extends Topology {
      */
     long accountsSeq();
 
+    /** Returns whether this node's engine is known to have applied the last account change. */
+    default boolean hasCurrentAccounts() {
+        return role().writable() || accountsSeq() <= history().appliedSeq();
+    }
+
     /** Returns this node's engine; empty while it is not running. */
     Optional<LocalEngine> engine();
 

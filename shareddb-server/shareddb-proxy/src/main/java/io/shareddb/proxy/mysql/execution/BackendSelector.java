@@ -75,7 +75,8 @@ final class BackendSelector implements Router.RoutingContext {
 
     @Override
     public boolean isEngineRunning() {
-        return session.engine().current().isPresent();
+        // A connection keeps the global privileges of its login, so an engine with outdated accounts must not open one.
+        return session.engine().current().isPresent() && session.cluster().hasCurrentAccounts();
     }
 
     @Override

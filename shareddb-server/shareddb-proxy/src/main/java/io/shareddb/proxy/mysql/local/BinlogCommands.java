@@ -77,6 +77,7 @@ public final class BinlogCommands {
         } finally {
             packet.release();
         }
+        long accountsSeq = cluster.accountsSeq();
         withPrivileges(granted -> {
             if (granted.isEmpty()) {
                 session.client().reply(UNAVAILABLE);
@@ -85,12 +86,12 @@ public final class BinlogCommands {
             } else if (command instanceof ComRegisterReplica) {
                 session.client().reply(OkPacket.of(session.state().lastStatus()));
             } else {
-                dump(command, granted.get().contains(ACCOUNTS_PRIVILEGE));
+                dump(command, granted.get().contains(ACCOUNTS_PRIVILEGE), accountsSeq);
             }
         });
     }
 
-    private void dump(Command command, boolean includeAccounts) {
+    private void dump(Command command, boolean includeAccounts, long checkedSeq) {
         BinlogSettings settings = session.state().binlog();
         Optional<String> unsupported = settings.unsupportedReason();
         Optional<LogArchive> archive = cluster.archive();
@@ -119,23 +120,31 @@ public final class BinlogCommands {
                 session.channel().remoteAddress(),
                 request.serverId());
         beginDump.run();
-        scheduleCheck(includeAccounts ? Set.of(BINLOG_PRIVILEGE, ACCOUNTS_PRIVILEGE) : Set.of(BINLOG_PRIVILEGE), 0);
+        scheduleCheck(
+                includeAccounts ? Set.of(BINLOG_PRIVILEGE, ACCOUNTS_PRIVILEGE) : Set.of(BINLOG_PRIVILEGE),
+                checkedSeq,
+                0);
     }
 
     /**
      * Periodically checks the reader. Disconnects it if it has lost its privileges, or if this node is cut off and
      * would never send it more events.
+     *
+     * @param checkedSeq the last account change before the last successful check; a later change may be a revocation
      */
-    private void scheduleCheck(Set<String> required, int failedChecks) {
-        Runnable check = () -> withPrivileges(granted -> {
-            boolean allowed = granted.map(privileges -> privileges.containsAll(required))
-                    .orElse(failedChecks < MAX_FAILED_CHECKS);
-            if (allowed && cluster.readRefusalDuration().isEmpty()) {
-                scheduleCheck(required, granted.isPresent() ? 0 : failedChecks + 1);
-            } else {
-                session.channel().close();
-            }
-        });
+    private void scheduleCheck(Set<String> required, long checkedSeq, int failedChecks) {
+        Runnable check = () -> {
+            long seq = cluster.accountsSeq();
+            withPrivileges(granted -> {
+                boolean allowed = granted.map(privileges -> privileges.containsAll(required))
+                        .orElse(seq == checkedSeq && failedChecks < MAX_FAILED_CHECKS);
+                if (allowed && cluster.readRefusalDuration().isEmpty()) {
+                    scheduleCheck(required, seq, granted.isPresent() ? 0 : failedChecks + 1);
+                } else {
+                    session.channel().close();
+                }
+            });
+        };
         session.channel().eventLoop().schedule(check, CHECK_INTERVAL_SECONDS, TimeUnit.SECONDS);
     }
 
