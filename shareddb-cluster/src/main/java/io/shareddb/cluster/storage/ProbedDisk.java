@@ -7,13 +7,13 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -36,6 +36,9 @@ public final class ProbedDisk implements NodeDisk, AutoCloseable {
      * creates one.
      */
     private static final int PROBES_PER_NEW_FILE = 10;
+
+    /** With less free space, a copy-on-write file system may refuse even to overwrite a file. */
+    private static final long MIN_USABLE_BYTES = 16 << 20;
 
     private final Path directory;
     private final Path file;
@@ -68,8 +71,10 @@ public final class ProbedDisk implements NodeDisk, AutoCloseable {
         probeStartNanos = System.nanoTime();
         writing = true;
         beforeProbe.run();
+        boolean overwritten = false;
         try {
             write(file);
+            overwritten = true;
             if (full || probeCount++ % PROBES_PER_NEW_FILE == 0) {
                 Path newFile = file.resolveSibling(file.getFileName() + ".new");
                 write(newFile);
@@ -78,7 +83,7 @@ public final class ProbedDisk implements NodeDisk, AutoCloseable {
             failure = null;
             full = false;
         } catch (IOException e) {
-            full = isFull(e);
+            full = isFull(e, overwritten);
             failure = full ? null : String.valueOf(e.getMessage());
         } finally {
             writing = false;
@@ -93,9 +98,17 @@ public final class ProbedDisk implements NodeDisk, AutoCloseable {
         }
     }
 
-    private static boolean isFull(IOException e) {
-        String message = String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT);
-        return message.contains("no space left") || message.contains("quota exceeded");
+    /**
+     * Infers whether a write failed for lack of space. Java reports no error number, and the message depends on the
+     * locale. A disk that still overwrites a file but creates none has reached a quota, or lacks inodes or blocks.
+     */
+    private boolean isFull(IOException failure, boolean overwritten) {
+        try {
+            return !(failure instanceof AccessDeniedException)
+                    && (overwritten || Files.getFileStore(directory).getUsableSpace() < MIN_USABLE_BYTES);
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     @Override

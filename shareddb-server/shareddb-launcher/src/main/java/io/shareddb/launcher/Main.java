@@ -106,7 +106,7 @@ public final class Main {
             }
         } else {
             // Remove the Java exception that picocli appends to the message for an invalid value.
-            printError(err, String.valueOf(exception.getMessage()).replaceFirst(" \\(java\\..*", ""));
+            printError(err, String.valueOf(exception.getMessage()).replace(" (" + exception.getCause() + ")", ""));
             UnmatchedArgumentException.printSuggestions(exception, err);
         }
         err.println("Run '" + command.getCommandSpec().qualifiedName() + " --help' for usage.");

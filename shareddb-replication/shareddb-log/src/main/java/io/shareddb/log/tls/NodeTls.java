@@ -1,6 +1,7 @@
 package io.shareddb.log.tls;
 
 import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import java.io.IOException;
@@ -236,27 +237,13 @@ public final class NodeTls {
         return Optional.ofNullable(tls).map(this::explain);
     }
 
-    /** Recognizes the messages of the JDK and of BoringSSL. */
+    /** Names every likely cause, because only the message tells them apart and each JDK words it differently. */
     private String explain(SSLException failure) {
-        String message = String.valueOf(failure.getMessage());
-        if (message.startsWith("Received fatal alert") || message.contains("_ALERT_")) {
-            return explainRejection(message);
-        }
-        if (message.contains("SSL message")
-                || message.contains("WRONG_VERSION_NUMBER")
-                || message.startsWith("not an SSL/TLS record")) {
+        if (failure instanceof NotSslRecordException) {
             return "it does not use TLS: it is not a Shared DB node, or has CLUSTER_TLS=off";
         }
-        if (message.startsWith("Empty client certificate chain")
-                || message.contains("PEER_DID_NOT_RETURN_A_CERTIFICATE")) {
-            return "it has no certificate: " + troubleshootingHint;
-        }
-        return "TLS failed: " + message;
-    }
-
-    /** Explains that the peer rejects this node's certificate. In the text, "it" refers to the peer. */
-    public String explainRejection(String detail) {
-        return "it rejects this node's certificate (" + detail + "): " + troubleshootingHint;
+        return "TLS failed (" + failure.getMessage() + "), probably because it rejects this node's certificate, has no"
+                + " certificate or has CLUSTER_TLS=off: " + troubleshootingHint;
     }
 
     /** Explains a handshake that the peer abandoned. The JDK's HTTP client sends no alert that would tell the cause. */

@@ -154,7 +154,7 @@ class NodeTlsTest {
                 .contains("is not signed by CN=shareddb authority ")
                 .endsWith("is CLUSTER_SECRET the same on all nodes?");
         assertThat(local.explain(outcome.server().orElseThrow()).orElseThrow())
-                .startsWith("it rejects this node's certificate")
+                .contains("it rejects this node's certificate")
                 .endsWith("is CLUSTER_SECRET the same on all nodes?");
     }
 
@@ -181,7 +181,7 @@ class NodeTlsTest {
         assertThat(local.explain(outcome.server().orElseThrow()).orElseThrow())
                 .startsWith("its certificate (CN=n2 of CN=shareddb authority ");
         assertThat(stranger.explain(outcome.client().orElseThrow()).orElseThrow())
-                .startsWith("it rejects this node's certificate");
+                .contains("it rejects this node's certificate");
     }
 
     @Test
@@ -227,7 +227,7 @@ class NodeTlsTest {
         client.setUseClientMode(true);
         Outcome outcome = connect(client, nativeTls ? nettyServer(local) : local.newServerEngine());
 
-        assertThat(local.explain(outcome.server().orElseThrow()).orElseThrow()).startsWith("it has no certificate");
+        assertThat(local.explain(outcome.server().orElseThrow()).orElseThrow()).contains("has no certificate");
     }
 
     @Test
@@ -270,7 +270,7 @@ class NodeTlsTest {
             SSLException failure = org.junit.jupiter.api.Assertions.assertThrows(
                     SSLException.class, () -> server.unwrap(in, ByteBuffer.allocate(1 << 16)));
             assertThat(local.explain(failure))
-                    .hasValueSatisfying(reason -> assertThat(reason).contains("does not use TLS"));
+                    .hasValueSatisfying(reason -> assertThat(reason).contains("CLUSTER_TLS=off"));
         }
         assertThat(local.explain(new IOException("Connection reset"))).isEmpty();
     }

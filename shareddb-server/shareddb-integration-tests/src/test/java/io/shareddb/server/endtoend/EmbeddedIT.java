@@ -41,6 +41,7 @@ class EmbeddedIT {
             "Keep-Alive-Timer",
             "Cleaner-",
             "CompletableFutureDelayScheduler",
+            "ForkJoinPool.commonPool-",
             "HttpClient-");
 
     @TempDir

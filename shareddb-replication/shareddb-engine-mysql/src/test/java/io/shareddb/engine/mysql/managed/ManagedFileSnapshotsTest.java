@@ -33,9 +33,9 @@ class ManagedFileSnapshotsTest {
         assertCleanupFailsOnTwoThreads(() -> snapshots.receive(InputStream.nullInputStream(), progress -> {}));
     }
 
-    /** Uses a regular file as the engine's directory, so every deletion below it fails. */
+    /** Uses a symbolic link to itself as the engine's directory, so every deletion below it fails. */
     private ManagedFileSnapshots snapshotsThatCannotDelete() throws IOException {
-        Path file = Files.createFile(directory.resolve("engine"));
+        Path file = Files.createSymbolicLink(directory.resolve("engine"), Path.of("engine"));
         return new ManagedFileSnapshots(
                 file,
                 file.resolve("data"),
