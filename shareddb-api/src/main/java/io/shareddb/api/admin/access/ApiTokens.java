@@ -1,5 +1,6 @@
 package io.shareddb.api.admin.access;
 
+import io.shareddb.engine.admin.Freshness;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
@@ -33,20 +34,16 @@ public final class ApiTokens {
     private static final int RANDOM_BYTES = 32;
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    /** While the database is available, a revoked token remains valid for at most this long. */
+    /** A revoked token remains valid for at most this long. A failed check never falls back to an older entry. */
     private static final long CACHE_TTL_MILLIS = Duration.ofSeconds(5).toMillis();
 
-    private static final long MAX_STALE_MILLIS = Duration.ofHours(1).toMillis();
     private static final long RECORD_USE_INTERVAL_MILLIS =
             Duration.ofMinutes(10).toMillis();
-    private static final long REFRESH_STALL_MILLIS = 500;
     private static final int MAX_CACHE_SIZE = 1000;
 
     private final TokenRecords records;
     private final Clock clock;
     private final Map<String, CachedToken> cache = new ConcurrentHashMap<>(); // The key is the token's hash.
-    // Maps a token's hash to the start time of its refresh.
-    private final Map<String, Long> refreshing = new ConcurrentHashMap<>();
 
     private record CachedToken(Token row, long loadedMillis) {}
 
@@ -62,63 +59,37 @@ public final class ApiTokens {
         return records.list().stream().map(ApiTokens::describe).toList();
     }
 
-    /** Returns the metadata of the token that a client presented, or empty if the token is unknown or has expired. */
-    public Optional<ApiToken> find(String text) {
+    /**
+     * Returns the metadata of the token that a client presented, or empty if the token is unknown or has expired.
+     *
+     * @throws ProblemException if the token cannot be checked now
+     */
+    public Optional<ApiToken> find(String text, Freshness freshness) {
         if (!text.startsWith(PREFIX)) {
             return Optional.empty();
         }
         String hash = hash(text);
         long now = clock.millis();
-        CachedToken cached = cache.get(hash);
-        if (cached == null) {
-            cached = load(hash, null, now);
-        } else if (now - cached.loadedMillis() > CACHE_TTL_MILLIS) {
-            cached = refresh(hash, cached, now);
-        }
-        return Optional.ofNullable(cached)
+        return Optional.ofNullable(cache.get(hash))
+                .filter(cached -> cached.loadedMillis() <= now && now - cached.loadedMillis() < CACHE_TTL_MILLIS)
                 .map(CachedToken::row)
+                .or(() -> load(hash, freshness, now))
                 .filter(row -> row.expiresMillis() == 0 || row.expiresMillis() > now)
                 .map(ApiTokens::describe);
     }
 
-    /** Reloads a cached token. While one request is stalled on the database, other requests use the cached entry. */
-    private @Nullable CachedToken refresh(String hash, CachedToken cached, long now) {
-        Long refreshStartMillis = refreshing.putIfAbsent(hash, now);
-        if (refreshStartMillis != null
-                && now - refreshStartMillis > REFRESH_STALL_MILLIS
-                && now - cached.loadedMillis() < MAX_STALE_MILLIS) {
-            return cached;
-        }
-        try {
-            return load(hash, cached, now);
-        } finally {
-            refreshing.remove(hash, now);
-        }
-    }
-
-    private @Nullable CachedToken load(String hash, @Nullable CachedToken cached, long now) {
-        Optional<Token> found;
-        try {
-            found = records.find(hash);
-        } catch (ProblemException e) { // Fall back to the cached entry if it is recent enough.
-            if (cached != null && now - cached.loadedMillis() < MAX_STALE_MILLIS) {
-                return cached;
+    private Optional<Token> load(String hash, Freshness freshness, long now) {
+        Optional<Token> found = records.find(hash, freshness);
+        if (found.isPresent() && freshness == Freshness.CONFIRMED) {
+            if (cache.size() >= MAX_CACHE_SIZE) {
+                cache.clear();
             }
-            throw e;
+            cache.put(hash, new CachedToken(found.get(), now));
+            if (now - found.get().usedMillis() > RECORD_USE_INTERVAL_MILLIS) {
+                records.recordUse(hash, now);
+            }
         }
-        if (found.isEmpty()) {
-            cache.remove(hash);
-            return null;
-        }
-        if (cache.size() >= MAX_CACHE_SIZE) {
-            cache.clear();
-        }
-        CachedToken loaded = new CachedToken(found.get(), now);
-        cache.put(hash, loaded);
-        if (now - loaded.row().usedMillis() > RECORD_USE_INTERVAL_MILLIS) {
-            records.recordUse(hash, now);
-        }
-        return loaded;
+        return found;
     }
 
     /**

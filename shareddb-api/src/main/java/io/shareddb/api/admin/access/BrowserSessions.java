@@ -3,8 +3,8 @@ package io.shareddb.api.admin.access;
 import io.shareddb.api.admin.Json;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.engine.admin.Caller;
+import io.shareddb.engine.admin.Freshness;
 import io.shareddb.engine.admin.ProblemException;
-import io.shareddb.engine.admin.Scope;
 import io.shareddb.engine.metadata.MetadataStore.LogoutRecords;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -14,9 +14,6 @@ import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Creates and validates browser sessions. Nodes do not store sessions: the entire state is in a cookie that only nodes
@@ -25,8 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class BrowserSessions {
     public static final Duration LIFETIME = Duration.ofHours(12);
-    private static final Logger log = LoggerFactory.getLogger(BrowserSessions.class);
-    private static final long REFRESH_INTERVAL_NANOS = Duration.ofSeconds(10).toNanos();
+    private static final long REFRESH_INTERVAL_NANOS = Duration.ofSeconds(5).toNanos();
     private static final String ASSOCIATED_DATA = "browser session";
     private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -34,8 +30,7 @@ public final class BrowserSessions {
     private final Clock clock;
     private final LogoutRecords logouts;
     private final Map<String, Long> revoked = new ConcurrentHashMap<>(); // Maps a session's id to its expiry time.
-    private final AtomicLong refreshedNanos = new AtomicLong(System.nanoTime());
-    private volatile boolean logoutsLoaded;
+    private volatile long confirmedNanos = System.nanoTime() - REFRESH_INTERVAL_NANOS;
 
     public BrowserSessions(AeadCipher cipher, LogoutRecords logouts, Clock clock) {
         this.logouts = logouts;
@@ -43,9 +38,9 @@ public final class BrowserSessions {
         this.clock = clock;
     }
 
-    public BrowserSession create(Caller.Login login, Scope scope) {
+    public BrowserSession create(Caller.Login login) {
         long expires = clock.millis() + LIFETIME.toMillis();
-        return new BrowserSession(randomToken(), randomToken(), login.user(), login.password(), scope, expires);
+        return new BrowserSession(randomToken(), randomToken(), login.user(), login.password(), expires);
     }
 
     private static String randomToken() {
@@ -60,8 +55,8 @@ public final class BrowserSessions {
     }
 
     /**
-     * Returns the session in {@code cookie}, or empty if the session is not from this cluster, has expired or was
-     * revoked. May block.
+     * Returns the session in {@code cookie}, or empty if the session is not from this cluster or has expired. The
+     * session may have been {@linkplain #isRevoked revoked}.
      */
     public Optional<BrowserSession> fromCookie(String cookie) {
         try {
@@ -70,8 +65,7 @@ public final class BrowserSessions {
                 return Optional.empty();
             }
             BrowserSession session = ClusterJson.mapper().readValue(content.get(), BrowserSession.class);
-            return Optional.of(session)
-                    .filter(candidate -> candidate.expiresMillis() > clock.millis() && !isRevoked(candidate));
+            return Optional.of(session).filter(candidate -> candidate.expiresMillis() > clock.millis());
         } catch (IllegalArgumentException | IOException e) {
             return Optional.empty(); // The cookie is malformed or was written by another version.
         }
@@ -87,26 +81,27 @@ public final class BrowserSessions {
     }
 
     /**
-     * Returns whether {@code session} was revoked. Reloads the logouts on the first call and then every ten seconds.
+     * Returns whether {@code session} was revoked. Reloads the logouts unless they were confirmed in the last five
+     * seconds. May block.
+     *
+     * @throws ProblemException if the logouts cannot be read
      */
-    private boolean isRevoked(BrowserSession session) {
+    public boolean isRevoked(BrowserSession session, Freshness freshness) {
         long now = System.nanoTime();
-        long last = refreshedNanos.get();
-        if (!logoutsLoaded || (now - last > REFRESH_INTERVAL_NANOS && refreshedNanos.compareAndSet(last, now))) {
-            loadLogouts();
+        if (!revoked.containsKey(session.id()) && now - confirmedNanos >= REFRESH_INTERVAL_NANOS) {
+            Map<String, Long> stored = logouts.read(freshness);
+            revoked.putAll(stored);
+            revoked.values().removeIf(expires -> expires < clock.millis());
+            if (freshness == Freshness.CONFIRMED) {
+                confirmedNanos = now;
+                revoked.forEach((id, expires) -> {
+                    if (!stored.containsKey(id)) { // The background write was lost.
+                        logouts.add(id, expires, clock.millis());
+                    }
+                });
+            }
         }
         return revoked.containsKey(session.id());
-    }
-
-    private void loadLogouts() {
-        try {
-            revoked.putAll(logouts.readLocally());
-        } catch (ProblemException e) {
-            // Keep the old list: users need the web UI most while the database is unavailable.
-            log.debug("cannot read the list of logouts: {}", e.getMessage());
-        }
-        logoutsLoaded = true;
-        revoked.values().removeIf(expires -> expires < clock.millis());
     }
 
     /**
@@ -116,11 +111,9 @@ public final class BrowserSessions {
      * @param csrfToken a random value that every modifying request must include
      * @param user the database account
      * @param password the account's password
-     * @param scope the account's permissions at the time of the login
      * @param expiresMillis the expiry time, in milliseconds since the Unix epoch
      */
-    public record BrowserSession(
-            String id, String csrfToken, String user, String password, Scope scope, long expiresMillis) {
+    public record BrowserSession(String id, String csrfToken, String user, String password, long expiresMillis) {
         public Caller.Login login() {
             return new Caller.Login(user, password);
         }

@@ -2,6 +2,7 @@ package io.shareddb.api.admin.access;
 
 import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.DatabaseAccounts;
+import io.shareddb.engine.admin.Freshness;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
@@ -19,18 +20,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Caches successful logins of database accounts, so that not every request needs a login at the database. A change of
- * accounts invalidates the cache immediately. While the database is unavailable, results that were cached since the
- * last change remain valid. Thread-safe.
+ * Caches confirmed logins of database accounts for five seconds, so that not every request needs a login at the
+ * database. A change of accounts invalidates the cache immediately. A failed check never falls back to an older result,
+ * because a client can provoke failures. Thread-safe.
  */
 public final class LoginCache {
-    private static final long CACHE_TTL_NANOS = Duration.ofMinutes(1).toNanos();
-    private static final long MAX_STALE_NANOS = Duration.ofHours(1).toNanos();
+    private static final long CACHE_TTL_NANOS = Duration.ofSeconds(5).toNanos();
     private static final int MAX_CACHE_SIZE = 1000;
 
     /** Responses to wrong passwords are delayed, so this limit keeps failed logins from occupying all threads. */
@@ -72,48 +72,31 @@ public final class LoginCache {
     /**
      * Verifies a login like {@link DatabaseAccounts#authenticate}, using the cache if possible. Fails with status 429
      * if too many other logins are being verified.
-     *
-     * @param fallback the scope to use if the database is unavailable and the login is not cached; null to fail instead
      */
-    public Scope authenticate(Caller.Login login, InetAddress client, @Nullable Scope fallback) {
+    public Scope authenticate(Caller.Login login, InetAddress client, Freshness freshness) {
         String cacheKey = cacheKey(login, client);
-        Optional<CachedLogin> cached = findCached(cacheKey, MAX_STALE_NANOS);
-        boolean outdated = cached.isPresent() && cached.get().version() != accounts.version();
-        String inFlightKey = cacheKey + " " + accounts.version();
-        if (cached.isPresent()
-                && !outdated
-                && (nanoClock.getAsLong() - cached.get().verifiedNanos() < CACHE_TTL_NANOS
-                        || inFlight.containsKey(inFlightKey))) {
-            return cached.get().scope();
-        }
-        try {
-            return authenticateShared(inFlightKey, login, client);
-        } catch (ProblemException e) {
-            if (e.problem().status() == 401) {
-                synchronized (entries) {
-                    entries.remove(cacheKey);
-                }
-                throw e;
+        long version = accounts.version();
+        synchronized (entries) {
+            CachedLogin cached = entries.get(cacheKey);
+            if (cached != null
+                    && cached.version() == version
+                    && nanoClock.getAsLong() - cached.verifiedNanos() < CACHE_TTL_NANOS) {
+                return cached.scope();
             }
-            Scope fallbackScope = cached.map(CachedLogin::scope).orElse(fallback);
-            // Any client can provoke a 429, so it must not enable the fallback.
-            boolean throttled = cached.isEmpty() && e.problem().status() == 429;
-            if (fallbackScope == null || outdated || throttled) {
-                throw e;
-            }
-            return fallbackScope;
         }
+        return authenticateShared(
+                cacheKey + " " + version + " " + freshness, () -> authenticateUncached(login, client, freshness));
     }
 
     /** Shares one check among concurrent requests with the same login, such as the requests of one web page. */
-    private Scope authenticateShared(String inFlightKey, Caller.Login login, InetAddress client) {
+    private Scope authenticateShared(String inFlightKey, Supplier<Scope> check) {
         CompletableFuture<Scope> result = new CompletableFuture<>();
         CompletableFuture<Scope> pending = inFlight.putIfAbsent(inFlightKey, result);
         if (pending != null) {
-            return awaitResult(pending).orElseGet(() -> authenticateUncached(login, client));
+            return awaitResult(pending).orElseGet(check);
         }
         try {
-            Scope scope = authenticateUncached(login, client);
+            Scope scope = check.get();
             result.complete(scope);
             return scope;
         } finally {
@@ -128,8 +111,8 @@ public final class LoginCache {
                 .join();
     }
 
-    /** Verifies a login at the database, bypassing the cache, and caches the result. */
-    public Scope authenticateUncached(Caller.Login login, InetAddress client) {
+    /** Verifies a login at the database, bypassing the cache, and caches a confirmed result. */
+    public Scope authenticateUncached(Caller.Login login, InetAddress client, Freshness freshness) {
         if (!permits.tryAcquire()) {
             throw new ProblemException(new Problem(
                     429,
@@ -141,20 +124,16 @@ public final class LoginCache {
         try {
             // Read the version first, so that a concurrent change invalidates the result.
             long version = accounts.version();
-            Scope scope = accounts.authenticate(login, client);
-            synchronized (entries) {
-                entries.put(cacheKey(login, client), new CachedLogin(scope, version, nanoClock.getAsLong()));
+            long startNanos = nanoClock.getAsLong();
+            Scope scope = accounts.authenticate(login, client, freshness);
+            if (freshness == Freshness.CONFIRMED) {
+                synchronized (entries) {
+                    entries.put(cacheKey(login, client), new CachedLogin(scope, version, startNanos));
+                }
             }
             return scope;
         } finally {
             permits.release();
-        }
-    }
-
-    private Optional<CachedLogin> findCached(String cacheKey, long maxAgeNanos) {
-        synchronized (entries) {
-            return Optional.ofNullable(entries.get(cacheKey))
-                    .filter(entry -> nanoClock.getAsLong() - entry.verifiedNanos() < maxAgeNanos);
         }
     }
 

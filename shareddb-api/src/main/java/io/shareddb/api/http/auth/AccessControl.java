@@ -11,6 +11,7 @@ import io.shareddb.api.http.endpoint.Authenticator;
 import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.DatabaseAccounts;
+import io.shareddb.engine.admin.Freshness;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
@@ -29,6 +30,7 @@ import java.time.Clock;
 import java.util.Base64;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +44,9 @@ import org.jspecify.annotations.Nullable;
  * Cookie: shareddb-session=…      a database account that logged in with POST /v1/login; a mutating request
  *                                 also needs X-CSRF-Token with the value of the cookie shareddb-csrf
  * </pre>
+ *
+ * <p>A credential that cannot be checked grants nothing. A credential that is checked only against this node's data
+ * grants at most {@link Scope#READ}. The local token needs no database, so it works in every state of the cluster.
  */
 public final class AccessControl implements Authenticator {
     public static final String SESSION_COOKIE = "shareddb-session";
@@ -49,25 +54,36 @@ public final class AccessControl implements Authenticator {
     private static final HttpString CSRF_TOKEN = new HttpString("X-CSRF-Token");
     private static final AttachmentKey<Problem> REJECTION = AttachmentKey.create(Problem.class);
 
+    private static final Problem UNCONFIRMED = new Problem(
+            503,
+            "login-unconfirmed",
+            "The login cannot be confirmed now",
+            "this node has no leader, so accounts and API tokens have at most the scope read",
+            "try again, or run the shareddb command on a node's machine");
+
     private static final int MAX_CLIENT_NAME_LENGTH = 40;
 
     private final LocalToken localToken;
     private final ApiTokens tokens;
     private final BrowserSessions sessions;
     private final LoginCache logins;
+    private final Supplier<Freshness> freshness;
 
     /**
      * Creates the access control of one node.
      *
      * @param cipher the cluster's cipher, which encrypts session cookies
      * @param logouts stores the browser sessions that have logged out
+     * @param freshness supplies the data against which credentials must be checked now
      */
     public AccessControl(
             LocalToken localToken,
             ApiTokens tokens,
             AeadCipher cipher,
             LogoutRecords logouts,
-            DatabaseAccounts accounts) {
+            DatabaseAccounts accounts,
+            Supplier<Freshness> freshness) {
+        this.freshness = freshness;
         this.localToken = localToken;
         this.tokens = tokens;
         this.sessions = new BrowserSessions(cipher, logouts, Clock.systemUTC());
@@ -78,8 +94,17 @@ public final class AccessControl implements Authenticator {
         return sessions;
     }
 
-    public LoginCache logins() {
-        return logins;
+    /** Verifies a new login without using the cache, and returns its current scope. */
+    public Scope logIn(Caller.Login login, InetAddress client) {
+        Freshness current = freshness.get();
+        return limit(logins.authenticateUncached(login, client, current), current);
+    }
+
+    private static Scope limit(Scope scope, Freshness freshness) {
+        if (freshness == Freshness.CONFIRMED) {
+            return scope;
+        }
+        return scope.includes(Scope.READ) ? Scope.READ : Scope.NONE;
     }
 
     static InetAddress clientAddress(HttpServerExchange exchange) {
@@ -88,6 +113,20 @@ public final class AccessControl implements Authenticator {
 
     private static Caller caller(String name, Scope scope, HttpServerExchange exchange, Caller.@Nullable Login login) {
         return new Caller(name, scope, clientAddress(exchange).getHostAddress(), login);
+    }
+
+    private static Caller verifiedCaller(
+            String name, Scope scope, Freshness freshness, HttpServerExchange exchange, Caller.@Nullable Login login) {
+        Scope granted = limit(scope, freshness);
+        if (granted != scope) {
+            exchange.putAttachment(REJECTION, UNCONFIRMED);
+        }
+        return caller(name, granted, exchange, login);
+    }
+
+    private Caller accountCaller(HttpServerExchange exchange, Caller.Login login, Freshness current) {
+        Scope scope = logins.authenticate(login, clientAddress(exchange), current);
+        return verifiedCaller(login.user(), scope, current, exchange, login);
     }
 
     @Override
@@ -114,11 +153,11 @@ public final class AccessControl implements Authenticator {
                             "X-CSRF-Token: missing or wrong (expected: the value of the cookie " + CSRF_COOKIE + ")"));
             return anonymous;
         }
-        Caller.Login login = session.get().login();
+        Freshness current = freshness.get();
         try {
-            Scope scope = logins.authenticate(
-                    login, clientAddress(exchange), session.get().scope());
-            return caller(login.user(), scope, exchange, login);
+            return sessions.isRevoked(session.get(), current)
+                    ? anonymous
+                    : accountCaller(exchange, session.get().login(), current);
         } catch (ProblemException e) {
             // The password may have changed. Treat the user as anonymous so that a new login is possible.
             exchange.putAttachment(REJECTION, e.problem());
@@ -126,7 +165,7 @@ public final class AccessControl implements Authenticator {
         }
     }
 
-    /** Returns the browser session of the request's cookie, or empty if there is no valid session cookie. */
+    /** Returns the browser session of the request's cookie, even if it was revoked; empty if there is none. */
     public Optional<BrowserSession> session(HttpServerExchange exchange) {
         Cookie cookie = exchange.getRequestCookie(SESSION_COOKIE);
         return cookie == null ? Optional.empty() : sessions.fromCookie(cookie.getValue());
@@ -147,10 +186,7 @@ public final class AccessControl implements Authenticator {
         String value = authorization.substring(spaceIndex + 1).strip();
         return switch (scheme) {
             case "bearer" -> authenticateBearer(exchange, value);
-            case "basic" -> {
-                Caller.Login login = parseBasicCredentials(value);
-                yield caller(login.user(), logins.authenticate(login, clientAddress(exchange), null), exchange, login);
-            }
+            case "basic" -> accountCaller(exchange, parseBasicCredentials(value), freshness.get());
             default -> throw new ProblemException(Problem.unauthorized("Authorization: expected Basic or Bearer"));
         };
     }
@@ -159,9 +195,10 @@ public final class AccessControl implements Authenticator {
         if (clientAddress(exchange).isLoopbackAddress() && localToken.matches(token)) {
             return caller("local", Scope.ADMIN, exchange, null);
         }
-        Optional<ApiToken> found = tokens.find(token);
+        Freshness current = freshness.get();
+        Optional<ApiToken> found = tokens.find(token, current);
         if (found.isPresent()) {
-            return caller(found.get().name(), found.get().grantedScope(), exchange, null);
+            return verifiedCaller(found.get().name(), found.get().grantedScope(), current, exchange, null);
         }
         throw new ProblemException(new Problem(
                 401,
@@ -197,6 +234,11 @@ public final class AccessControl implements Authenticator {
                 .limit(MAX_CLIENT_NAME_LENGTH)
                 .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
                 .toString();
+    }
+
+    @Override
+    public Optional<Problem> rejection(HttpServerExchange exchange) {
+        return Optional.ofNullable(exchange.getAttachment(REJECTION));
     }
 
     /**

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import org.xnio.IoUtils;
 import org.xnio.XnioExecutor;
 
-/** Closes a long-running exchange, such as an event stream, when its token or login is no longer valid. Thread-safe. */
+/** Closes a long-running exchange, such as an event stream, when a check of its credentials fails. Thread-safe. */
 record AccessRevocationWatcher(HttpServerExchange exchange, Authenticator authenticator, Scope requiredScope) {
     private static final int INTERVAL_SECONDS = 10;
 
@@ -43,7 +43,7 @@ record AccessRevocationWatcher(HttpServerExchange exchange, Authenticator authen
         try {
             return authenticator.authenticate(exchange).scope().includes(requiredScope);
         } catch (ProblemException e) {
-            return e.problem().status() != 401; // Any other error means that the credentials cannot be verified now.
+            return false; // A client could keep a revoked stream open by provoking other errors than 401.
         }
     }
 }

@@ -4,6 +4,7 @@ import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.Scope;
 import io.undertow.server.HttpServerExchange;
+import java.util.Optional;
 
 /** Identifies the caller of a request. Thread-safe. */
 @FunctionalInterface
@@ -20,6 +21,11 @@ public interface Authenticator {
     /** Returns a short display name of the client program. */
     default String clientName(HttpServerExchange exchange) {
         return "";
+    }
+
+    /** Returns the reason why {@link #authenticate} granted less than the request's credentials would, if it did. */
+    default Optional<Problem> rejection(HttpServerExchange exchange) {
+        return Optional.empty();
     }
 
     /** Returns the problem for an anonymous caller of an endpoint that requires a login. May set response headers. */

@@ -114,8 +114,13 @@ public final class EndpointHandler implements HttpHandler {
             if (e.problem().code().equals("unauthorized") && caller.scope() == Scope.NONE) {
                 throw new ProblemException(authenticator.challenge(exchange, match.endpoint()));
             }
-            notifyListener(exchange, match, caller, body, e.problem());
-            throw e;
+            ProblemException refusal = authenticator
+                    .rejection(exchange)
+                    .filter(rejection -> e.problem().status() == 403 && caller.scope() != Scope.NONE)
+                    .map(ProblemException::new)
+                    .orElse(e);
+            notifyListener(exchange, match, caller, body, refusal.problem());
+            throw refusal;
         } catch (Exception e) {
             notifyListener(exchange, match, caller, body, Problem.internal("the request failed"));
             throw e;

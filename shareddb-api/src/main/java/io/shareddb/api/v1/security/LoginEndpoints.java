@@ -71,8 +71,8 @@ public final class LoginEndpoints implements EndpointGroup {
             throw new ProblemException(Problem.badRequest("the request body must contain user and password"));
         }
         InetAddress client = InetAddress.getByName(request.caller().address());
-        Scope scope = access.logins().authenticateUncached(login, client);
-        BrowserSession session = access.sessions().create(login, scope);
+        Scope scope = access.logIn(login, client);
+        BrowserSession session = access.sessions().create(login);
         return new Response.Detached(exchange -> {
             int maxAgeSeconds = (int) BrowserSessions.LIFETIME.toSeconds();
             setCookie(exchange, AccessControl.SESSION_COOKIE, access.sessions().toCookie(session), true, maxAgeSeconds);

@@ -15,6 +15,7 @@ import io.shareddb.api.http.endpoint.EndpointHandler;
 import io.shareddb.api.http.endpoint.Response;
 import io.shareddb.api.v1.security.LoginEndpoints;
 import io.shareddb.engine.admin.Caller;
+import io.shareddb.engine.admin.Freshness;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
@@ -73,6 +74,7 @@ class AccessControlTest {
     Path directory;
 
     private volatile boolean databaseAvailable = true;
+    private volatile Freshness freshness = Freshness.CONFIRMED;
     private volatile String password = "right";
 
     /** A node that can forward requests to its peer. */
@@ -85,8 +87,8 @@ class AccessControlTest {
             this.number = number;
             int port = freePort();
             LocalToken token = LocalToken.create(directory.resolve(number + " token"), port);
-            AccessControl access =
-                    new AccessControl(token, tokens, cipher, metadata.logouts(), AccessControlTest.this::checkLogin);
+            AccessControl access = new AccessControl(
+                    token, tokens, cipher, metadata.logouts(), AccessControlTest.this::checkLogin, () -> freshness);
             List<Endpoint> endpoints = new ArrayList<>(new LoginEndpoints(access, this).endpoints());
             endpoints.add(Endpoint.of(
                     "GET",
@@ -167,7 +169,7 @@ class AccessControlTest {
         recordedRequests.add(caller.name() + " " + request + " " + (problem == null ? "done" : problem.code()));
     }
 
-    private Scope checkLogin(Caller.Login login, InetAddress client) {
+    private Scope checkLogin(Caller.Login login, InetAddress client, Freshness required) {
         if (!databaseAvailable) {
             throw new ProblemException(Problem.unavailable("no engine"));
         }
@@ -269,11 +271,32 @@ class AccessControlTest {
     }
 
     @Test
-    void databaseOutageKeepsSessionsButPreventsLogins() throws Exception {
+    void cookieThatCannotBeCheckedGrantsNothing() throws Exception {
         String session = "shareddb-session=" + cookies(login("root")).get("shareddb-session");
         databaseAvailable = false;
-        assertThat(status(nodes.get(1), "GET", "/v1/look", "Cookie", session)).isEqualTo(200);
+        assertThat(status(nodes.get(1), "GET", "/v1/look", "Cookie", session)).isEqualTo(503);
         assertThat(login("root").statusCode()).isEqualTo(503);
+    }
+
+    @Test
+    void withoutALeaderOnlyTheLocalTokenExceedsTheReadScope() throws Exception {
+        freshness = Freshness.LOCAL;
+        Node node = nodes.get(0);
+        String root = basic("root", "right");
+        assertThat(login("root").body()).contains("\"scope\":\"read\"");
+        assertThat(status(node, "GET", "/v1/look", "Authorization", root)).isEqualTo(200);
+        HttpResponse<String> refused = send(node, "POST", "/v1/operate", "", "Authorization", root);
+        assertThat(refused.statusCode()).isEqualTo(503);
+        assertThat(refused.body()).contains("login-unconfirmed");
+
+        freshness = Freshness.CONFIRMED;
+        databaseAvailable = false;
+        assertThat(status(node, "POST", "/v1/operate", "Authorization", root))
+                .as("an unconfirmed login is not cached")
+                .isEqualTo(503);
+        String local =
+                "Bearer " + Files.readString(directory.resolve("1 token")).strip();
+        assertThat(status(node, "POST", "/v1/operate", "Authorization", local)).isEqualTo(204);
     }
 
     @Test

@@ -13,7 +13,7 @@ public interface DatabaseAccounts {
      * @throws ProblemException with status 401 if the database rejects the login, or 503 if the login cannot be
      *     verified now
      */
-    Scope authenticate(Caller.Login login, InetAddress client);
+    Scope authenticate(Caller.Login login, InetAddress client, Freshness freshness);
 
     /**
      * Returns a number that changes whenever accounts or grants change. The number is constant if such changes are not

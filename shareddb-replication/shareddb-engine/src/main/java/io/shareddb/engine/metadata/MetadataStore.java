@@ -1,5 +1,6 @@
 package io.shareddb.engine.metadata;
 
+import io.shareddb.engine.admin.Freshness;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>All parts are thread-safe. Unless documented otherwise, a method blocks, and throws a
  * {@link io.shareddb.engine.admin.ProblemException} if the store is unavailable. A write is atomic and returns once a
- * quorum has stored it. A read falls back to this node's data if there is no leader. A <em>background</em> write
- * neither blocks nor throws, and may be lost. Times are milliseconds since the Unix epoch.
+ * quorum has stored it. A read without a {@link Freshness} falls back to this node's data if there is no leader. A
+ * <em>background</em> write neither blocks nor throws, and may be lost. Times are milliseconds since the Unix epoch.
  */
 public interface MetadataStore extends AutoCloseable {
     /** The database that is reserved for the metadata. */
@@ -55,7 +56,7 @@ public interface MetadataStore extends AutoCloseable {
         List<Token> list();
 
         /** Returns the token with this hash, even if it has expired. */
-        Optional<Token> find(String hash);
+        Optional<Token> find(String hash, Freshness freshness);
 
         /** Stores a token that has not been used yet. */
         void add(String hash, Token token);
@@ -72,8 +73,8 @@ public interface MetadataStore extends AutoCloseable {
         /** Adds a session and deletes those that expired before {@code nowMillis}, in the background. */
         void add(String sessionId, long expiresMillis, long nowMillis);
 
-        /** Returns the expiry times by session ID. Reads this node's data without waiting for replication. */
-        Map<String, Long> readLocally();
+        /** Returns the expiry times by session ID. */
+        Map<String, Long> read(Freshness freshness);
     }
 
     /** The idempotency keys in a {@link MetadataStore}, each with an encrypted value. */

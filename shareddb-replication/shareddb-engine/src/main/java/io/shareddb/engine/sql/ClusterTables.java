@@ -1,6 +1,7 @@
 package io.shareddb.engine.sql;
 
 import io.shareddb.engine.admin.Caller;
+import io.shareddb.engine.admin.Freshness;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.sql.MetadataDialect.Failure;
@@ -29,8 +30,6 @@ final class ClusterTables implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final SqlConnections.Options READ_OPTIONS = new SqlConnections.Options("", false, "node", TIMEOUT);
-    private static final SqlConnections.Options LOCAL_READ_OPTIONS =
-            new SqlConnections.Options("", false, "eventual", TIMEOUT);
     private static final SqlConnections.Options WRITE_OPTIONS = new SqlConnections.Options("", true, "", TIMEOUT);
 
     private static final int MAX_QUEUED_WRITES = 100;
@@ -82,7 +81,7 @@ final class ClusterTables implements AutoCloseable {
     }
 
     /**
-     * Runs a read. Falls back to {@link #readLocally} if there is no leader.
+     * Runs a read. Falls back to this node's data if there is no leader.
      *
      * @param defaultValue the result if the tables do not exist yet
      * @throws ProblemException if the database is unavailable
@@ -95,17 +94,17 @@ final class ClusterTables implements AutoCloseable {
                 throw unavailable(e);
             }
         }
-        return readLocally(defaultValue, action); // There is no leader, so accept possibly stale data.
+        return read(Freshness.LOCAL, defaultValue, action); // There is no leader, so accept possibly stale data.
     }
 
     /**
-     * Runs a read on this node's data, without waiting for replication or for a leader.
+     * Runs a read without any fallback.
      *
      * @param defaultValue the result if the tables do not exist yet
      */
-    <T> T readLocally(T defaultValue, SqlAction<T> action) {
+    <T> T read(Freshness freshness, T defaultValue, SqlAction<T> action) {
         try {
-            return read(LOCAL_READ_OPTIONS, defaultValue, action);
+            return read(new SqlConnections.Options("", false, freshness.consistency(), TIMEOUT), defaultValue, action);
         } catch (SQLException e) {
             throw unavailable(e);
         }

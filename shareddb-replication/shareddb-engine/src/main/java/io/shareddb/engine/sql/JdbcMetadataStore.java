@@ -1,5 +1,6 @@
 package io.shareddb.engine.sql;
 
+import io.shareddb.engine.admin.Freshness;
 import io.shareddb.engine.metadata.MetadataStore;
 import io.shareddb.engine.metadata.MetadataStore.AuditRecords;
 import io.shareddb.engine.metadata.MetadataStore.IdempotencyRecords;
@@ -60,21 +61,20 @@ public final class JdbcMetadataStore implements MetadataStore {
     /** The table {@code tokens}. */
     private final class TokenTable implements TokenRecords {
         private final String table = dialect.qualify("tokens");
+        private final String select =
+                "SELECT id, name, scope, created_by, created_millis, expires_millis, used_millis FROM " + table;
 
         @Override
         public List<Token> list() {
-            return select("ORDER BY created_millis DESC");
+            return tables.query(TokenTable::mapToken, select + " ORDER BY created_millis DESC");
         }
 
         @Override
-        public Optional<Token> find(String hash) {
-            return select("WHERE hash = ?", hash).stream().findFirst();
-        }
-
-        private List<Token> select(String condition, Object... values) {
-            String sql = "SELECT id, name, scope, created_by, created_millis, expires_millis, used_millis" + " FROM "
-                    + table + " " + condition;
-            return tables.query(TokenTable::mapToken, sql, values);
+        public Optional<Token> find(String hash, Freshness freshness) {
+            String sql = select + " WHERE hash = ?";
+            List<Token> found = tables.read(
+                    freshness, List.of(), connection -> Jdbc.query(connection, TokenTable::mapToken, sql, hash));
+            return found.stream().findFirst();
         }
 
         private static Token mapToken(ResultSet row) throws SQLException {
@@ -132,8 +132,9 @@ public final class JdbcMetadataStore implements MetadataStore {
         }
 
         @Override
-        public Map<String, Long> readLocally() {
-            List<Map.Entry<String, Long>> rows = tables.readLocally(
+        public Map<String, Long> read(Freshness freshness) {
+            List<Map.Entry<String, Long>> rows = tables.read(
+                    freshness,
                     List.of(),
                     connection -> Jdbc.query(
                             connection,

@@ -13,6 +13,7 @@ import io.shareddb.junit.internal.Poll;
 import io.shareddb.node.layout.ClusterSecretFile;
 import io.shareddb.testing.Tags;
 import java.io.StringReader;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -21,6 +22,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -254,6 +257,94 @@ class ApiAccessIT {
         assertThat(send(leader, "GET", "/v1/cluster", "", basicAuth("dan", "first"))
                         .statusCode())
                 .isEqualTo(401);
+    }
+
+    @Test
+    void fullClientPortRevivesNoRevokedCredential() throws Exception {
+        execute("CREATE USER leaver IDENTIFIED BY 'x'", "GRANT SUPER ON *.* TO leaver");
+        String path = "/v1/nodes/" + cluster.node(follower).name() + "/diagnostics";
+        String cookie = send(follower, "POST", "/v1/login", "{\"user\":\"leaver\",\"password\":\"x\"}", "")
+                .headers()
+                .allValues("Set-Cookie")
+                .stream()
+                .filter(value -> value.startsWith("shareddb-session="))
+                .findFirst()
+                .orElseThrow()
+                .split(";", 2)[0];
+        JsonNode token = sendForJson(leader, "POST", "/v1/tokens", "{\"name\":\"leaver\",\"scope\":\"read\"}", ROOT);
+        String bearer = "Bearer " + token.path("token").asText();
+        sendForJson(follower, "GET", "/v1/login", "", bearer);
+        assertThat(send(follower, "GET", path, "", "", "Cookie", cookie).statusCode())
+                .isEqualTo(200);
+        send(leader, "DELETE", "/v1/tokens/" + token.path("id").asText(), "", ROOT);
+        execute("DROP USER leaver");
+        cluster.awaitApplied();
+        assertThat(send(follower, "GET", path, "", "", "Cookie", cookie).statusCode())
+                .isEqualTo(401);
+
+        List<Socket> idle = new ArrayList<>();
+        try {
+            Poll.until("the token's check fails", TIMEOUT, () -> {
+                fillClientPort(idle);
+                return send(follower, "GET", "/v1/login", "", bearer).statusCode() == 503;
+            });
+            fillClientPort(idle);
+            assertThat(send(follower, "GET", path, "", "", "Cookie", cookie).statusCode())
+                    .isIn(401, 503);
+            assertThat(cluster.node(follower).send("GET", path, "").statusCode())
+                    .as("the local token")
+                    .isEqualTo(200);
+        } finally {
+            for (Socket socket : idle) {
+                socket.close();
+            }
+        }
+        Poll.until(
+                "the port accepts logins",
+                TIMEOUT,
+                () -> send(follower, "GET", "/v1/login", "", bearer).statusCode() == 401);
+    }
+
+    /** Opens connections to the follower until it sends an error packet instead of its greeting. */
+    private static void fillClientPort(List<Socket> idle) throws Exception {
+        TestNode node = cluster.node(follower);
+        while (true) {
+            Socket socket = new Socket(node.host(), node.clientPort());
+            if (socket.getInputStream().readNBytes(5)[4] == (byte) 0xff) {
+                socket.close();
+                return;
+            }
+            idle.add(socket);
+        }
+    }
+
+    @Test
+    void laggingFollowerGrantsNoRevokedPrivilege() throws Exception {
+        execute(
+                "CREATE DATABASE lagging",
+                "CREATE TABLE lagging.t (id INT PRIMARY KEY)",
+                "CREATE USER demoted IDENTIFIED BY 'x'",
+                "GRANT SELECT, SUPER ON *.* TO demoted");
+        cluster.awaitApplied();
+        TestNode node = cluster.node(follower);
+        String url = "jdbc:mysql://" + node.host() + ":" + node.clientPort() + "/?allowPublicKeyRetrieval=true";
+        try (Connection engine = node.connectEngine();
+                Statement lock = engine.createStatement()) {
+            lock.execute("LOCK TABLES lagging.t READ"); // A client's long read blocks the applier in the same way.
+            execute("ALTER TABLE lagging.t ADD v INT", "REVOKE SELECT, SUPER ON *.* FROM demoted");
+
+            assertThat(send(follower, "GET", "/v1/tokens", "", basicAuth("demoted", "x"))
+                            .statusCode())
+                    .isEqualTo(403);
+            try (Connection client = DriverManager.getConnection(url, "demoted", "x");
+                    Statement statement = client.createStatement()) {
+                lock.execute("UNLOCK TABLES");
+                cluster.awaitApplied();
+                assertThatThrownBy(() -> statement.executeQuery("SELECT * FROM lagging.t"))
+                        .isInstanceOf(SQLException.class)
+                        .hasMessageContaining("denied");
+            }
+        }
     }
 
     @Test

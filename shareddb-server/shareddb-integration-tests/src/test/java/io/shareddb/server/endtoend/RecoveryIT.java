@@ -103,6 +103,7 @@ class RecoveryIT {
         }
 
         assertReportsLostQuorum(survivor);
+        LeaderlessAccess.assertOnlyTheLocalTokenAdministers(survivor, "root");
         String refused = recover(survivor, "--yes").output();
         assertThat(refused).contains("is in use by process", "Stop that node first");
         survivor.stop();

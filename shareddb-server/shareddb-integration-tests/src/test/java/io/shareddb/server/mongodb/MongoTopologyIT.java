@@ -12,6 +12,7 @@ import io.shareddb.junit.internal.FileTrees;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.node.config.Setting;
 import io.shareddb.server.endtoend.Launcher;
+import io.shareddb.server.endtoend.LeaderlessAccess;
 import io.shareddb.testing.ExpectedLog;
 import io.shareddb.testing.Tags;
 import java.nio.file.Files;
@@ -50,6 +51,7 @@ class MongoTopologyIT {
                     "reports the lost quorum",
                     status -> status.path("reason").asText().contains("no leader"));
             assertThat(ReplicaSet.votes(survivor)).containsExactly(1, 1, 1);
+            LeaderlessAccess.assertOnlyTheLocalTokenAdministers(survivor, "root");
 
             survivor.kill();
             Launcher.Outcome recovery =

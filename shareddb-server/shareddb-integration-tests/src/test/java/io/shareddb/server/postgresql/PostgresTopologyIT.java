@@ -12,6 +12,7 @@ import io.shareddb.junit.internal.Processes;
 import io.shareddb.log.io.Folders;
 import io.shareddb.node.config.Setting;
 import io.shareddb.server.endtoend.Launcher;
+import io.shareddb.server.endtoend.LeaderlessAccess;
 import io.shareddb.server.endtoend.RowWriters;
 import io.shareddb.testing.ExpectedLog;
 import io.shareddb.testing.Tags;
@@ -160,11 +161,13 @@ class PostgresTopologyIT {
             notes.add(survivor, "before");
             cluster.awaitApplied();
             for (TestNode node : cluster.nodes()) {
-                node.kill();
                 if (node != survivor) {
+                    node.kill();
                     FileTrees.delete(node.layout().directory());
                 }
             }
+            LeaderlessAccess.assertOnlyTheLocalTokenAdministers(survivor, "postgres");
+            survivor.kill();
 
             Launcher.Outcome recovery =
                     Launcher.run(cluster.directory(), survivor.environment(), "cluster", "recover", "--yes");

@@ -17,15 +17,18 @@ import io.shareddb.api.v1.security.LoginEndpoints;
 import io.shareddb.api.v1.security.SecretEndpoints;
 import io.shareddb.api.v1.security.TokenEndpoints;
 import io.shareddb.cluster.member.ClusterSecret.Purpose;
+import io.shareddb.engine.admin.Freshness;
 import io.shareddb.engine.metadata.MetadataStore;
 import io.shareddb.node.config.NodeConfig;
 import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.node.lifecycle.Closer;
 import io.shareddb.node.tls.NodeTrust;
 import io.shareddb.proxy.AdminClient;
+import io.shareddb.proxy.Topology;
 import io.shareddb.proxy.config.ClientAddresses;
 import java.io.IOException;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -38,6 +41,9 @@ import java.util.stream.Stream;
  * @param endpoints the endpoints for logins, API tokens, application secrets and the audit log
  */
 record ApiAccess(ManagementAccess access, List<EndpointGroup> endpoints) {
+    /** An engine that lags more may lack an old revocation. A client can provoke such a lag with a lock. */
+    private static final Duration MAX_LAG = Duration.ofSeconds(5);
+
     ApiAccess {
         endpoints = List.copyOf(endpoints);
     }
@@ -73,7 +79,8 @@ record ApiAccess(ManagementAccess access, List<EndpointGroup> endpoints) {
                 tokens,
                 trust.sealer(Purpose.BROWSER_SESSIONS),
                 metadata.logouts(),
-                client.accounts());
+                client.accounts(),
+                () -> freshness(node.view()));
 
         Predicate<String> mayReadSecrets = address -> config.access().secretsByAddress()
                 && Optional.ofNullable(NetUtil.createInetAddressFromIpAddressString(address))
@@ -96,6 +103,13 @@ record ApiAccess(ManagementAccess access, List<EndpointGroup> endpoints) {
                         new TokenEndpoints(tokens),
                         new SecretEndpoints(secrets, mayReadSecrets),
                         new AuditEndpoints(audit)));
+    }
+
+    /** Relies on this node's data only while the Raft log has no leader, and never because a check has failed. */
+    private static Freshness freshness(Topology cluster) {
+        return cluster.role().leader().isEmpty() && cluster.history().lag().compareTo(MAX_LAG) < 0
+                ? Freshness.LOCAL
+                : Freshness.CONFIRMED;
     }
 
     private record RotationAdapter(ManagementApi.Node node, SecretStore secrets, AuditLog audit, ClusterMonitor monitor)

@@ -10,6 +10,7 @@ import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.Filters;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.admin.Freshness;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.log.io.DaemonThreads;
@@ -67,22 +68,24 @@ final class MetadataDatabase implements AutoCloseable {
     List<Document> read(String name, Function<MongoCollection<Document>, FindIterable<Document>> query) {
         if (node.host().role().leader().isPresent()) {
             try {
-                return query.apply(primary.getCollection(PREFIX + name)).into(new ArrayList<>());
-            } catch (MongoException | IllegalStateException e) {
+                return read(name, Freshness.CONFIRMED, query);
+            } catch (ProblemException e) {
                 log.debug("cannot read {} from the primary: {}", name, e.toString());
             }
         }
-        return readLocally(name, query);
+        return read(name, Freshness.LOCAL, query);
     }
 
     Optional<Document> find(String name, String id) {
         return read(name, documents -> documents.find(Filters.eq(id))).stream().findFirst();
     }
 
-    List<Document> readLocally(String name, Function<MongoCollection<Document>, FindIterable<Document>> query) {
+    /** Reads without any fallback. */
+    List<Document> read(
+            String name, Freshness freshness, Function<MongoCollection<Document>, FindIterable<Document>> query) {
         try {
-            return query.apply(localDatabase(node.engine(), DATABASE).getCollection(PREFIX + name))
-                    .into(new ArrayList<>());
+            MongoDatabase source = freshness == Freshness.CONFIRMED ? primary : localDatabase(node.engine(), DATABASE);
+            return query.apply(source.getCollection(PREFIX + name)).into(new ArrayList<>());
         } catch (MongoException | EngineException | IllegalStateException e) {
             throw new ProblemException(Problem.unavailable("cannot read the cluster's metadata: " + e.getMessage()));
         }

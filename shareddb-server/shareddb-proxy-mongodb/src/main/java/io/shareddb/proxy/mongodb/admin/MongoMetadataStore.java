@@ -4,6 +4,7 @@ import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Sorts;
 import com.mongodb.client.model.Updates;
+import io.shareddb.engine.admin.Freshness;
 import io.shareddb.engine.metadata.MetadataStore;
 import java.util.List;
 import java.util.Map;
@@ -54,8 +55,10 @@ record MongoMetadataStore(MetadataDatabase database) implements MetadataStore {
         }
 
         @Override
-        public Optional<Token> find(String hash) {
-            return database.find(NAME, hash).map(Tokens::read);
+        public Optional<Token> find(String hash, Freshness freshness) {
+            return database.read(NAME, freshness, tokens -> tokens.find(Filters.eq(hash))).stream()
+                    .findFirst()
+                    .map(Tokens::read);
         }
 
         private static Token read(Document token) {
@@ -105,8 +108,8 @@ record MongoMetadataStore(MetadataDatabase database) implements MetadataStore {
         }
 
         @Override
-        public Map<String, Long> readLocally() {
-            return database.readLocally(NAME, MongoCollection::find).stream()
+        public Map<String, Long> read(Freshness freshness) {
+            return database.read(NAME, freshness, MongoCollection::find).stream()
                     .collect(Collectors.toMap(logout -> logout.getString("_id"), logout -> logout.getLong("expires")));
         }
     }

@@ -7,12 +7,12 @@ import com.mongodb.WriteConcern;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.DatabaseAccounts;
+import io.shareddb.engine.admin.Freshness;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
 import io.shareddb.engine.mongodb.process.KeyFile;
 import io.shareddb.engine.mongodb.process.Mongod;
-import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.proxy.ProxyHost;
 import io.shareddb.proxy.mongodb.command.ProxyError;
@@ -83,7 +83,7 @@ public final class UserAccounts implements DatabaseAccounts, AutoCloseable {
 
     /** Grants the admin scope to users with the role {@code root}. */
     @Override
-    public Scope authenticate(Caller.Login login, InetAddress client) {
+    public Scope authenticate(Caller.Login login, InetAddress client, Freshness freshness) {
         try {
             TimeUnit.NANOSECONDS.sleep(
                     node.failedLogins().remainingDelay(client, login.user()).toNanos());
@@ -94,7 +94,7 @@ public final class UserAccounts implements DatabaseAccounts, AutoCloseable {
         boolean admitted = node.admits(login.user())
                 && !login.user().isEmpty()
                 && !login.password().isEmpty();
-        Optional<Scope> scope = admitted ? verify(login) : Optional.empty();
+        Optional<Scope> scope = admitted ? verify(login, freshness) : Optional.empty();
         if (scope.isEmpty()) {
             node.metrics().increment(ProxyCounter.DENIED_LOGINS);
             node.failedLogins().recordFailure(client, login.user());
@@ -105,25 +105,18 @@ public final class UserAccounts implements DatabaseAccounts, AutoCloseable {
         return scope.get();
     }
 
-    /** Asks this node's engine, which needs no quorum, and then the primary, which may have a newer password. */
-    private Optional<Scope> verify(Caller.Login login) {
-        RoleView role = node.host().role();
-        Optional<ProxyHost.LocalServer> local = node.host()
+    /** Asks the primary through the proxy, or this node's engine if its data suffices and it has users. */
+    private Optional<Scope> verify(Caller.Login login, Freshness freshness) {
+        int port = node.host()
                 .localServer()
-                .filter(server -> node.host().runningEngine().isPresent());
-        if (local.isPresent() && (role.readable() || role.leader().isEmpty())) {
-            try {
-                Optional<Scope> scope = logIn(local.get().port(), login);
-                poll(); // A user who is created and dropped between two polls would otherwise leave no trace.
-                boolean hasUsers = usersHash.get() != 0;
-                if (scope.isPresent() || role.writable() || (role.leader().isEmpty() && hasUsers)) {
-                    return scope;
-                }
-            } catch (ProblemException e) {
-                log.debug("this node's engine cannot verify a login: {}", e.toString());
-            }
+                .filter(server -> freshness == Freshness.LOCAL && usersHash.get() != 0)
+                .map(ProxyHost.LocalServer::port)
+                .orElse(proxyPort);
+        Optional<Scope> scope = logIn(port, login);
+        if (node.host().role().readable()) {
+            poll(); // A user who is created and dropped between two polls would otherwise leave no trace.
         }
-        return logIn(proxyPort, login);
+        return scope;
     }
 
     private static Optional<Scope> logIn(int port, Caller.Login login) {

@@ -4,6 +4,7 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.DatabaseAccounts;
+import io.shareddb.engine.admin.Freshness;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
@@ -17,6 +18,7 @@ import java.net.InetAddress;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -29,15 +31,13 @@ import org.slf4j.LoggerFactory;
 final class RoleAccounts implements DatabaseAccounts, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(RoleAccounts.class);
 
-    /** Uses eventual consistency, so that the check also works while there is no leader. */
-    private static final SqlConnections.Options SESSION_OPTIONS =
-            new SqlConnections.Options("", false, "eventual", Duration.ofSeconds(10));
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /** Every name is qualified, because a role chooses its own search path. */
     private static final String IS_ADMINISTRATOR = """
             SELECT rolsuper OR (rolcreaterole AND rolcreatedb AND pg_catalog.pg_has_role(oid, 'pg_monitor', 'MEMBER')
                                 AND pg_catalog.pg_has_role(oid, 'pg_signal_backend', 'MEMBER'))
-            FROM pg_catalog.pg_roles WHERE rolname OPERATOR(pg_catalog.=) session_user""";
+            FROM pg_catalog.pg_roles WHERE rolcanlogin AND rolname OPERATOR(pg_catalog.=) session_user""";
 
     private static final String ROLES_HASH = """
             SELECT bit_xor(hashtextextended(entry, 0))
@@ -58,14 +58,16 @@ final class RoleAccounts implements DatabaseAccounts, AutoCloseable {
 
     /** Grants the admin scope to superusers and to roles with all privileges of {@code DB_USER}. */
     @Override
-    public Scope authenticate(Caller.Login login, InetAddress client) {
+    public Scope authenticate(Caller.Login login, InetAddress client, Freshness freshness) {
         Caller caller = new Caller(login.user(), Scope.NONE, client.getHostAddress(), login);
-        try (SqlSession session = connections.open(caller, SESSION_OPTIONS)) {
+        SqlConnections.Options options = new SqlConnections.Options("", false, freshness.consistency(), TIMEOUT);
+        try (SqlSession session = connections.open(caller, options)) {
             poll(); // A role that is created and dropped between two polls would otherwise leave no trace.
-            return Jdbc.query(session.connection(), row -> row.getBoolean(1), IS_ADMINISTRATOR)
-                            .contains(true)
-                    ? Scope.ADMIN
-                    : Scope.WRITE;
+            List<Boolean> administrator = Jdbc.query(session.connection(), row -> row.getBoolean(1), IS_ADMINISTRATOR);
+            if (administrator.isEmpty()) {
+                throw new SQLException("the role may no longer log in", "28000");
+            }
+            return administrator.get(0) ? Scope.ADMIN : Scope.WRITE;
         } catch (SQLException e) {
             throw new ProblemException(
                     String.valueOf(e.getSQLState()).startsWith("28")

@@ -2,6 +2,7 @@ package io.shareddb.proxy.mysql.admin;
 
 import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.DatabaseAccounts;
+import io.shareddb.engine.admin.Freshness;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
@@ -35,9 +36,7 @@ final class EndpointAccounts implements DatabaseAccounts {
 
     private static final List<String> ADMIN_PRIVILEGES = List.of("ALL PRIVILEGES", "ALL", "SUPER");
 
-    /** Uses eventual consistency, so that the check also works while there is no leader. */
-    private static final SqlConnections.Options SESSION_OPTIONS =
-            new SqlConnections.Options("", false, "eventual", Duration.ofSeconds(10));
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final SqlConnections connections;
     private final LongSupplier accountsSeq;
@@ -58,9 +57,10 @@ final class EndpointAccounts implements DatabaseAccounts {
     }
 
     @Override
-    public Scope authenticate(Caller.Login login, InetAddress client) {
+    public Scope authenticate(Caller.Login login, InetAddress client, Freshness freshness) {
         Caller caller = new Caller(login.user(), Scope.NONE, client.getHostAddress(), login);
-        try (SqlSession session = connections.open(caller, SESSION_OPTIONS);
+        SqlConnections.Options options = new SqlConnections.Options("", false, freshness.consistency(), TIMEOUT);
+        try (SqlSession session = connections.open(caller, options);
                 Statement statement = session.connection().createStatement();
                 ResultSet rows = statement.executeQuery("SHOW GRANTS")) {
             List<String> grants = new ArrayList<>();
