@@ -95,8 +95,7 @@ class Plain:
         self.wait_until_ready()
         admin = self.leader().client.admin
         admin.command("createUser", USER, pwd=PASSWORD, roles=["root"])
-        admin.command("setDefaultRWConcern", defaultWriteConcern={"w": "majority"},
-                      defaultReadConcern={"level": "majority"})
+        admin.command("setDefaultRWConcern", defaultWriteConcern={"w": "majority"})
         self._proxy = HAProxy(testbed, self.leader().port)
         self.port = self._proxy.port
 

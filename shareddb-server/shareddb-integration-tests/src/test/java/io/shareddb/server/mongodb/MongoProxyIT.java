@@ -3,7 +3,6 @@ package io.shareddb.server.mongodb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.mongodb.ReadConcern;
 import com.mongodb.WriteConcern;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
@@ -71,8 +70,16 @@ class MongoProxyIT {
     @Test
     void unacknowledgedWritesArriveAndAreCounted() throws Exception {
         items.withWriteConcern(WriteConcern.UNACKNOWLEDGED).insertOne(new Document());
-        assertThat(items.withReadConcern(ReadConcern.LOCAL).countDocuments()).isOne();
+        assertThat(items.countDocuments()).isOne();
         assertThat(entry.send("GET", "/metrics", "").body()).containsPattern("weak_writes_total\\S* [1-9]");
+    }
+
+    @Test
+    void clientWithAWeakWriteConcernReadsItsOwnWrites() {
+        for (int i = 0; i < 100; i++) {
+            items.withWriteConcern(WriteConcern.W1).insertOne(new Document("_id", i));
+            assertThat(items.find(new Document("_id", i))).hasSize(1);
+        }
     }
 
     @Test

@@ -114,7 +114,6 @@ final class MongoEngine implements ReplicaSetEngine {
         BsonDocument reply = server.admin(
                 new Document("setDefaultRWConcern", 1)
                         .append("defaultWriteConcern", majority)
-                        .append("defaultReadConcern", new Document("level", "majority"))
                         .append("writeConcern", majority),
                 READ_TIMEOUT);
         if (reply.containsKey("writeConcernError")) {

@@ -75,7 +75,7 @@ public final class CommandRules {
         }
         return switch (name) {
             case "shutdown", "dropConnections" -> "the operators manage the engines and their connections";
-            case "setDefaultRWConcern" -> "failovers rely on the majority defaults; set a concern in the client";
+            case "setDefaultRWConcern" -> checkDefaultConcern(request.body().find("defaultWriteConcern"));
             case "authenticate", "logout" -> "a connection logs in once, with SCRAM";
             case "fsync", "fsyncUnlock" ->
                 name.equals("fsyncUnlock") || isSet(request.body().find("lock"))
@@ -87,6 +87,12 @@ public final class CommandRules {
                         ? "the databases local and config are read-only, because they hold the cluster's state"
                         : null;
         };
+    }
+
+    private static @Nullable String checkDefaultConcern(BsonCursor concern) {
+        return concern.exists() && !concern.children().find("w").string().equals("majority")
+                ? "failovers rely on the default write concern majority; set a weaker concern in the client"
+                : null;
     }
 
     private static boolean isSet(BsonCursor flag) {

@@ -19,6 +19,9 @@ class CommandTest {
             false | replSetGetStatus: 1
             true  | _configsvrAddShard: 1
             true  | hello: 1, internalClient: {}
+            true  | setDefaultRWConcern: 1, defaultWriteConcern: {w: 1}
+            false | setDefaultRWConcern: 1, defaultWriteConcern: {w: 'majority', wtimeout: 5000}
+            false | setDefaultRWConcern: 1, defaultReadConcern: {level: 'majority'}
             true  | fsync: 1, lock: 'yes'
             false | fsync: 1, lock: false
             true  | setParameter: 1, logLevel: 1, enableElectionHandoff: true
