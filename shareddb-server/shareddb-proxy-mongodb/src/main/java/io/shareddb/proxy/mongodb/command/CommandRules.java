@@ -17,7 +17,7 @@ public final class CommandRules {
             Set.of("replSetGetStatus", "replSetGetConfig", "replSetResizeOplog");
     private static final Pattern ALLOWED_PARAMETERS =
             Pattern.compile("setParameter|\\$.*|lsid|comment|maxTimeMS|api(Version|Strict|DeprecationErrors)"
-                    + "|logLevel|logComponentVerbosity|quiet|cursorTimeoutMillis|ttlMonitor.*|internalQuery.*"
+                    + "|logLevel|logComponentVerbosity|quiet|cursorTimeoutMillis|internalQuery.*"
                     + "|transactionLifetimeLimitSeconds|maxTransactionLockRequestTimeoutMillis"
                     + "|maxIndexBuildMemoryUsageMegabytes|allowDiskUseByDefault");
     private static final int MAX_NESTING = 10;

@@ -25,6 +25,7 @@ class CommandTest {
             true  | fsync: 1, lock: 'yes'
             false | fsync: 1, lock: false
             true  | setParameter: 1, logLevel: 1, enableElectionHandoff: true
+            true  | setParameter: 1, ttlMonitorEnabled: false
             false | setParameter: 1, logLevel: 1, $db: 'admin'
             true  | findandmodify: 'system.replset', $db: 'local'
             false | find: 'oplog.rs', $db: 'local'
