@@ -14,10 +14,26 @@ public record ProxyError(int code, String codeName, String message, List<String>
     static final int HOST_UNREACHABLE = 6;
 
     static final String NOT_EXECUTED = "NoWritesPerformed";
+    private static final String TRANSIENT = "TransientTransactionError";
 
+    /** Returns a permanent refusal. Drivers would replace the message of the more obvious code IllegalOperation. */
     public static ProxyError refused(String subject, String reason) {
-        return new ProxyError(
-                20, "IllegalOperation", "Shared DB refuses " + subject + ": " + reason, List.of(NOT_EXECUTED));
+        return new ProxyError(115, "CommandNotSupported", refusal(subject, reason), List.of(NOT_EXECUTED));
+    }
+
+    /** Returns a temporary refusal. Drivers retry after it, and keep their connections. */
+    public static ProxyError refusedForNow(Command command, String reason) {
+        return new ProxyError(262, "ExceededTimeLimit", refusal(command.name(), reason), retryLabels(command, false));
+    }
+
+    private static String refusal(String subject, String reason) {
+        return "Shared DB refuses " + subject + ": " + reason;
+    }
+
+    /** Returns the error for the commit of a transaction that lacks a statement. An engine reports the same. */
+    public static ProxyError incompleteTransaction(Command commit) {
+        String message = refusal(commit.name(), "a statement of the transaction was refused");
+        return new ProxyError(251, "NoSuchTransaction", message, List.of(TRANSIENT));
     }
 
     public static ProxyError loginRefused(String message) {
@@ -30,25 +46,29 @@ public record ProxyError(int code, String codeName, String message, List<String>
 
     /** Returns the error for a command that no engine has received. */
     public static ProxyError notExecuted(Command command, String reason) {
-        return unreachable(command, reason + "; the command was not executed", List.of(NOT_EXECUTED));
+        return unreachable(reason + "; the command was not executed", retryLabels(command, false));
     }
 
     /** Returns the error for a command that an engine may have executed. */
     public static ProxyError unknownOutcome(Command command) {
-        return unreachable(
-                command, "the primary was lost during " + command.name() + "; the outcome is unknown", List.of());
+        String message = "the primary was lost during " + command.name() + "; the outcome is unknown";
+        return unreachable(message, retryLabels(command, true));
     }
 
-    private static ProxyError unreachable(Command command, String message, List<String> outcomeLabels) {
-        List<String> labels = new ArrayList<>(outcomeLabels);
+    private static ProxyError unreachable(String message, List<String> labels) {
+        return new ProxyError(HOST_UNREACHABLE, "HostUnreachable", message, labels);
+    }
+
+    private static List<String> retryLabels(Command command, boolean possiblyExecuted) {
+        List<String> labels = new ArrayList<>(possiblyExecuted ? List.of() : List.of(NOT_EXECUTED));
         if (command.endsTransaction() || command.scope() == Command.Scope.RETRYABLE_WRITE) {
             labels.add("RetryableWriteError");
         } else if (command.isInTransaction()) {
-            labels.add("TransientTransactionError");
+            labels.add(TRANSIENT);
         } else if (command.kind() == Command.Kind.GET_MORE) {
             labels.add("ResumableChangeStreamError");
         }
-        return new ProxyError(HOST_UNREACHABLE, "HostUnreachable", message, List.copyOf(labels));
+        return List.copyOf(labels);
     }
 
     public Message replyTo(Message.Envelope request) {

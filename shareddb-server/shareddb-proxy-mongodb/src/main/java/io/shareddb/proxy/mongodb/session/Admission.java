@@ -44,7 +44,7 @@ record Admission(ProxyNode node, Origin origin, InetAddress address) {
     }
 
     /** Returns the error that ends a connection which may not log in. */
-    Optional<ProxyError> checkAnonymous(Channel channel) {
+    Optional<ProxyError> checkAnonymous(Command command, Channel channel) {
         if (origin != Origin.CLIENT) {
             return Optional.empty();
         }
@@ -57,7 +57,7 @@ record Admission(ProxyNode node, Origin origin, InetAddress address) {
             return refuse("TLS is required; add tls=true to the URI");
         }
         return node.logins().leaderOnly() && !node.host().role().writable()
-                ? refuse("only the leader accepts clients")
+                ? refuseForNow(command, "only the leader accepts clients")
                 : Optional.empty();
     }
 
@@ -69,7 +69,7 @@ record Admission(ProxyNode node, Origin origin, InetAddress address) {
     }
 
     /** Records the result of a login. Returns the error that ends the connection if it exceeds a limit. */
-    Optional<ProxyError> onLogin(long sessionId, String user, Login.Result result) {
+    Optional<ProxyError> onLogin(Command command, long sessionId, String user, Login.Result result) {
         if (origin != Origin.CLIENT || result == Login.Result.NONE) {
             return Optional.empty();
         }
@@ -81,13 +81,18 @@ record Admission(ProxyNode node, Origin origin, InetAddress address) {
         node.failedLogins().recordSuccess(address, user);
         ProxyConfig.Limits limits = node.config().limits();
         if (node.sessions().clientCount() >= limits.maxConnections()) {
-            return refuse("too many connections");
+            return refuseForNow(command, "too many connections");
         }
         if (limits.maxPerAddress() > 0 && node.sessions().clientCount(address) >= limits.maxPerAddress()) {
-            return refuse("too many connections from " + address.getHostAddress());
+            return refuseForNow(command, "too many connections from " + address.getHostAddress());
         }
         node.sessions().clientAdmitted(sessionId, address);
         return Optional.empty();
+    }
+
+    private Optional<ProxyError> refuseForNow(Command command, String reason) {
+        node.metrics().increment(ProxyCounter.REFUSED_CONNECTIONS);
+        return Optional.of(ProxyError.refusedForNow(command, reason));
     }
 
     private Optional<ProxyError> refuse(String reason) {

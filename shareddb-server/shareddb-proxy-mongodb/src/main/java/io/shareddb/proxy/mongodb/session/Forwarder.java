@@ -142,7 +142,7 @@ final class Forwarder {
                 : Optional.empty();
         if (refusal.isPresent()) {
             node.transactions().recordRefusal(command, exchange.request());
-            fail(exchange, ProxyError.refused(command.name(), refusal.get()));
+            fail(exchange, ProxyError.refusedForNow(command, refusal.get()));
             return;
         }
         if (command.isInTransaction() && login.isLoggedIn()) {

@@ -161,7 +161,7 @@ public final class Session implements ManagedSession {
         }
         Command command = Command.of(request);
         if (!login.isLoggedIn()) {
-            admission.checkAnonymous(client.channel()).ifPresent(this::end);
+            admission.checkAnonymous(command, client.channel()).ifPresent(this::end);
         }
         Optional<ProxyError> refusal = inspect(command, request);
         lastCommand = command;
@@ -186,7 +186,7 @@ public final class Session implements ManagedSession {
         if (refusal.isPresent() && login.isLoggedIn()) {
             node.transactions().recordRefusal(command, request);
         } else if (command.kind() == Command.Kind.COMMIT && node.transactions().lacksStatement(command, request)) {
-            return Optional.of(ProxyError.refused(command.name(), "a statement of the transaction was refused"));
+            return Optional.of(ProxyError.incompleteTransaction(command));
         }
         return refusal.isEmpty() && command.mayAuthenticate() ? login.onRequest(command, request.body()) : refusal;
     }
@@ -220,7 +220,7 @@ public final class Session implements ManagedSession {
             return;
         }
         admission
-                .onLogin(id, login.user(), login.onReply(command, reply.body()))
+                .onLogin(command, id, login.user(), login.onReply(command, reply.body()))
                 .ifPresent(this::end);
         boolean rewrites = command.kind() == Command.Kind.HANDSHAKE && finished.succeeded() && !isPeer();
         client.write(rewrites ? command.envelope().reply(Hello.rewrite(reply, node.maxMessageBytes())) : reply);

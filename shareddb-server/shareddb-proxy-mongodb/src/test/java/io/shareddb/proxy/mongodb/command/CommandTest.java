@@ -68,7 +68,7 @@ class CommandTest {
             FAILED        | writeErrors: [{code: 11000}], ok: 1
             FAILED        | ok: 0, code: 6
             NOT_DELIVERED | ok: 0, code: 6, errorLabels: ['NoWritesPerformed']
-            REJECTED      | ok: 0, code: 20, errorLabels: ['NoWritesPerformed']
+            REJECTED      | ok: 0, code: 262, errorLabels: ['NoWritesPerformed']
             NOT_PRIMARY   | ok: 0, code: 10107
             NOT_PRIMARY   | writeConcernError: {code: 189}, ok: 0, code: 251
             NOT_PRIMARY   | writeErrors: [{code: 11000}, {code: 11602}], ok: 1
