@@ -1,9 +1,12 @@
 package io.shareddb.engine.backup;
 
+import java.util.List;
+
 /** Makes the leader's proxy reject client writes while a restore has changed the schema only partially. Thread-safe. */
 public final class RestoreFence {
     private volatile boolean applying;
     private volatile boolean unfinished;
+    private volatile List<String> selection = List.of();
 
     /** Returns whether client writes must be rejected. Does not block. */
     public boolean isClosed() {
@@ -13,6 +16,16 @@ public final class RestoreFence {
     /** Returns whether an interrupted restore may still have to be completed or undone. */
     public boolean isUnfinished() {
         return unfinished;
+    }
+
+    /** Returns the databases and tables to which a closed fence applies. An empty list stands for all. */
+    public List<String> selection() {
+        return unfinished ? List.of() : selection;
+    }
+
+    /** Limits the next {@link #setApplying} to some databases and tables, for a proxy that can tell writes apart. */
+    public void select(List<String> only) {
+        selection = List.copyOf(only);
     }
 
     /** Sets whether a running restore needs client writes to be rejected. */

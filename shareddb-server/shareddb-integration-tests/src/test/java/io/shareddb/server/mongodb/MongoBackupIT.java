@@ -37,6 +37,7 @@ import java.util.zip.GZIPInputStream;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
 import org.bson.Document;
+import org.bson.conversions.Bson;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -219,21 +220,29 @@ class MongoBackupIT {
     }
 
     @Test
-    void newLeaderCompletesACommittedRestore() throws Exception {
+    void partialRestoreSparesOtherCollectionsAndANewLeaderCompletesIt() throws Exception {
         run("{insert: 'a', documents: [{_id: 1}]}\n{insert: 'b', documents: [{_id: 1}]}");
         run("{create: 'z', timeseries: {timeField: 't'}}");
         String request = "{'toTime':'%s','only':['%s.a','%<s.b','%<s.z']}".formatted(Instant.now(), name);
-        run("{insert: 'unselected', documents: [{_id: 1}]}");
+        run("{insert: 'unselected', documents: [{_id: 1}]}\n{insert: 'slow', documents: [{_id: 1}]}");
         Map<String, String> expected = content(cluster);
+        run("{insert: 'unselected', documents: [{_id: 2}, {_id: 3}]}");
         run("{insert: 'a', documents: [{_id: 2}]}\n{insert: 'b', documents: [{_id: 2}]}");
         run("{drop: 'z'}");
         TestNode leader = cluster.leader();
         try (MongoClient engine = Mongo.connectEngine(leader);
                 ClientSession aborted = client.startSession();
+                ClientSession unaffected = client.startSession();
                 ClientSession blocking = engine.startSession()) {
-            // The restore aborts only the client's transaction. The other one blocks the second rename.
+            // The restore aborts only clients' work on the selection. The operator's transaction blocks a rename.
             aborted.startTransaction();
             database.getCollection("a").insertOne(aborted, new Document());
+            MongoCollection<Document> unselected = database.getCollection("unselected");
+            unaffected.startTransaction();
+            unselected.deleteOne(unaffected, new Document("_id", 2));
+            Bson untilKilled = Filters.where("while (true) { sleep(50); }");
+            CompletableFuture<?> running = CompletableFuture.runAsync(
+                    () -> database.getCollection("slow").deleteMany(untilKilled), task -> new Thread(task).start());
             blocking.startTransaction();
             engine.getDatabase(name).getCollection("b").insertOne(blocking, new Document());
             api.api().send("POST", "/v1/restore", request);
@@ -241,7 +250,14 @@ class MongoBackupIT {
                     "the first collection is replaced",
                     TIMEOUT,
                     () -> database.getCollection("a").countDocuments() == 1);
-            assertThatThrownBy(() -> run("{insert: 'a', documents: [{}]}")).hasMessageContaining("restore");
+            unaffected.commitTransaction();
+            unselected.deleteOne(new Document("_id", 3));
+            assertThat(running).isNotDone();
+            unaffected.startTransaction();
+            unselected.find(unaffected).first();
+            assertThatThrownBy(() -> database.getCollection("a").insertOne(unaffected, new Document()))
+                    .hasMessageContaining("a restore is in progress")
+                    .hasMessageContaining("TransientTransactionError");
             assertThat(database.getCollection("b").countDocuments()).isEqualTo(2);
             leader.killEngine();
             leader.kill();

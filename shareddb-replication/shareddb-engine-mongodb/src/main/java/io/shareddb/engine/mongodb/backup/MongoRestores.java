@@ -14,11 +14,21 @@ import io.shareddb.engine.mongodb.process.Commands;
 import io.shareddb.engine.mongodb.process.KeyFile;
 import io.shareddb.engine.mongodb.process.Mongod;
 import io.shareddb.engine.mongodb.process.RawCursor;
+import io.shareddb.engine.mongodb.wire.Message;
+import io.shareddb.engine.mongodb.wire.WriteTargets;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.bson.Document;
 import org.bson.RawBsonDocument;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +40,9 @@ import org.slf4j.LoggerFactory;
  */
 public record MongoRestores(RestoreEngine.Cluster cluster) implements RestoreEngine {
     private static final Logger log = LoggerFactory.getLogger(MongoRestores.class);
+
+    private static final Pattern LOCKED_RESOURCE = Pattern.compile("(?s)\\{\\d+: (Database|Collection), \\d+, (.+)}");
+    private static final Pattern SESSION_ID = Pattern.compile("[-0-9a-f]{36}");
 
     private static final String CLIENT_WRITES = """
             {$match: {$nor: [{'effectiveUsers.user': '__system'}, {lsid: null, effectiveUsers: null}], $or: [
@@ -96,11 +109,12 @@ public record MongoRestores(RestoreEngine.Cluster cluster) implements RestoreEng
             RestoreDiff early = stage(request, Map.of());
             barrier.await(); // The archive catches up with the copies while clients can still write.
             afterStaging.onProgress("Copied the collections");
+            cluster.fence().select(request.only());
             cluster.fence().setApplying(true);
-            abortClientWrites(request.live());
+            abortClientWrites(request.live(), request.only());
             RestoreDiff diff = stage(request, early.copies());
             journal.prepare(diff.steps());
-            abortClientWrites(request.live()); // A request may have been on its way to the engine.
+            abortClientWrites(request.live(), request.only()); // A request may have been on its way to the engine.
             barrier.await();
             long undoSeq = cluster.archive().committed().seq();
             beforeCommit.onProgress("Replacing the collections");
@@ -144,14 +158,18 @@ public record MongoRestores(RestoreEngine.Cluster cluster) implements RestoreEng
         return diff;
     }
 
-    /** Ends the writes that began before the fence closed. An open transaction would block the renames. */
-    private static void abortClientWrites(Storage live) {
+    /** Ends the writes to the selection that began before the fence closed. A transaction would block the renames. */
+    private static void abortClientWrites(Storage live, List<String> only) {
+        Set<String> lockOwners = lockOwners(live, only);
         BsonDocument all = document("$currentOp", document("allUsers", true, "idleSessions", true));
         // An idle session names its user only by a digest.
         byte[] operator = Commands.userDigest(KeyFile.USER, "local");
         BsonDocument ofClients = document("$match", document("lsid.uid", document("$ne", new BsonBinary(operator))));
         try (RawCursor cursor = live.aggregate(all, ofClients, BsonDocument.parse(CLIENT_WRITES))) {
             for (RawBsonDocument next = cursor.next(); next != null; next = cursor.next()) {
+                if (!only.isEmpty() && !usesSelection(next, only, lockOwners)) {
+                    continue;
+                }
                 if (!next.containsKey("lsid")) {
                     live.client().getDatabase("admin").runCommand(document("killOp", 1, "op", next.getNumber("opid")));
                     continue;
@@ -160,6 +178,32 @@ public record MongoRestores(RestoreEngine.Cluster cluster) implements RestoreEng
                 live.client().getDatabase("admin").runCommand(document("killSessions", List.of(session)));
             }
         }
+    }
+
+    private static boolean usesSelection(BsonDocument operation, List<String> only, Set<String> lockOwners) {
+        Predicate<String> selected = namespace -> WriteTargets.isSelected(namespace, only);
+        return (operation.get("ns") instanceof BsonString namespace && selected.test(namespace.getValue()))
+                || (operation.get("command") instanceof BsonDocument command
+                        && WriteTargets.anyMatch(Message.request(command), selected))
+                || (operation.get("lsid") instanceof BsonDocument session
+                        && lockOwners.contains(session.getBinary("id").asUuid().toString()));
+    }
+
+    /** Returns the sessions that have locked a selected collection. Only its locks reveal what a transaction uses. */
+    private static Set<String> lockOwners(Storage live, List<String> only) {
+        Document reply = live.client().getDatabase("admin").runCommand(document("lockInfo", 1));
+        return reply.getList("lockInfo", Document.class).stream()
+                .filter(lock -> {
+                    Matcher resource = LOCKED_RESOURCE.matcher(lock.getString("resourceId"));
+                    return resource.matches()
+                            && (resource.group(1).equals("Database")
+                                    ? only.contains(resource.group(2))
+                                    : WriteTargets.isSelected(resource.group(2), only));
+                })
+                .flatMap(lock -> lock.getList("granted", Document.class).stream())
+                .flatMap(owner -> SESSION_ID.matcher(owner.get("debugInfo", "")).results())
+                .map(MatchResult::group)
+                .collect(Collectors.toSet());
     }
 
     /** Deletes the copies of an uncommitted restore, even if it was cancelled. Returns whether that succeeded. */

@@ -3,11 +3,11 @@ package io.shareddb.proxy.mongodb.command;
 import io.shareddb.engine.mongodb.wire.BsonCursor;
 import io.shareddb.engine.mongodb.wire.MalformedMessageException;
 import io.shareddb.engine.mongodb.wire.Message;
+import io.shareddb.engine.mongodb.wire.WriteTargets;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.bson.Document;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +20,6 @@ public final class CommandRules {
                     + "|logLevel|logComponentVerbosity|quiet|cursorTimeoutMillis|internalQuery.*"
                     + "|transactionLifetimeLimitSeconds|maxTransactionLockRequestTimeoutMillis"
                     + "|maxIndexBuildMemoryUsageMegabytes|allowDiskUseByDefault");
-    private static final int MAX_NESTING = 10;
     private static final int DUPLICATE_KEY = 11_000;
 
     /** The internal command with which mongorestore restores users and roles. */
@@ -83,7 +82,7 @@ public final class CommandRules {
                         : null;
             case "setParameter" -> checkParameters(request.body());
             default ->
-                isReserved(command.database()) || hasReservedTarget(name, request)
+                WriteTargets.anyMatch(request, CommandRules::isReserved)
                         ? "the databases local and config are read-only, because they hold the cluster's state"
                         : null;
         };
@@ -108,49 +107,8 @@ public final class CommandRules {
         return null;
     }
 
-    private static boolean hasReservedTarget(String name, Message request) {
-        BsonCursor body = request.body();
-        return switch (name) {
-            case "renameCollection", "internalRenameIfOptionsAndIndexesMatch" -> renamesReserved(body);
-            case "bulkWrite" ->
-                request.anyMatch("nsInfo", info -> isReserved(info.find("ns").string()));
-            case "mapReduce", "mapreduce" -> namesReservedDatabase(body.find("out"));
-            case "aggregate" ->
-                request.anyMatch(
-                        "pipeline",
-                        stage -> namesReservedDatabase(stage.find("$out"))
-                                || namesReservedDatabase(
-                                        stage.find("$merge").children().find("into")));
-            case "applyOps" -> appliesToReserved(body, 0);
-            default -> false;
-        };
-    }
-
-    private static boolean appliesToReserved(BsonCursor command, int depth) {
-        if (depth > MAX_NESTING) {
-            throw new MalformedMessageException("applyOps is nested more than " + MAX_NESTING + " times");
-        }
-        return command.find("applyOps").anyChild(element -> {
-            BsonCursor entry = element.children();
-            BsonCursor nested = entry.find("o").children();
-            return isReserved(entry.find("ns").string())
-                    || (entry.find("op").string().equals("c")
-                            && (renamesReserved(nested) || appliesToReserved(nested, depth + 1)));
-        });
-    }
-
-    private static boolean renamesReserved(BsonCursor command) {
-        return Stream.of("renameCollection", "from", "to")
-                .anyMatch(field -> isReserved(command.find(field).string()));
-    }
-
-    private static boolean namesReservedDatabase(BsonCursor target) {
-        return isReserved(target.children().find("db").string());
-    }
-
     private static boolean isReserved(String namespace) {
-        int dot = namespace.indexOf('.');
-        String database = dot < 0 ? namespace : namespace.substring(0, dot);
+        String database = WriteTargets.databaseOf(namespace);
         return database.equals("local") || database.equals("config");
     }
 }

@@ -2,6 +2,7 @@ package io.shareddb.proxy.mongodb.session;
 
 import io.shareddb.engine.backup.RestoreFence;
 import io.shareddb.engine.mongodb.wire.Message;
+import io.shareddb.engine.mongodb.wire.WriteTargets;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
 import io.shareddb.proxy.endpoint.Pump;
@@ -119,30 +120,37 @@ final class Forwarder {
                             && !target.serverFinal().isEmpty())) {
                 exchange.complete(
                         command.envelope().reply(LoginReplay.completion(target.serverFinal())), ReplyStatus.OK);
-            } else if (!awaitsRestoreRecovery(exchange)) {
+            } else if (!isFenced(exchange)) {
                 start(exchange);
+            } else if (command.scope() == Command.Scope.OPEN_TRANSACTION // The restore may need its locks.
+                    || exchange.hasWaited(node.config().timeouts().leaderWait())) {
+                refuse(exchange, ProxyError.refusedForNow(command, "a restore is in progress or unfinished"));
             }
         }
     }
 
-    /** Finishing an interrupted restore is a part of the failover, so writes wait before they are refused. */
-    private boolean awaitsRestoreRecovery(Exchange exchange) {
-        return isLocal()
-                && exchange.command().kind() == Command.Kind.WRITE
+    /** A commit passes, because it may repeat one that has succeeded. A restore aborts open transactions itself. */
+    private boolean isFenced(Exchange exchange) {
+        Command command = exchange.command();
+        RestoreFence fence = node.host().restoreFence().orElse(null);
+        return fence != null
+                && fence.isClosed()
+                && isLocal()
+                && login.isLoggedIn()
                 && !login.isSystem()
-                && node.host().restoreFence().filter(RestoreFence::isUnfinished).isPresent()
-                && !exchange.hasWaited(node.config().timeouts().leaderWait());
+                && (command.kind() == Command.Kind.WRITE
+                        || (command.kind() == Command.Kind.READ && command.isInTransaction()))
+                && WriteTargets.anyMatch(
+                        exchange.request(), namespace -> WriteTargets.isSelected(namespace, fence.selection()));
     }
 
     private void start(Exchange exchange) {
         Command command = exchange.command();
-        // A commit passes, because it may repeat one that has succeeded. A restore aborts open transactions itself.
-        Optional<String> refusal = isLocal() && command.kind() == Command.Kind.WRITE && login.isLoggedIn()
-                ? writeRefusal()
+        Optional<ProxyError> refusal = isLocal() && command.kind() == Command.Kind.WRITE && login.isLoggedIn()
+                ? node.host().writeRefusalReason().map(reason -> ProxyError.refusedForNow(command, reason))
                 : Optional.empty();
         if (refusal.isPresent()) {
-            node.transactions().recordRefusal(command, exchange.request());
-            fail(exchange, ProxyError.refusedForNow(command, refusal.get()));
+            refuse(exchange, refusal.get());
             return;
         }
         if (command.isInTransaction() && login.isLoggedIn()) {
@@ -152,10 +160,9 @@ final class Forwarder {
         exchange.startSending();
     }
 
-    private Optional<String> writeRefusal() {
-        return node.host().restoreFence().filter(RestoreFence::isClosed).isPresent() && !login.isSystem()
-                ? Optional.of("a restore is in progress or unfinished")
-                : node.host().writeRefusalReason();
+    private void refuse(Exchange exchange, ProxyError error) {
+        node.transactions().recordRefusal(exchange.command(), exchange.request());
+        fail(exchange, error);
     }
 
     private void transfer(Exchange exchange, Link link) {
@@ -235,16 +242,16 @@ final class Forwarder {
 
     /** Ends an exchange that waits for a primary. */
     void giveUp(Exchange exchange, String reason) {
-        if (exchange.command().envelope().expectsReply()) {
-            fail(exchange, ProxyError.notExecuted(exchange.command(), reason));
-        } else {
-            exchange.abort(); // The sender of unacknowledged writes would otherwise never notice.
-        }
+        fail(exchange, ProxyError.notExecuted(exchange.command(), reason));
     }
 
     /** Reports {@code error}, unless an earlier attempt may have succeeded. */
     private void fail(Exchange exchange, ProxyError error) {
         Command command = exchange.command();
+        if (!command.envelope().expectsReply()) {
+            exchange.abort(); // The sender of unacknowledged writes would otherwise never notice.
+            return;
+        }
         if (exchange.possiblyExecuted() && command.writes()) {
             boolean uncommitted = command.isInTransaction() && !command.endsTransaction();
             node.metrics().increment(uncommitted ? ProxyCounter.ROLLBACKS : ProxyCounter.UNKNOWN_OUTCOMES);
