@@ -32,6 +32,10 @@ public record Command(
             getLog getDefaultRWConcern getClusterParameter listCommands usersInfo rolesInfo replSetGetStatus \
             replSetGetConfig startSession refreshSessions endSessions killCursors""".split(" "));
 
+    private static final Set<String> NEED_NO_SPACE = Set.of("""
+            drop dropDatabase dropIndexes deleteIndexes dropUser dropRole revokeRolesFromUser \
+            replSetResizeOplog setParameter logRotate""".split(" "));
+
     /** The effect of a command. */
     public enum Kind {
         /** A driver's handshake or heartbeat: a {@code hello} without a session. */
@@ -134,6 +138,11 @@ public record Command(
 
     public boolean writes() {
         return kind == Kind.WRITE || kind == Kind.COMMIT;
+    }
+
+    /** Returns whether a nearly full disk forbids the command. */
+    public boolean needsSpace() {
+        return kind == Kind.WRITE && !NEED_NO_SPACE.contains(name);
     }
 
     public boolean isInTransaction() {

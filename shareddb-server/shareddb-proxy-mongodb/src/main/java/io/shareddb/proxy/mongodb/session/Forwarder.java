@@ -146,7 +146,7 @@ final class Forwarder {
 
     private void start(Exchange exchange) {
         Command command = exchange.command();
-        Optional<ProxyError> refusal = isLocal() && command.kind() == Command.Kind.WRITE && login.isLoggedIn()
+        Optional<ProxyError> refusal = isLocal() && command.needsSpace() && login.isLoggedIn()
                 ? node.host().writeRefusalReason().map(reason -> ProxyError.refusedForNow(command, reason))
                 : Optional.empty();
         if (refusal.isPresent()) {
