@@ -360,7 +360,10 @@ public final class Session implements ManagedSession {
     @Override
     public WorkState workState() {
         Exchange current = exchange;
-        return current != null && forwarder.isWorking(current) ? WorkState.EXECUTING : WorkState.NONE;
+        // A switchover need not wait for a read, because the next primary can repeat it.
+        return current != null && current.command().kind() != Command.Kind.READ && forwarder.isWorking(current)
+                ? WorkState.EXECUTING
+                : WorkState.NONE;
     }
 
     @Override
