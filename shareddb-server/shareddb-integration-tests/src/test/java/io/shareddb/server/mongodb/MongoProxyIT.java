@@ -13,7 +13,6 @@ import io.shareddb.engine.mongodb.wire.Message;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Poll;
-import java.io.EOFException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -200,7 +199,9 @@ class MongoProxyIT {
             assertThat(guessing.code(wrong.command())).isEqualTo(18);
             assertThat(guessing.code("find: 'system.users'")).isEqualTo(13);
             assertThat(replaying.code(right.command())).isEqualTo(18);
-            assertThatThrownBy(() -> outdated.call("ping: 1")).isInstanceOf(EOFException.class);
+            assertThat(outdated.call("insert: 'c', documents: [{}], txnNumber: NumberLong(1)").toJson())
+                    .contains("ShutdownInProgress", "RetryableWriteError", "NoWritesPerformed");
+            assertThat(outdated.isClosedByNode()).isTrue();
             assertThat(reader.getDatabase("proxy").runCommand(status)).containsEntry("authInfo", rights);
             assertThat(halfway.call("currentOp: 1, $all: true, appName: 'reader'")
                             .getArray("inprog"))

@@ -55,6 +55,16 @@ public record ProxyError(int code, String codeName, String message, List<String>
         return unreachable(message, retryLabels(command, true));
     }
 
+    /**
+     * Returns the error for a connection whose login the new primary does not accept. This code makes a driver replace
+     * all its connections before it retries, which matters because the others have the same outdated login.
+     */
+    public static ProxyError loginOutdated(Command command, boolean possiblyExecuted) {
+        String message = "the primary has changed, and the user has changed since this connection's login; "
+                + (possiblyExecuted ? "the outcome is unknown" : "the command was not executed");
+        return new ProxyError(91, "ShutdownInProgress", message, retryLabels(command, possiblyExecuted));
+    }
+
     private static ProxyError unreachable(String message, List<String> labels) {
         return new ProxyError(HOST_UNREACHABLE, "HostUnreachable", message, labels);
     }

@@ -2,6 +2,7 @@ package io.shareddb.proxy.mongodb.session;
 
 import io.shareddb.engine.mongodb.wire.Message;
 import io.shareddb.proxy.mongodb.command.Command;
+import io.shareddb.proxy.mongodb.command.ProxyError;
 import io.shareddb.proxy.mongodb.command.ReplyStatus;
 import java.time.Duration;
 import java.util.Objects;
@@ -21,7 +22,7 @@ final class Exchange {
         /** The client has received the beginning of a large reply. */
         RELAYING,
         DONE,
-        /** No reply is possible, so the client's connection must end. */
+        /** The client's connection must end. */
         BROKEN
     }
 
@@ -145,6 +146,12 @@ final class Exchange {
         reply = result;
         status = resultStatus;
         phase = Phase.DONE;
+    }
+
+    /** Ends the client's connection after {@code error}. */
+    void abort(ProxyError error) {
+        reply = error.replyTo(command.envelope());
+        abort();
     }
 
     void abort() {

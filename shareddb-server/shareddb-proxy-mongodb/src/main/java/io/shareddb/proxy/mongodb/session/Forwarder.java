@@ -108,7 +108,7 @@ final class Forwarder {
         if (target.state() == Backend.State.DENIED) {
             close();
             if (login.isLoggedIn()) {
-                exchange.abort(); // The password has changed. The driver logs in again on a new connection.
+                exchange.abort(ProxyError.loginOutdated(command, exchange.possiblyExecuted()));
             } else {
                 exchange.complete(ProxyError.WRONG_PASSWORD.replyTo(command.envelope()), ReplyStatus.FAILED);
             }

@@ -136,7 +136,10 @@ public final class Session implements ManagedSession {
         recorder.setWaiting(origin == Origin.CLIENT && current.phase() == Exchange.Phase.WAITING);
         switch (current.phase()) {
             case DONE -> finish(current);
-            case BROKEN -> client.close();
+            case BROKEN -> {
+                Optional.ofNullable(current.reply()).ifPresent(client::write);
+                client.close();
+            }
             case EXECUTING, RELAYING -> {
                 // The command may wait for a lock whose owner needs the memory for its next request.
                 if (isPeer() || memory.blocksOthersLongerThan(Duration.ZERO, System.nanoTime())) {
