@@ -3,6 +3,7 @@ package io.shareddb.proxy;
 import io.shareddb.engine.backup.RestoreFence;
 import io.shareddb.engine.history.NodeHistory;
 import io.shareddb.engine.role.RoleView;
+import io.shareddb.log.NodeId;
 import io.shareddb.log.archive.LogArchive;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -29,6 +30,11 @@ public interface Topology {
 
     /** Returns the client endpoints of all other nodes' operators, whether or not they are running. */
     List<InetSocketAddress> otherEndpoints();
+
+    /** Returns the members that respond and whose engines are up, including this node. */
+    default List<NodeId> runningNodes() {
+        return List.of();
+    }
 
     /** Returns this node's {@link NodeNumber}, which is unique among the members. */
     int nodeNumber();

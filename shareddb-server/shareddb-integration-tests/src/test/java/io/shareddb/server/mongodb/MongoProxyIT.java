@@ -8,7 +8,9 @@ import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
+import com.mongodb.client.MongoCursor;
 import com.mongodb.client.MongoDatabase;
+import com.mongodb.client.model.Filters;
 import io.shareddb.engine.mongodb.wire.Message;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
@@ -17,6 +19,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.Document;
@@ -171,6 +175,45 @@ class MongoProxyIT {
                 assertThat(wire.call(request).toJson()).contains("ProtocolError");
             }
         }
+    }
+
+    @Test
+    void cursorsAndRunningReadsSurviveASwitchover() throws Exception {
+        items.insertMany(IntStream.range(0, 6)
+                .mapToObj(id -> new Document("_id", id).append("text", "x".repeat(id * 5_000)))
+                .toList());
+        TestNode former = cluster.leader();
+        try (MongoClient other = Mongo.connect(former);
+                MongoClient engine = Mongo.connectEngine(former);
+                MongoCursor<Document> local =
+                        other.getDatabase("proxy").getCollection("items").find().batchSize(1).cursor();
+                MongoCursor<Document> remote = items.find().batchSize(1).cursor();
+                MongoCursor<Document> abandoned = items.find().batchSize(1).comment("abandoned").cursor()) {
+            CompletableFuture<Document> report = CompletableFuture.supplyAsync(
+                    () -> items.find(Filters.where("sleep(5000) || true")).comment("report").first(),
+                    task -> new Thread(task).start());
+            Poll.until("the report runs", ReplicaSet.TIMEOUT, () -> hasOperation(engine, "command.comment", "report"));
+
+            assertThat(former.send("POST", "/v1/cluster/switchover", "{}").statusCode()).isBetween(200, 299);
+            Poll.until("another node leads", ReplicaSet.TIMEOUT, () -> !cluster.leader().equals(former));
+
+            assertThat(report.join()).containsEntry("_id", 0);
+            for (MongoCursor<Document> cursor : List.of(local, remote)) {
+                assertThat(cursor).toIterable().extracting("_id").containsExactly(0, 1, 2, 3, 4, 5);
+            }
+            assertThat(hasOperation(engine, "cursor.originatingCommand.comment", "abandoned")).isTrue();
+            abandoned.close();
+            assertThat(hasOperation(engine, "cursor.originatingCommand.comment", "abandoned")).isFalse();
+            assertThatThrownBy(() -> admin.runCommand(new Document("getMore", 7L).append("collection", "c")))
+                    .hasMessageContaining("CursorNotFound");
+        }
+    }
+
+    private static boolean hasOperation(MongoClient engine, String field, String value) {
+        List<Document> pipeline = List.of(
+                Document.parse("{$currentOp: {allUsers: true, idleCursors: true}}"),
+                new Document("$match", new Document(field, value)));
+        return engine.getDatabase("admin").aggregate(pipeline).first() != null;
     }
 
     @Test

@@ -24,15 +24,18 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** The proxy's view of the node, usable even before the node has joined a cluster. Thread-safe. */
 public final class ProxyView implements ProxyHost {
     private static final RoleView FORMING =
             new RoleView(NodeState.STARTING, "forming the cluster", 0, Optional.empty(), false, false, false);
+    private static final Set<NodeState> RUNNING = Set.of(NodeState.LEADING, NodeState.FOLLOWING, NodeState.DRAINING);
 
     private final NodeId localId;
     private final CurrentMember member;
@@ -115,6 +118,17 @@ public final class ProxyView implements ProxyHost {
                 .filter(other -> !other.id().equals(localId))
                 .map(ProxyView::endpoint)
                 .toList();
+    }
+
+    @Override
+    public List<NodeId> runningNodes() {
+        Stream<NodeId> peers = member.get().stream()
+                .flatMap(joined -> joined.peers().stream())
+                .filter(peer -> peer.reachable()
+                        && peer.lastKnown() != null
+                        && RUNNING.contains(peer.lastKnown().state()))
+                .map(peer -> peer.member().id());
+        return (RUNNING.contains(role().state()) ? Stream.concat(Stream.of(localId), peers) : peers).toList();
     }
 
     private static InetSocketAddress endpoint(Member node) {

@@ -43,6 +43,11 @@ public enum ReplyStatus {
         return status;
     }
 
+    /** Returns whether the reply describes the state of a node rather than the command. */
+    public boolean lostPrimary() {
+        return this == NOT_PRIMARY || this == NOT_DELIVERED;
+    }
+
     private static ReplyStatus ofError(BsonCursor error) {
         if (isNotPrimary(error)) {
             return NOT_PRIMARY;

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One session's connection to this node's engine or to the leader's proxy. Event loop only. */
+/** One session's connection to this node's engine or to another node's proxy. Event loop only. */
 @SuppressWarnings("FutureReturnValueIgnored") // Each failure ends in the state CLOSED.
 final class Backend {
     private static final Logger log = LoggerFactory.getLogger(Backend.class);
@@ -42,7 +42,16 @@ final class Backend {
         CLOSED
     }
 
-    private final NodeId leader;
+    /** The commands that a backend serves. */
+    enum Purpose {
+        /** All commands, for as long as its node leads. */
+        PRIMARY,
+        /** The cursors that an engine has kept from its time as the primary. */
+        CURSORS
+    }
+
+    private final NodeId target;
+    private final Purpose purpose;
     private final boolean local;
     private final EventLoop loop;
     private final Runnable listener;
@@ -53,9 +62,10 @@ final class Backend {
     private @Nullable Link link;
 
     /** Starts to connect and to restore {@code identity}. {@code listener} runs after each later event. */
-    Backend(ProxyNode node, NodeId leader, Identity identity, EventLoop loop, Runnable listener) {
-        this.leader = leader;
-        this.local = node.isSelf(leader);
+    Backend(ProxyNode node, NodeId target, Purpose purpose, Identity identity, EventLoop loop, Runnable listener) {
+        this.target = target;
+        this.purpose = purpose;
+        this.local = node.isSelf(target);
         this.loop = loop;
         this.listener = listener;
         connected
@@ -80,7 +90,7 @@ final class Backend {
                             UnixDomainSocketAddress.of(node.engine().process().socket())));
             await(attempt, attempt::channel);
         } else {
-            Future<Channel> attempt = node.tunnels().join().open(loop, leader, ProxyNode.TUNNEL_SERVICE);
+            Future<Channel> attempt = node.tunnels().join().open(loop, target, ProxyNode.TUNNEL_SERVICE);
             await(attempt, attempt::getNow);
         }
     }
@@ -101,7 +111,7 @@ final class Backend {
         link.onEvent(this::readSetupReply);
         return local
                 ? new LoginReplay(node.engine(), node.keyFile()).restore(identity, this::call)
-                : call(identity.write()).thenApply(LoginReplay::result);
+                : call(identity.write().append(purpose.name(), true)).thenApply(LoginReplay::result);
     }
 
     private CompletionStage<BsonCursor> call(Document command) {
@@ -139,7 +149,7 @@ final class Backend {
             serverFinal = result.orElse("");
             link().onEvent(listener);
         } else {
-            log.debug("cannot connect to the primary on {}: {}", leader, failure.toString());
+            log.debug("cannot connect to the engine of {}: {}", target, failure.toString());
             close();
         }
         listener.run();
@@ -149,9 +159,13 @@ final class Backend {
         return state == State.READY && !link().isOpen() ? State.CLOSED : state;
     }
 
-    /** Returns whether another node is known to lead. */
+    NodeId target() {
+        return target;
+    }
+
+    /** Returns whether this backend needs the primary, and another node is known to lead. */
     boolean isDeposed(RoleView role) {
-        return role.leader().isPresent() && !role.leader().get().equals(leader);
+        return purpose == Purpose.PRIMARY && !role.leader().orElse(target).equals(target);
     }
 
     boolean isLocal() {

@@ -6,6 +6,7 @@ import io.shareddb.proxy.mongodb.command.ProxyError;
 import io.shareddb.proxy.mongodb.command.ReplyStatus;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The progress of one request and its reply, across all attempts. Event loop only. */
@@ -93,8 +94,28 @@ final class Exchange {
         remainingBytes = request().length();
     }
 
+    /** Sends the request and relays a large reply, as far as the links allow. Returns a small reply. */
+    Optional<Message> transfer(Link backend, Link client) {
+        if (phase == Phase.SENDING) {
+            send(backend);
+        }
+        if (phase == Phase.EXECUTING && backend.hasHeader()) {
+            Message small = backend.pollReply();
+            if (small != null) {
+                return Optional.of(small);
+            } else if (backend.nextLength(Message.MAX_BYTES) > Link.SMALL_MESSAGE_BYTES) {
+                phase = Phase.RELAYING;
+                remainingBytes = backend.nextLength(Message.MAX_BYTES);
+            }
+        }
+        if (phase == Phase.RELAYING) {
+            relay(backend, client);
+        }
+        return Optional.empty();
+    }
+
     /** Writes as much of the request as {@code backend} accepts. */
-    void send(Link backend) {
+    private void send(Link backend) {
         while (remainingBytes > 0 && backend.hasRoom()) {
             int count = Math.min(remainingBytes, CHUNK_BYTES);
             backend.output().writeBytes(request().bytes(), request().length() - remainingBytes, count);
@@ -110,13 +131,8 @@ final class Exchange {
         request = null;
     }
 
-    void startRelaying(int replyBytes) {
-        phase = Phase.RELAYING;
-        remainingBytes = replyBytes;
-    }
-
     /** Passes on the part of the reply that has arrived, unless the client is not reading. */
-    void relay(Link backend, Link client) {
+    private void relay(Link backend, Link client) {
         if (client.hasRoom() && backend.input().isReadable()) {
             int count = Math.min(remainingBytes, backend.input().readableBytes());
             client.output().writeBytes(backend.input(), count);
@@ -140,6 +156,12 @@ final class Exchange {
         }
         phase = Phase.WAITING;
         return request != null && lostConnections < MAX_LOST_CONNECTIONS && (!delivered || command.isRepeatable());
+    }
+
+    /** Prepares an attempt on another engine, and returns whether one is possible. Aborts a partial reply. */
+    boolean restart() {
+        phase = phase == Phase.RELAYING ? Phase.BROKEN : Phase.WAITING;
+        return request != null && phase == Phase.WAITING;
     }
 
     void complete(Message result, ReplyStatus resultStatus) {

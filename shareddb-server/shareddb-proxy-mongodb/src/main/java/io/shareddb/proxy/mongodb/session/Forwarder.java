@@ -32,6 +32,8 @@ final class Forwarder {
     private final Login login;
     private final Pump pump;
     private final boolean peer;
+    private final CursorSearch cursors;
+    private Backend.Purpose purpose = Backend.Purpose.PRIMARY;
     private @Nullable Backend backend;
     private boolean established; // A backend has been ready.
     private long reconnectNanos = System.nanoTime();
@@ -44,16 +46,30 @@ final class Forwarder {
         this.login = login;
         this.pump = pump;
         this.peer = origin == Origin.PEER;
+        this.cursors = new CursorSearch(node, client, target -> connect(target, Backend.Purpose.CURSORS));
+    }
+
+    /** Makes a peer's forwarder use this node's engine whichever node leads. */
+    void serveCursors() {
+        purpose = Backend.Purpose.CURSORS;
+    }
+
+    private Backend connect(NodeId target, Backend.Purpose use) {
+        return new Backend(node, target, use, login.identity(), client.channel().eventLoop(), pump::run);
     }
 
     /** Does all work on {@code exchange} that is possible without waiting. */
     void advance(Exchange exchange) {
+        if (cursors.isActive()) {
+            cursors.advance(exchange);
+            return;
+        }
         if (exchange.phase() == Exchange.Phase.WAITING) {
             route(exchange);
         }
         Backend current = backend;
         if (current != null && isInFlight(exchange)) {
-            transfer(exchange, current.link());
+            exchange.transfer(current.link(), client).ifPresent(reply -> onReply(exchange, reply, current));
             if (isInFlight(exchange) && isLost(exchange, current)) {
                 onLost(exchange);
             }
@@ -73,6 +89,9 @@ final class Forwarder {
     private void route(Exchange exchange) {
         RoleView role = node.host().role();
         NodeId leader = node.tunnels().isDone() ? role.leader().orElse(null) : null;
+        if (purpose == Backend.Purpose.CURSORS) {
+            leader = node.tunnels().join().self();
+        }
         releaseUnusable(role);
         if (peer && (leader == null || !node.isSelf(leader) || (established && backend == null))) {
             giveUp(exchange, "this node has lost the primary");
@@ -81,8 +100,7 @@ final class Forwarder {
         } else if (backend != null) {
             dispatch(exchange, backend);
         } else if (System.nanoTime() - reconnectNanos >= 0) {
-            backend =
-                    new Backend(node, leader, login.identity(), client.channel().eventLoop(), pump::run);
+            backend = connect(leader, purpose);
         } else {
             checkDeadline(exchange);
         }
@@ -91,6 +109,7 @@ final class Forwarder {
     /** A switchover holds new work, but lets open transactions finish. */
     private boolean isHeld(Command command, RoleView role, NodeId leader) {
         return node.isSelf(leader)
+                && purpose == Backend.Purpose.PRIMARY
                 && (!role.writable() || (role.switching() && command.scope() != Command.Scope.OPEN_TRANSACTION));
     }
 
@@ -165,27 +184,13 @@ final class Forwarder {
         fail(exchange, error);
     }
 
-    private void transfer(Exchange exchange, Link link) {
-        if (exchange.phase() == Exchange.Phase.SENDING) {
-            exchange.send(link);
-        }
-        if (exchange.phase() == Exchange.Phase.EXECUTING && link.hasHeader()) {
-            Message reply = link.pollReply();
-            if (reply != null) {
-                onReply(exchange, reply);
-            } else if (link.nextLength(Message.MAX_BYTES) > Link.SMALL_MESSAGE_BYTES) {
-                exchange.startRelaying(link.nextLength(Message.MAX_BYTES));
-            }
-        }
-        if (exchange.phase() == Exchange.Phase.RELAYING) {
-            exchange.relay(link, client);
-        }
-    }
-
-    private void onReply(Exchange exchange, Message reply) {
+    private void onReply(Exchange exchange, Message reply, Backend source) {
         ReplyStatus status = ReplyStatus.of(reply);
-        if (!peer && (status == ReplyStatus.NOT_PRIMARY || status == ReplyStatus.NOT_DELIVERED)) {
+        if (!peer && status.lostPrimary()) {
             retry(exchange, status == ReplyStatus.NOT_PRIMARY);
+        } else if (!peer && CursorSearch.lacksCursor(exchange.command(), reply) && exchange.restart()) {
+            cursors.start(reply, source.target());
+            pump.run();
         } else if (status == ReplyStatus.REJECTED && exchange.possiblyExecuted()) {
             fail(exchange, ProxyError.unknownOutcome(exchange.command()));
         } else {
@@ -202,7 +207,10 @@ final class Forwarder {
         }
         RoleView role = node.host().role();
         boolean deposed = current.isDeposed(role);
-        if (waitsForClient || (role.leader().isPresent() && !deposed)) {
+        boolean keepsCursor = deposed
+                && exchange.command().kind() == Command.Kind.GET_MORE
+                && node.host().runningNodes().contains(current.target());
+        if (waitsForClient || keepsCursor || (role.leader().isPresent() && !deposed)) {
             suspectSinceNanos = OptionalLong.empty();
             return false;
         }
@@ -301,13 +309,15 @@ final class Forwarder {
     }
 
     void flush() {
+        cursors.flush();
         if (backend != null) {
             backend.flush();
         }
     }
 
-    /** Closes the current backend. The next request opens another one. */
+    /** Closes the backends. The next request opens another one. */
     void close() {
+        cursors.close();
         if (backend != null) {
             backend.close();
             backend = null;

@@ -182,6 +182,9 @@ public final class Session implements ManagedSession {
     private Optional<ProxyError> inspect(Command command, Message request) {
         if (isPeer() && lastCommand == null) {
             login.adopt(Identity.read(request.body()));
+            if (request.body().find(Backend.Purpose.CURSORS.name()).exists()) {
+                forwarder.serveCursors();
+            }
             return Optional.empty();
         }
         Optional<ProxyError> refusal =
