@@ -165,6 +165,22 @@ class MongoProxyIT {
     }
 
     @Test
+    void restrictionsApplyToTheAddressOfTheClient() throws Exception {
+        String restrict = "{%s: 'near', pwd: 'p', roles: [], authenticationRestrictions: [{clientSource: ['%s']}]}";
+        admin.runCommand(Document.parse(restrict.formatted("createUser", "127.0.0.1")));
+        try (WireClient admitted = new WireClient(entry);
+                WireClient denied = new WireClient(entry)) {
+            admitted.finishLogin(admitted.startLogin("near", "p"));
+            assertThat(admitted.call("whatsmyuri: 1").getString("you").getValue()).isEqualTo(admitted.address());
+
+            admin.runCommand(Document.parse(restrict.formatted("updateUser", "10.0.0.0/8")));
+            assertThat(denied.code(denied.startLogin("near", "p").command())).isEqualTo(18);
+        } finally {
+            admin.runCommand(new Document("dropUser", "near"));
+        }
+    }
+
+    @Test
     void malformedFramesGetAnError() throws Exception {
         // The offsets of the message's length, its sign, the operation, the flags, the section and the body's length.
         for (int offset : List.of(2, 3, 12, 16, 20, 21)) {

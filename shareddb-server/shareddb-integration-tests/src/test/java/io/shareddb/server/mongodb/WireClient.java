@@ -57,6 +57,10 @@ final class WireClient implements AutoCloseable {
         return call(fields).getInt32("code", new BsonInt32(0)).getValue();
     }
 
+    String address() {
+        return socket.getLocalAddress().getHostAddress() + ":" + socket.getLocalPort();
+    }
+
     boolean isClosedByNode() throws IOException {
         return socket.getInputStream().read() < 0;
     }

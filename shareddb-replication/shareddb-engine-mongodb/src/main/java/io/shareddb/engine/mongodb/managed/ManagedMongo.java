@@ -4,6 +4,7 @@ import io.shareddb.engine.BrokenEngineException;
 import io.shareddb.engine.DataDirectory;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineFamily;
+import io.shareddb.engine.EngineVersion;
 import io.shareddb.engine.ReplicaSetEngine;
 import io.shareddb.engine.ReplicaSetProcess;
 import io.shareddb.engine.managed.EngineFiles;
@@ -40,6 +41,7 @@ import org.slf4j.LoggerFactory;
 public final class ManagedMongo implements ReplicaSetProcess, DataDirectory {
     private static final Logger log = LoggerFactory.getLogger(ManagedMongo.class);
     private static final int MAX_SOCKET_NAME_BYTES = 45;
+    private static final EngineVersion FIRST_WITH_PROXY_SOCKET = new EngineVersion(8, 3, 0);
 
     /** The engine allocates journal files of 100 MB in advance. */
     private static final long MIN_FREE_BYTES = 300L << 20;
@@ -47,7 +49,7 @@ public final class ManagedMongo implements ReplicaSetProcess, DataDirectory {
     private static final Pattern RESERVED_OPTIONS =
             Pattern.compile("dbpath|port|bind-ip.*|replset|keyfile|config.*|fork|noauth"
                     + "|transitiontoauth|clusterauthmode|tls.*|ssl.*"
-                    + "|shardsvr|repair"
+                    + "|shardsvr|repair|proxy.*"
                     + "|logpath|syslog|pidfilepath|quiet|nounixsocket|wiredtigercachesize.*|storageengine"
                     + "|directoryperdb|wiredtigerdirectoryforindexes|networkmessagecompressors");
 
@@ -101,6 +103,12 @@ public final class ManagedMongo implements ReplicaSetProcess, DataDirectory {
         return socketOf(new NodeId(resources.owner().node()));
     }
 
+    /** Returns the socket on which a PROXY header names each client's address; empty before version 8.3. */
+    public Optional<Path> proxySocket() {
+        return Optional.of(sockets.resolve("proxy-mongodb-" + home.port() + ".sock"))
+                .filter(unused -> home.program().version().compareTo(FIRST_WITH_PROXY_SOCKET) >= 0);
+    }
+
     @Override
     public Path socketOf(NodeId node) {
         return sockets.resolve(ReplicaSetConfig.host(node)).normalize();
@@ -133,6 +141,10 @@ public final class ManagedMongo implements ReplicaSetProcess, DataDirectory {
                 "--bind_ip=127.0.0.1," + socket(),
                 // The leader of the log chooses the successor of a primary that steps down.
                 "--setParameter=enableElectionHandoff=false"));
+        if (proxySocket().isPresent()) {
+            options.add("--proxyUnixSocketPrefix=" + sockets);
+            options.add("--setParameter=clientSourceAuthenticationRestrictionMode=origin");
+        }
         options.addAll(configuredOptions);
         Mongod launched = new Mongod(home, sockets, options);
         server = launched;

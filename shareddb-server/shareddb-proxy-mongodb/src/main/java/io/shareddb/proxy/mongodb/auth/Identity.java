@@ -1,6 +1,11 @@
 package io.shareddb.proxy.mongodb.auth;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.util.NetUtil;
 import io.shareddb.engine.mongodb.wire.BsonCursor;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.bson.BsonDocument;
 import org.bson.Document;
@@ -8,13 +13,17 @@ import org.bson.Document;
 /**
  * The state of a client's connection that the proxy restores on each new connection to a primary.
  *
+ * @param address the client's address
  * @param client the driver's description of itself, once an engine has accepted it
  * @param login a conversation that includes the client's proof
  */
-public record Identity(Optional<BsonDocument> client, Optional<Conversation> login) {
+public record Identity(InetSocketAddress address, Optional<BsonDocument> client, Optional<Conversation> login) {
     /** Reads the result of {@link #write}. */
     public static Identity read(BsonCursor command) {
+        // An unknown address must satisfy no restriction.
+        InetAddress host = NetUtil.createInetAddressFromIpAddressString(command.find("host").string());
         return new Identity(
+                new InetSocketAddress(host, (int) command.find("port").number(0)),
                 nested(command, "client").map(BsonCursor::decode),
                 nested(command, "login").map(Conversation::read));
     }
@@ -25,9 +34,25 @@ public record Identity(Optional<BsonDocument> client, Optional<Conversation> log
 
     /** Returns the first command in a tunnel. The leader replies as an engine does to the last step of a login. */
     public Document write() {
-        Document command = new Document("saslContinue", 1).append("$db", "admin");
+        Document command = new Document("saslContinue", 1)
+                .append("$db", "admin")
+                .append("host", NetUtil.toAddressString(address.getAddress()))
+                .append("port", address.getPort());
         client.ifPresent(description -> command.append("client", description));
         login.ifPresent(conversation -> command.append("login", conversation.write()));
         return command;
+    }
+
+    /**
+     * Writes the header that tells an engine the client's address. {@code out} stays the caller's.
+     *
+     * @see <a href="https://www.haproxy.org/download/3.0/doc/proxy-protocol.txt">PROXY protocol, section 2.2</a>
+     */
+    public void writeProxyHeader(ByteBuf out) {
+        byte[] source = address.getAddress().getAddress();
+        out.writeCharSequence("\r\n\r\n\0\r\nQUIT\n", StandardCharsets.US_ASCII);
+        out.writeByte(0x21).writeByte(source.length == 4 ? 0x11 : 0x21).writeShort(2 * source.length + 8);
+        out.writeBytes(source).writeZero(source.length).writeShort(address.getPort()).writeShort(0);
+        out.writeByte(0x04).writeShort(1).writeByte(0); // The engine demands an extension, and this one is padding.
     }
 }

@@ -4,6 +4,7 @@ import io.shareddb.engine.mongodb.process.Commands;
 import io.shareddb.engine.mongodb.wire.BsonCursor;
 import io.shareddb.proxy.mongodb.command.Command;
 import io.shareddb.proxy.mongodb.command.ProxyError;
+import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.bson.BsonDocument;
@@ -27,17 +28,20 @@ public final class Login {
     }
 
     private final Predicate<String> admitsUser;
+    private InetSocketAddress address;
     private Phase phase = Phase.ANONYMOUS;
     private Optional<Conversation> conversation = Optional.empty();
     private Optional<BsonCursor> offeredClient = Optional.empty();
     private Optional<BsonDocument> client = Optional.empty();
 
-    public Login(Predicate<String> admitsUser) {
+    public Login(InetSocketAddress address, Predicate<String> admitsUser) {
+        this.address = address;
         this.admitsUser = admitsUser;
     }
 
     /** Takes over the state of a connection to another node. The proof still has to be verified. */
     public void adopt(Identity identity) {
+        address = identity.address();
         client = identity.client();
         conversation = identity.login();
         phase = conversation.isPresent() ? Phase.PROOF_SENT : Phase.ANONYMOUS;
@@ -103,7 +107,7 @@ public final class Login {
     }
 
     public Identity identity() {
-        return new Identity(client, phase == Phase.PROOF_SENT || isLoggedIn() ? conversation : Optional.empty());
+        return new Identity(address, client, phase == Phase.PROOF_SENT || isLoggedIn() ? conversation : Optional.empty());
     }
 
     public boolean isLoggedIn() {

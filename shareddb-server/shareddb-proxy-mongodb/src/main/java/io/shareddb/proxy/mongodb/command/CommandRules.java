@@ -32,6 +32,17 @@ public final class CommandRules {
         return Optional.ofNullable(reason(command, request)).map(reason -> ProxyError.refused(command.name(), reason));
     }
 
+    /** Returns the error for {@code authenticationRestrictions} that no client could satisfy. */
+    public static Optional<ProxyError> checkRestrictions(Command command, Message request, boolean seesClients) {
+        BsonCursor restrictions = request.body().find("authenticationRestrictions");
+        String reason = seesClients
+                ? "no engine sees the address that a client has dialed; use clientSource instead of serverAddress"
+                : "authenticationRestrictions need MongoDB 8.3 or newer; use ALLOWED_CLIENTS";
+        return restrictions.anyChild(one -> !seesClients || one.children().find("serverAddress").exists())
+                ? Optional.of(ProxyError.refused(command.name(), reason))
+                : Optional.empty();
+    }
+
     /**
      * Returns the reply to a command that {@link #check} has refused. A full dump contains {@code config.settings}, and
      * an ordinary error would end {@code mongorestore --drop} after it has dropped other collections.

@@ -7,6 +7,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mongodb.managed.ManagedMongo;
 import io.shareddb.engine.mongodb.wire.BsonCursor;
 import io.shareddb.engine.mongodb.wire.Message;
 import io.shareddb.engine.role.RoleView;
@@ -58,6 +59,7 @@ final class Backend {
     private final CompletableFuture<Channel> connected = new CompletableFuture<>();
     private CompletableFuture<Message> setupReply = new CompletableFuture<>();
     private State state = State.CONNECTING;
+    private boolean seesClient;
     private String serverFinal = "";
     private @Nullable Link link;
 
@@ -81,13 +83,15 @@ final class Backend {
 
     private void connect(ProxyNode node) {
         if (local) {
+            ManagedMongo engine = node.engine().process();
+            seesClient = engine.proxySocket().isPresent();
             ChannelFuture attempt = new Bootstrap()
                     .group(loop)
                     .channel(EventLoops.domainClientChannel(loop))
                     .handler(new ChannelInboundHandlerAdapter())
                     .connect(EventLoops.addressFor(
                             loop,
-                            UnixDomainSocketAddress.of(node.engine().process().socket())));
+                            UnixDomainSocketAddress.of(engine.proxySocket().orElseGet(engine::socket))));
             await(attempt, attempt::channel);
         } else {
             Future<Channel> attempt = node.tunnels().join().open(loop, target, ProxyNode.TUNNEL_SERVICE);
@@ -109,6 +113,10 @@ final class Backend {
     private CompletionStage<Optional<String>> restore(ProxyNode node, Channel channel, Identity identity) {
         link = new Link(channel);
         link.onEvent(this::readSetupReply);
+        if (seesClient) {
+            identity.writeProxyHeader(link.output());
+            link.flush();
+        }
         return local
                 ? new LoginReplay(node.engine(), node.keyFile()).restore(identity, this::call)
                 : call(identity.write().append(purpose.name(), true)).thenApply(LoginReplay::result);
@@ -166,6 +174,11 @@ final class Backend {
     /** Returns whether this backend needs the primary, and another node is known to lead. */
     boolean isDeposed(RoleView role) {
         return purpose == Purpose.PRIMARY && !role.leader().orElse(target).equals(target);
+    }
+
+    /** Returns whether this node's engine knows the client's address. */
+    boolean seesClient() {
+        return seesClient;
     }
 
     boolean isLocal() {

@@ -9,6 +9,7 @@ import io.shareddb.proxy.endpoint.Pump;
 import io.shareddb.proxy.mongodb.auth.Login;
 import io.shareddb.proxy.mongodb.auth.LoginReplay;
 import io.shareddb.proxy.mongodb.command.Command;
+import io.shareddb.proxy.mongodb.command.CommandRules;
 import io.shareddb.proxy.mongodb.command.ProxyError;
 import io.shareddb.proxy.mongodb.command.ReplyStatus;
 import io.shareddb.proxy.stats.ProxyCounter;
@@ -140,7 +141,7 @@ final class Forwarder {
                 exchange.complete(
                         command.envelope().reply(LoginReplay.completion(target.serverFinal())), ReplyStatus.OK);
             } else if (!isFenced(exchange)) {
-                start(exchange);
+                start(exchange, target);
             } else if (command.scope() == Command.Scope.OPEN_TRANSACTION // The restore may need its locks.
                     || exchange.hasWaited(node.config().timeouts().leaderWait())) {
                 refuse(exchange, ProxyError.refusedForNow(command, "a restore is in progress or unfinished"));
@@ -163,10 +164,10 @@ final class Forwarder {
                         exchange.request(), namespace -> WriteTargets.isSelected(namespace, fence.selection()));
     }
 
-    private void start(Exchange exchange) {
+    private void start(Exchange exchange, Backend target) {
         Command command = exchange.command();
         Optional<ProxyError> refusal = isLocal() && command.needsSpace() && login.isLoggedIn()
-                ? node.host().writeRefusalReason().map(reason -> ProxyError.refusedForNow(command, reason))
+                ? checkWrite(command, exchange.request(), target)
                 : Optional.empty();
         if (refusal.isPresent()) {
             refuse(exchange, refusal.get());
@@ -177,6 +178,14 @@ final class Forwarder {
         }
         suspectSinceNanos = OptionalLong.empty();
         exchange.startSending();
+    }
+
+    /** Applies the rules that depend on the leader's disk and engine. */
+    private Optional<ProxyError> checkWrite(Command command, Message request, Backend target) {
+        return node.host()
+                .writeRefusalReason()
+                .map(reason -> ProxyError.refusedForNow(command, reason))
+                .or(() -> CommandRules.checkRestrictions(command, request, target.seesClient()));
     }
 
     private void refuse(Exchange exchange, ProxyError error) {

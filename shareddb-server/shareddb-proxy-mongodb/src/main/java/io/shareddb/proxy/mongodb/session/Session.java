@@ -73,7 +73,7 @@ public final class Session implements ManagedSession {
         this.address = (InetSocketAddress) client.channel().remoteAddress();
         this.id = node.sessions().nextId(node.host().nodeNumber());
         this.pump = new Pump(client.channel().eventLoop(), this::advance);
-        this.login = new Login(user -> origin != Origin.CLIENT || node.admits(user));
+        this.login = new Login(address, user -> origin != Origin.CLIENT || node.admits(user));
         this.admission = new Admission(node, origin, address.getAddress());
         this.memory = new SessionMemory(node.memory(), pump::runLater);
         this.reader = new RequestReader(client, memory);

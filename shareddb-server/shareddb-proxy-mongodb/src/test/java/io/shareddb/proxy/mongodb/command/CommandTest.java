@@ -45,6 +45,19 @@ class CommandTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
+            false | true  | {clientSource: ['10.0.0.0/8']}
+            true  | false | {clientSource: ['10.0.0.0/8']}
+            true  | true  | {serverAddress: ['10.0.0.1']}
+            false | false | ''
+            """)
+    void restrictionsThatNoClientCouldSatisfyAreRefused(boolean refused, boolean seesClients, String restriction) {
+        Message request = message("createRole: 'r', authenticationRestrictions: [" + restriction + "]");
+        assertThat(CommandRules.checkRestrictions(Command.of(request), request, seesClients).isPresent())
+                .isEqualTo(refused);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
             true  | ''                         | aggregate: 'a', pipeline: [{$changeStream: {}}]
             false | ''                         | aggregate: 'a', pipeline: [{$out: 'b'}]
             false | ''                         | update: 'a'
