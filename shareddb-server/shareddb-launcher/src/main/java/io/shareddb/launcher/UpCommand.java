@@ -207,6 +207,9 @@ final class UpCommand implements Callable<Integer> {
         EngineProvider family = Preflight.selectFamily(
                 clusterDirectory, familyName.orElse(settings.getOrDefault(Setting.ENGINE_FAMILY, "")));
         settings.put(Setting.ENGINE_FAMILY, family.name());
+        if (family.name().equals("mongodb")) { // Clients on this machine can reach every node.
+            settings.putIfAbsent(Setting.REPLICA_SET_NAME, "shareddb");
+        }
         int firstClientPort = clientPort.orElse(Integer.parseInt(Setting.CLIENT_PORT.defaultText(family)));
         return new ClusterPlan(
                 clusterDirectory,

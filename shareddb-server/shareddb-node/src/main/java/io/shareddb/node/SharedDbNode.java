@@ -303,6 +303,7 @@ public final class SharedDbNode implements AutoCloseable {
         WireProtocol.LoginPolicy logins = new WireProtocol.LoginPolicy(
                 user -> access.engineAccounts() || access.user().equals(user),
                 access.leaderOnly(),
+                access.replicaSetName(),
                 this::allowsRemoteClients,
                 trust.peerKeys());
         return WireProtocol.find(config.engineProvider().name()).create(proxyConfig, logins, view);

@@ -31,6 +31,11 @@ public interface Topology {
     /** Returns the client endpoints of all other nodes' operators, whether or not they are running. */
     List<InetSocketAddress> otherEndpoints();
 
+    /** Returns the client endpoints of all members, including this node. */
+    default List<InetSocketAddress> allEndpoints() {
+        return List.of();
+    }
+
     /** Returns the members that respond and whose engines are up, including this node. */
     default List<NodeId> runningNodes() {
         return List.of();

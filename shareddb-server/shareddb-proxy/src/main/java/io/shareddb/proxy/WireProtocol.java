@@ -39,12 +39,14 @@ public interface WireProtocol {
      *
      * @param admitsUser tests whether a user name may log in
      * @param leaderOnly whether clients may log in only while this node is the leader
+     * @param replicaSetName the name under which MongoDB drivers see the nodes as a replica set, or an empty string
      * @param allowsRemoteClients supplies whether clients on other machines may connect
      * @param peerKeys the keys with which other proxies may log in; this proxy logs in with the first; never logged
      */
     record LoginPolicy(
             Predicate<String> admitsUser,
             boolean leaderOnly,
+            String replicaSetName,
             BooleanSupplier allowsRemoteClients,
             List<String> peerKeys) {
         public LoginPolicy {

@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param allowedClients the addresses and networks from which clients may connect
  * @param flux the Flux application whose instances may also connect
  * @param leaderOnly whether only the leader accepts clients
+ * @param replicaSetName the name under which MongoDB drivers see the nodes as a replica set, or an empty string
  * @param consistency the consistency level of reads on followers, unless the session or statement overrides it
  * @param staleReads whether a node keeps serving reads regardless of how long it has had no leader
  * @param leaderWait how long a statement waits for a leader
@@ -34,6 +35,7 @@ public record AccessConfig(
         List<String> allowedClients,
         Optional<FluxApplication> flux,
         boolean leaderOnly,
+        String replicaSetName,
         Consistency consistency,
         boolean staleReads,
         Duration leaderWait,
@@ -55,6 +57,7 @@ public record AccessConfig(
                 newAllowedClients,
                 flux,
                 leaderOnly,
+                replicaSetName,
                 newConsistency,
                 staleReads,
                 leaderWait,

@@ -199,6 +199,7 @@ final class NodeConfigReader {
                 reader.list(Setting.ALLOWED_CLIENTS, NodeConfigReader::allowedClient),
                 clientApplication(reader),
                 reader.flag(Setting.LOGIN_ON_LEADER_ONLY),
+                reader.text(Setting.REPLICA_SET_NAME),
                 Consistency.of(reader.choice(Setting.READ_CONSISTENCY)).orElse(Consistency.NODE),
                 reader.choice(Setting.STALE_READS).equals("allow"),
                 reader.duration(Setting.LEADER_WAIT, Duration.ZERO, Duration.ofMinutes(10)),

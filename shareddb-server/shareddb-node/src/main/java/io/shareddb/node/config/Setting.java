@@ -203,6 +203,11 @@ public enum Setting {
             "Whether followers refuse logins with an error that names the leader (MySQL error 1290).",
             "true",
             "false"),
+    REPLICA_SET_NAME(
+            Group.CLIENTS,
+            "",
+            "The name under which MongoDB drivers see the nodes as a replica set, for URIs with replicaSet. Clients"
+                    + " must then reach every node at ADVERTISE_HOST. By default, drivers see routers."),
     MAX_CONNECTIONS(
             Group.LIMITS,
             "6000",

@@ -121,6 +121,11 @@ public final class ProxyView implements ProxyHost {
     }
 
     @Override
+    public List<InetSocketAddress> allEndpoints() {
+        return member.members().stream().map(ProxyView::endpoint).toList();
+    }
+
+    @Override
     public List<NodeId> runningNodes() {
         Stream<NodeId> peers = member.get().stream()
                 .flatMap(joined -> joined.peers().stream())

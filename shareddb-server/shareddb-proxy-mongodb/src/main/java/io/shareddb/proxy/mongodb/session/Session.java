@@ -26,6 +26,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.bson.BsonBinary;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
 import org.bson.Document;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -229,7 +231,15 @@ public final class Session implements ManagedSession {
                 .onLogin(command, id, login.user(), login.onReply(command, reply.body()))
                 .ifPresent(this::end);
         boolean rewrites = command.kind() == Command.Kind.HANDSHAKE && finished.succeeded() && !isPeer();
-        client.write(rewrites ? command.envelope().reply(Hello.rewrite(reply, node.maxMessageBytes())) : reply);
+        client.write(rewrites ? command.envelope().reply(rewriteHello(reply)) : reply);
+    }
+
+    private BsonDocument rewriteHello(Message reply) {
+        String setName = node.logins().replicaSetName();
+        BsonDocument hello = setName.isEmpty() || origin == Origin.API
+                ? Hello.asRouter(reply)
+                : Hello.asMember(reply, setName, node.host().allEndpoints(), forwarder.isLocal());
+        return hello.append("maxMessageSizeBytes", new BsonInt32(node.maxMessageBytes()));
     }
 
     private void limitStalledOutput() {
