@@ -9,6 +9,7 @@ import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
+import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.Filters;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestDatabase;
@@ -144,6 +145,27 @@ class MongoApiIT {
 
             assertThatThrownBy(session::commitTransaction).hasMessageContaining("NoSuchTransaction");
             assertThat(notes(client, database).countDocuments()).isZero();
+        }
+    }
+
+    @Test
+    void laggingFollowerDoesNotHonorARevokedPrivilege() throws Exception {
+        ApiClient watcher = new ApiClient(api.port(), ApiClient.basic("watcher", "p"));
+        try (MongoClient client = Mongo.connect(follower, "&appName=watched");
+                MongoClient engine = Mongo.connectEngine(follower)) {
+            MongoDatabase admin = client.getDatabase("admin");
+            admin.runCommand(Document.parse("{createUser: 'watcher', pwd: 'p', roles: ['clusterMonitor']}"));
+            cluster.awaitApplied();
+            assertThat(watcher.get("/v1/sessions").text()).contains("watched");
+
+            engine.getDatabase("admin").runCommand(Document.parse("{fsync: 1, lock: true}"));
+            try {
+                admin.runCommand(Document.parse("{updateUser: 'watcher', roles: []}"));
+                assertThat(ok(watcher.get("/v1/sessions")).toString()).doesNotContain("watched");
+            } finally {
+                engine.getDatabase("admin").runCommand(new Document("fsyncUnlock", 1));
+                admin.runCommand(new Document("dropUser", "watcher"));
+            }
         }
     }
 

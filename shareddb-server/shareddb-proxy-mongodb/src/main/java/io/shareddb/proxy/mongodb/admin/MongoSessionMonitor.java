@@ -1,9 +1,9 @@
 package io.shareddb.proxy.mongodb.admin;
 
 import com.mongodb.MongoException;
+import com.mongodb.client.MongoDatabase;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.proxy.endpoint.AbstractSessionMonitor;
-import io.shareddb.proxy.mongodb.auth.LocalEngine;
 import io.shareddb.proxy.mongodb.session.ProxyNode;
 import io.shareddb.proxy.mongodb.session.Session;
 import java.net.InetAddress;
@@ -13,16 +13,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntSupplier;
 import org.bson.Document;
+import org.jspecify.annotations.Nullable;
 
 /** Inspects and closes the sessions of one proxy. Thread-safe and non-blocking. */
-public final class MongoSessionMonitor extends AbstractSessionMonitor {
+public final class MongoSessionMonitor extends AbstractSessionMonitor implements AutoCloseable {
     private final ProxyNode node;
     private final IntSupplier apiPort;
+    private @Nullable LoopbackClient client; // Guarded by this.
 
-    private record UserOwner(String user, LocalEngine engine) implements Owner {
+    private record UserOwner(String user, MongoSessionMonitor monitor) implements Owner {
         @Override
         public CompletionStage<Boolean> mayBeKilledBy(String killer, InetAddress address) {
-            return engine.isAllowed(killer, "killop");
+            return monitor.isAllowed(killer, "killop");
         }
     }
 
@@ -39,7 +41,30 @@ public final class MongoSessionMonitor extends AbstractSessionMonitor {
 
     @Override
     public CompletionStage<Boolean> maySeeAll(String user, InetAddress address) {
-        return node.engine().isAllowed(user, "inprog");
+        return isAllowed(user, "inprog");
+    }
+
+    /** Asks the primary for a privilege, because this node's engine may lack a revocation. A failure means no. */
+    private CompletionStage<Boolean> isAllowed(String user, String action) {
+        if (node.host().role().leader().isEmpty()) {
+            return CompletableFuture.completedFuture(false);
+        }
+        Document command = new Document("usersInfo", user).append("showPrivileges", true);
+        return CompletableFuture.supplyAsync(
+                        () -> primary().runCommand(command), task -> DaemonThreads.start("mongodb-privileges", task))
+                .thenApply(reply -> reply.getList("users", Document.class).stream()
+                        .flatMap(info -> info.getList("inheritedPrivileges", Document.class).stream())
+                        .filter(privilege -> privilege.getEmbedded(List.of("resource", "cluster"), false))
+                        .anyMatch(privilege ->
+                                privilege.getList("actions", String.class).contains(action)))
+                .exceptionally(failure -> false);
+    }
+
+    private synchronized MongoDatabase primary() {
+        if (client == null) {
+            client = LoopbackClient.open(apiPort.getAsInt(), node.keyFile().credential());
+        }
+        return client.driver().getDatabase("admin");
     }
 
     @Override
@@ -47,7 +72,7 @@ public final class MongoSessionMonitor extends AbstractSessionMonitor {
         return all().thenApply(sessions -> sessions.stream()
                 .filter(session -> session.id() == id)
                 .findFirst()
-                .map(session -> new UserOwner(session.user(), node.engine())));
+                .map(session -> new UserOwner(session.user(), this)));
     }
 
     @Override
@@ -68,12 +93,18 @@ public final class MongoSessionMonitor extends AbstractSessionMonitor {
         if (logicalSessions.isEmpty()) {
             return Optional.empty();
         }
-        try (LoopbackClient primary =
-                LoopbackClient.open(apiPort.getAsInt(), node.keyFile().credential())) {
-            primary.driver().getDatabase("admin").runCommand(new Document("killSessions", logicalSessions));
+        try {
+            primary().runCommand(new Document("killSessions", logicalSessions));
             return Optional.empty();
         } catch (MongoException e) {
             return Optional.of("the primary has not confirmed the end of the session's work: " + e.getMessage());
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        if (client != null) {
+            client.close();
         }
     }
 }

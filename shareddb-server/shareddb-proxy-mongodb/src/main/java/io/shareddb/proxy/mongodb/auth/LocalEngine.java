@@ -5,10 +5,7 @@ import io.shareddb.engine.mongodb.managed.ManagedMongo;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.proxy.ProxyHost;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -42,20 +39,10 @@ public final class LocalEngine implements AutoCloseable {
                 host.runningEngine().orElseThrow(() -> new EngineException("this node's engine is not running"));
     }
 
-    /** Tests whether a user of the database {@code admin} has a privilege on the cluster. A failure means no. */
-    public CompletionStage<Boolean> isAllowed(String user, String action) {
-        return CompletableFuture.supplyAsync(() -> findUser("admin", user, "showPrivileges"), executor)
-                .thenApply(found -> found.stream()
-                        .flatMap(info -> info.getList("inheritedPrivileges", Document.class).stream())
-                        .filter(privilege -> privilege.getEmbedded(List.of("resource", "cluster"), false))
-                        .anyMatch(privilege ->
-                                privilege.getList("actions", String.class).contains(action)))
-                .exceptionally(failure -> false);
-    }
-
-    Optional<Document> findUser(String database, String user, String option) {
-        Document command =
-                new Document("usersInfo", new Document("user", user).append("db", database)).append(option, true);
+    /** Returns a user with the keys that the engine stores for it. */
+    Optional<Document> findUser(String database, String user) {
+        Document command = new Document("usersInfo", new Document("user", user).append("db", database))
+                .append("showCredentials", true);
         Document reply =
                 Document.parse(process().server().admin(command, TIMEOUT).toJson());
         return reply.getList("users", Document.class).stream().findFirst();

@@ -78,7 +78,7 @@ public final class LoginReplay {
 
     private Optional<Keys> userKeys(Conversation login) {
         Base64.Decoder base64 = Base64.getDecoder();
-        return engine.findUser(login.database(), login.user(), "showCredentials")
+        return engine.findUser(login.database(), login.user())
                 .map(user ->
                         user.getEmbedded(List.of("credentials", login.scram().mechanism()), Document.class))
                 .flatMap(stored -> login.clientKey(base64.decode(stored.getString("storedKey")))
