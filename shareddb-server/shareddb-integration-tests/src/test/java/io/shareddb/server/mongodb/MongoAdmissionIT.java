@@ -8,6 +8,7 @@ import com.mongodb.MongoClientSettings;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
+import com.mongodb.client.MongoDatabase;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
@@ -49,6 +50,30 @@ class MongoAdmissionIT {
             assertThat(cluster.leader().send("GET", "/v1/tokens", "").statusCode())
                     .isEqualTo(200);
             assertThat(silent.isClosedByNode()).isTrue();
+        }
+    }
+
+    @Test
+    void nearlyFullDiskRefusesWritesForNowAndAllowsDrops() throws Exception {
+        try (TestCluster cluster = TestCluster.builder().nodes(1).set(Setting.ENGINE_FAMILY, "mongodb").start()) {
+            TestNode node = cluster.leader();
+            try (MongoClient client = Mongo.connect(node)) {
+                client.getDatabase("disk").getCollection("items").createIndex(new Document("a", 1));
+            }
+            node.stop();
+            node.set(Setting.DISK_REFUSE, "1000000GB").start();
+            try (MongoClient client = Mongo.connect(node)) {
+                MongoDatabase database = client.getDatabase("disk");
+                MongoCollection<Document> items = database.getCollection("items");
+                assertThatThrownBy(() -> items.insertOne(new Document()))
+                        .hasMessageContaining("nearly full")
+                        .hasMessageContaining("RetryableWriteError");
+
+                items.dropIndexes();
+                items.drop();
+                assertThat(database.listCollectionNames()).isEmpty();
+                database.drop();
+            }
         }
     }
 

@@ -2,6 +2,7 @@ package io.shareddb.server.mongodb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.mongodb.ReadPreference;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
@@ -69,6 +70,24 @@ class MongoTopologyIT {
             survivor.kill();
             set.add(added, "moved");
             set.assertEverywhere("before", "alone", "moved");
+        }
+    }
+
+    @Test
+    void uriThatNamesTheReplicaSetFollowsASwitchover() throws Exception {
+        try (TestCluster cluster = builder().nodes(2).set(Setting.REPLICA_SET_NAME, "rs0").start();
+                MongoClient client = Mongo.connect(cluster.follower(), "&replicaSet=rs0&heartbeatFrequencyMS=500")) {
+            ReplicaSet.notes(client).insertOne(new Document());
+            cluster.switchover();
+
+            int port = cluster.leader().clientPort();
+            Poll.until("the driver knows the new primary", ReplicaSet.TIMEOUT, () -> client.getClusterDescription()
+                    .getServerDescriptions()
+                    .stream()
+                    .allMatch(server -> server.isPrimary() == (server.getAddress().getPort() == port)));
+            ReplicaSet.notes(client).insertOne(new Document());
+            assertThat(ReplicaSet.notes(client).withReadPreference(ReadPreference.secondary()).countDocuments())
+                    .isEqualTo(2);
         }
     }
 
