@@ -453,7 +453,9 @@ public final class SharedDbNode implements AutoCloseable {
             if (current.readable()) {
                 current = initialData.addCondition(current);
             }
-            if (current.writable() && view.fence().isClosed() && view.fence().selection().isEmpty()) {
+            if (current.writable()
+                    && view.fence().isClosed()
+                    && view.fence().selection().isEmpty()) {
                 current = current.withCondition(Condition.RESTORING, "");
             }
             return addLoginProblem(current);

@@ -23,9 +23,10 @@ public final class RestoreFence {
         return unfinished ? List.of() : selection;
     }
 
-    /** Limits the next {@link #setApplying} to some databases and tables, for a proxy that can tell writes apart. */
-    public void select(List<String> only) {
+    /** Closes the fence like {@link #setApplying}, but only for some databases and tables. */
+    public void closeFor(List<String> only) {
         selection = List.copyOf(only);
+        applying = true;
     }
 
     /** Sets whether a running restore needs client writes to be rejected. */

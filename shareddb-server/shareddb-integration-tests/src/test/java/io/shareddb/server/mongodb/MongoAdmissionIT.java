@@ -55,7 +55,10 @@ class MongoAdmissionIT {
 
     @Test
     void nearlyFullDiskRefusesWritesForNowAndAllowsDrops() throws Exception {
-        try (TestCluster cluster = TestCluster.builder().nodes(1).set(Setting.ENGINE_FAMILY, "mongodb").start()) {
+        try (TestCluster cluster = TestCluster.builder()
+                .nodes(1)
+                .set(Setting.ENGINE_FAMILY, "mongodb")
+                .start()) {
             TestNode node = cluster.leader();
             try (MongoClient client = Mongo.connect(node)) {
                 client.getDatabase("disk").getCollection("items").createIndex(new Document("a", 1));

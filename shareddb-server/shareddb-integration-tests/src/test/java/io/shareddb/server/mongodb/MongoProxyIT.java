@@ -171,7 +171,8 @@ class MongoProxyIT {
         try (WireClient admitted = new WireClient(entry);
                 WireClient denied = new WireClient(entry)) {
             admitted.finishLogin(admitted.startLogin("near", "p"));
-            assertThat(admitted.call("whatsmyuri: 1").getString("you").getValue()).isEqualTo(admitted.address());
+            assertThat(admitted.call("whatsmyuri: 1").getString("you").getValue())
+                    .isEqualTo(admitted.address());
 
             admin.runCommand(Document.parse(restrict.formatted("updateUser", "10.0.0.0/8")));
             assertThat(denied.code(denied.startLogin("near", "p").command())).isEqualTo(18);
@@ -201,25 +202,35 @@ class MongoProxyIT {
         TestNode former = cluster.leader();
         try (MongoClient other = Mongo.connect(former);
                 MongoClient engine = Mongo.connectEngine(former);
-                MongoCursor<Document> local =
-                        other.getDatabase("proxy").getCollection("items").find().batchSize(1).cursor();
+                MongoCursor<Document> local = other.getDatabase("proxy")
+                        .getCollection("items")
+                        .find()
+                        .batchSize(1)
+                        .cursor();
                 MongoCursor<Document> remote = items.find().batchSize(1).cursor();
-                MongoCursor<Document> abandoned = items.find().batchSize(1).comment("abandoned").cursor()) {
+                MongoCursor<Document> abandoned =
+                        items.find().batchSize(1).comment("abandoned").cursor()) {
             CompletableFuture<Document> report = CompletableFuture.supplyAsync(
-                    () -> items.find(Filters.where("sleep(5000) || true")).comment("report").first(),
+                    () -> items.find(Filters.where("sleep(5000) || true"))
+                            .comment("report")
+                            .first(),
                     task -> new Thread(task).start());
             Poll.until("the report runs", ReplicaSet.TIMEOUT, () -> hasOperation(engine, "command.comment", "report"));
 
-            assertThat(former.send("POST", "/v1/cluster/switchover", "{}").statusCode()).isBetween(200, 299);
-            Poll.until("another node leads", ReplicaSet.TIMEOUT, () -> !cluster.leader().equals(former));
+            assertThat(former.send("POST", "/v1/cluster/switchover", "{}").statusCode())
+                    .isBetween(200, 299);
+            Poll.until("another node leads", ReplicaSet.TIMEOUT, () -> !cluster.leader()
+                    .equals(former));
 
             assertThat(report.join()).containsEntry("_id", 0);
             for (MongoCursor<Document> cursor : List.of(local, remote)) {
                 assertThat(cursor).toIterable().extracting("_id").containsExactly(0, 1, 2, 3, 4, 5);
             }
-            assertThat(hasOperation(engine, "cursor.originatingCommand.comment", "abandoned")).isTrue();
+            assertThat(hasOperation(engine, "cursor.originatingCommand.comment", "abandoned"))
+                    .isTrue();
             abandoned.close();
-            assertThat(hasOperation(engine, "cursor.originatingCommand.comment", "abandoned")).isFalse();
+            assertThat(hasOperation(engine, "cursor.originatingCommand.comment", "abandoned"))
+                    .isFalse();
             assertThatThrownBy(() -> admin.runCommand(new Document("getMore", 7L).append("collection", "c")))
                     .hasMessageContaining("CursorNotFound");
         }
@@ -258,7 +269,8 @@ class MongoProxyIT {
             assertThat(guessing.code(wrong.command())).isEqualTo(18);
             assertThat(guessing.code("find: 'system.users'")).isEqualTo(13);
             assertThat(replaying.code(right.command())).isEqualTo(18);
-            assertThat(outdated.call("insert: 'c', documents: [{}], txnNumber: NumberLong(1)").toJson())
+            assertThat(outdated.call("insert: 'c', documents: [{}], txnNumber: NumberLong(1)")
+                            .toJson())
                     .contains("ShutdownInProgress", "RetryableWriteError", "NoWritesPerformed");
             assertThat(outdated.isClosedByNode()).isTrue();
             assertThat(reader.getDatabase("proxy").runCommand(status)).containsEntry("authInfo", rights);

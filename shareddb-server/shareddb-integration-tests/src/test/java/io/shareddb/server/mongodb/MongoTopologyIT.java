@@ -75,18 +75,23 @@ class MongoTopologyIT {
 
     @Test
     void uriThatNamesTheReplicaSetFollowsASwitchover() throws Exception {
-        try (TestCluster cluster = builder().nodes(2).set(Setting.REPLICA_SET_NAME, "rs0").start();
+        try (TestCluster cluster =
+                        builder().nodes(2).set(Setting.REPLICA_SET_NAME, "rs0").start();
                 MongoClient client = Mongo.connect(cluster.follower(), "&replicaSet=rs0&heartbeatFrequencyMS=500")) {
             ReplicaSet.notes(client).insertOne(new Document());
             cluster.switchover();
 
             int port = cluster.leader().clientPort();
-            Poll.until("the driver knows the new primary", ReplicaSet.TIMEOUT, () -> client.getClusterDescription()
-                    .getServerDescriptions()
-                    .stream()
-                    .allMatch(server -> server.isPrimary() == (server.getAddress().getPort() == port)));
+            Poll.until(
+                    "the driver knows the new primary",
+                    ReplicaSet.TIMEOUT,
+                    () -> client.getClusterDescription().getServerDescriptions().stream()
+                            .allMatch(server ->
+                                    server.isPrimary() == (server.getAddress().getPort() == port)));
             ReplicaSet.notes(client).insertOne(new Document());
-            assertThat(ReplicaSet.notes(client).withReadPreference(ReadPreference.secondary()).countDocuments())
+            assertThat(ReplicaSet.notes(client)
+                            .withReadPreference(ReadPreference.secondary())
+                            .countDocuments())
                     .isEqualTo(2);
         }
     }

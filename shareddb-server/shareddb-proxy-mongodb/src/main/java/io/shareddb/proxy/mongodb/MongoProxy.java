@@ -34,14 +34,12 @@ final class MongoProxy implements ClientEndpoint {
 
     private final ProxyNode node;
     private final ClientListener listener;
-    private final MongoSessionMonitor monitor;
     private final Topology.Registration registration;
     private @Nullable InetSocketAddress apiAddress; // Guarded by this.
 
     MongoProxy(ProxyNode node) {
         this.node = node;
         this.listener = new ClientListener(node.config(), node.sessions());
-        this.monitor = new MongoSessionMonitor(node, () -> apiAddress().getPort());
         this.registration = node.host().onChange(role -> node.sessions().forEach(ManagedSession::roleChanged));
         listener.loops()
                 .scheduleWithFixedDelay(
@@ -121,7 +119,7 @@ final class MongoProxy implements ClientEndpoint {
 
     @Override
     public SessionMonitor monitor() {
-        return monitor;
+        return new MongoSessionMonitor(node, () -> apiAddress().getPort());
     }
 
     @Override
@@ -137,7 +135,6 @@ final class MongoProxy implements ClientEndpoint {
     @Override
     public void close() {
         registration.close();
-        monitor.close();
         listener.close();
         node.engine().close();
     }

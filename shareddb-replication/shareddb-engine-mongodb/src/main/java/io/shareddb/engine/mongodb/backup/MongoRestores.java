@@ -109,8 +109,7 @@ public record MongoRestores(RestoreEngine.Cluster cluster) implements RestoreEng
             RestoreDiff early = stage(request, Map.of());
             barrier.await(); // The archive catches up with the copies while clients can still write.
             afterStaging.onProgress("Copied the collections");
-            cluster.fence().select(request.only());
-            cluster.fence().setApplying(true);
+            cluster.fence().closeFor(request.only());
             abortClientWrites(request.live(), request.only());
             RestoreDiff diff = stage(request, early.copies());
             journal.prepare(diff.steps());
@@ -167,15 +166,13 @@ public record MongoRestores(RestoreEngine.Cluster cluster) implements RestoreEng
         BsonDocument ofClients = document("$match", document("lsid.uid", document("$ne", new BsonBinary(operator))));
         try (RawCursor cursor = live.aggregate(all, ofClients, BsonDocument.parse(CLIENT_WRITES))) {
             for (RawBsonDocument next = cursor.next(); next != null; next = cursor.next()) {
-                if (!only.isEmpty() && !usesSelection(next, only, lockOwners)) {
-                    continue;
-                }
-                if (!next.containsKey("lsid")) {
+                boolean selected = only.isEmpty() || usesSelection(next, only, lockOwners);
+                if (selected && !next.containsKey("lsid")) {
                     live.client().getDatabase("admin").runCommand(document("killOp", 1, "op", next.getNumber("opid")));
-                    continue;
+                } else if (selected) {
+                    BsonDocument session = Commands.without(next.getDocument("lsid"), "txnNumber", "txnUUID");
+                    live.client().getDatabase("admin").runCommand(document("killSessions", List.of(session)));
                 }
-                BsonDocument session = Commands.without(next.getDocument("lsid"), "txnNumber", "txnUUID");
-                live.client().getDatabase("admin").runCommand(document("killSessions", List.of(session)));
             }
         }
     }

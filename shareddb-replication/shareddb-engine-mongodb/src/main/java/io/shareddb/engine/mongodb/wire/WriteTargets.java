@@ -22,11 +22,15 @@ public final class WriteTargets {
                 || switch (body.name()) {
                     case "renameCollection", "internalRenameIfOptionsAndIndexesMatch" -> renames(body, test);
                     case "cloneCollectionAsCapped" -> test.test(output(database, body.find("toCollection")));
-                    case "bulkWrite" -> request.anyMatch("nsInfo", info -> test.test(info.find("ns").string()));
+                    case "bulkWrite" ->
+                        request.anyMatch(
+                                "nsInfo", info -> test.test(info.find("ns").string()));
                     case "mapReduce", "mapreduce" -> test.test(output(database, body.find("out")));
                     case "aggregate" ->
-                        request.anyMatch("pipeline", stage -> test.test(output(database, stage.find("$out")))
-                                || test.test(output(database, stage.find("$merge"))));
+                        request.anyMatch(
+                                "pipeline",
+                                stage -> test.test(output(database, stage.find("$out")))
+                                        || test.test(output(database, stage.find("$merge"))));
                     case "applyOps" -> applies(body, test, 0);
                     case "createUser" -> test.test("admin.system.users");
                     case "createRole" -> test.test("admin.system.roles");

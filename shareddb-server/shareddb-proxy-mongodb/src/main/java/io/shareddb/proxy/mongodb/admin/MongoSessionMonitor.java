@@ -1,7 +1,6 @@
 package io.shareddb.proxy.mongodb.admin;
 
 import com.mongodb.MongoException;
-import com.mongodb.client.MongoDatabase;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.proxy.endpoint.AbstractSessionMonitor;
 import io.shareddb.proxy.mongodb.session.ProxyNode;
@@ -13,13 +12,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntSupplier;
 import org.bson.Document;
-import org.jspecify.annotations.Nullable;
 
 /** Inspects and closes the sessions of one proxy. Thread-safe and non-blocking. */
-public final class MongoSessionMonitor extends AbstractSessionMonitor implements AutoCloseable {
+public final class MongoSessionMonitor extends AbstractSessionMonitor {
     private final ProxyNode node;
     private final IntSupplier apiPort;
-    private @Nullable LoopbackClient client; // Guarded by this.
 
     private record UserOwner(String user, MongoSessionMonitor monitor) implements Owner {
         @Override
@@ -51,7 +48,7 @@ public final class MongoSessionMonitor extends AbstractSessionMonitor implements
         }
         Document command = new Document("usersInfo", user).append("showPrivileges", true);
         return CompletableFuture.supplyAsync(
-                        () -> primary().runCommand(command), task -> DaemonThreads.start("mongodb-privileges", task))
+                        () -> runOnPrimary(command), task -> DaemonThreads.start("mongodb-privileges", task))
                 .thenApply(reply -> reply.getList("users", Document.class).stream()
                         .flatMap(info -> info.getList("inheritedPrivileges", Document.class).stream())
                         .filter(privilege -> privilege.getEmbedded(List.of("resource", "cluster"), false))
@@ -60,11 +57,11 @@ public final class MongoSessionMonitor extends AbstractSessionMonitor implements
                 .exceptionally(failure -> false);
     }
 
-    private synchronized MongoDatabase primary() {
-        if (client == null) {
-            client = LoopbackClient.open(apiPort.getAsInt(), node.keyFile().credential());
+    private Document runOnPrimary(Document command) {
+        try (LoopbackClient primary =
+                LoopbackClient.open(apiPort.getAsInt(), node.keyFile().credential())) {
+            return primary.driver().getDatabase("admin").runCommand(command);
         }
-        return client.driver().getDatabase("admin");
     }
 
     @Override
@@ -94,17 +91,10 @@ public final class MongoSessionMonitor extends AbstractSessionMonitor implements
             return Optional.empty();
         }
         try {
-            primary().runCommand(new Document("killSessions", logicalSessions));
+            runOnPrimary(new Document("killSessions", logicalSessions));
             return Optional.empty();
         } catch (MongoException e) {
             return Optional.of("the primary has not confirmed the end of the session's work: " + e.getMessage());
-        }
-    }
-
-    @Override
-    public synchronized void close() {
-        if (client != null) {
-            client.close();
         }
     }
 }

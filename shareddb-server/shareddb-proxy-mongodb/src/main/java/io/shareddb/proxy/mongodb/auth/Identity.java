@@ -21,7 +21,8 @@ public record Identity(InetSocketAddress address, Optional<BsonDocument> client,
     /** Reads the result of {@link #write}. */
     public static Identity read(BsonCursor command) {
         // An unknown address must satisfy no restriction.
-        InetAddress host = NetUtil.createInetAddressFromIpAddressString(command.find("host").string());
+        InetAddress host = NetUtil.createInetAddressFromIpAddressString(
+                command.find("host").string());
         return new Identity(
                 new InetSocketAddress(host, (int) command.find("port").number(0)),
                 nested(command, "client").map(BsonCursor::decode),
@@ -52,7 +53,10 @@ public record Identity(InetSocketAddress address, Optional<BsonDocument> client,
         byte[] source = address.getAddress().getAddress();
         out.writeCharSequence("\r\n\r\n\0\r\nQUIT\n", StandardCharsets.US_ASCII);
         out.writeByte(0x21).writeByte(source.length == 4 ? 0x11 : 0x21).writeShort(2 * source.length + 8);
-        out.writeBytes(source).writeZero(source.length).writeShort(address.getPort()).writeShort(0);
+        out.writeBytes(source)
+                .writeZero(source.length)
+                .writeShort(address.getPort())
+                .writeShort(0);
         out.writeByte(0x04).writeShort(1).writeByte(0); // The engine demands an extension, and this one is padding.
     }
 }

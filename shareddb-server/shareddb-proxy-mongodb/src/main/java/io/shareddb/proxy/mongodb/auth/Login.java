@@ -107,7 +107,8 @@ public final class Login {
     }
 
     public Identity identity() {
-        return new Identity(address, client, phase == Phase.PROOF_SENT || isLoggedIn() ? conversation : Optional.empty());
+        return new Identity(
+                address, client, phase == Phase.PROOF_SENT || isLoggedIn() ? conversation : Optional.empty());
     }
 
     public boolean isLoggedIn() {

@@ -119,13 +119,9 @@ public record Command(
             case "commitTransaction" -> Kind.COMMIT;
             case "abortTransaction" -> Kind.ABORT;
             case "aggregate" -> body.find("pipeline").anyChild(Command::isOutputStage) ? Kind.WRITE : Kind.READ;
-            case "mapReduce", "mapreduce" -> isInline(body.find("out")) ? Kind.READ : Kind.WRITE;
+            case "mapReduce", "mapreduce" -> body.find("out").children().find("inline").exists() ? Kind.READ : Kind.WRITE;
             default -> READS.contains(name) ? Kind.READ : Kind.WRITE;
         };
-    }
-
-    private static boolean isInline(BsonCursor out) {
-        return out.anyChild(field -> field.is("inline")) && !out.anyChild(field -> !field.is("inline"));
     }
 
     private static boolean isOutputStage(BsonCursor stage) {

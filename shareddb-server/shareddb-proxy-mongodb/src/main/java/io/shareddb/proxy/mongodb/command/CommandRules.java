@@ -38,7 +38,8 @@ public final class CommandRules {
         String reason = seesClients
                 ? "no engine sees the address that a client has dialed; use clientSource instead of serverAddress"
                 : "authenticationRestrictions need MongoDB 8.3 or newer; use ALLOWED_CLIENTS";
-        return restrictions.anyChild(one -> !seesClients || one.children().find("serverAddress").exists())
+        return restrictions.anyChild(one ->
+                        !seesClients || one.children().find("serverAddress").exists())
                 ? Optional.of(ProxyError.refused(command.name(), reason))
                 : Optional.empty();
     }

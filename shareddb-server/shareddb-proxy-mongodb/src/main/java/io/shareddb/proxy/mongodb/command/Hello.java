@@ -1,6 +1,7 @@
 package io.shareddb.proxy.mongodb.command;
 
 import io.netty.util.NetUtil;
+import io.shareddb.engine.mongodb.process.Commands;
 import io.shareddb.engine.mongodb.wire.Message;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -15,38 +16,27 @@ import org.bson.BsonString;
  */
 public final class Hello {
     /** Without {@code topologyVersion}, drivers poll, and never learn that the engine behind the proxy has changed. */
-    private static final List<String> HIDDEN_FIELDS =
-            List.of("passives", "arbiters", "primary", "me", "tags", "topologyVersion", "compression");
-
-    private static final List<String> MEMBER_FIELDS =
-            List.of("setName", "setVersion", "hosts", "secondary", "electionId", "lastWrite");
+    private static final String[] HIDDEN_FIELDS =
+            "passives arbiters primary me tags topologyVersion compression".split(" ");
 
     private Hello() {}
 
     /** Presents the node as a {@code mongos}, so that drivers keep the address that they dialed. */
     public static BsonDocument asRouter(Message reply) {
-        BsonDocument hello = visiblePart(reply);
-        MEMBER_FIELDS.forEach(hello::remove);
-        return hello.append("msg", new BsonString("isdbgrid"));
+        BsonDocument hello = Commands.without(reply.body().decode(), HIDDEN_FIELDS);
+        return Commands.without(hello, "setName", "setVersion", "hosts", "secondary", "electionId", "lastWrite")
+                .append("msg", new BsonString("isdbgrid"));
     }
 
     /** Presents the node as a member of a replica set, whose hosts are the client ports of all nodes. */
     public static BsonDocument asMember(Message reply, String setName, List<InetSocketAddress> nodes, boolean leads) {
-        BsonDocument hello = visiblePart(reply);
-        for (String primaryFlag : List.of("isWritablePrimary", "ismaster")) {
-            hello.replace(primaryFlag, BsonBoolean.valueOf(leads));
-        }
+        BsonDocument hello = Commands.without(reply.body().decode(), HIDDEN_FIELDS);
+        List.of("isWritablePrimary", "ismaster").forEach(flag -> hello.replace(flag, BsonBoolean.valueOf(leads)));
         List<BsonString> hosts = nodes.stream()
                 .map(node -> new BsonString(NetUtil.toSocketAddressString(node)))
                 .toList();
         return hello.append("setName", new BsonString(setName))
                 .append("hosts", new BsonArray(hosts))
                 .append("secondary", BsonBoolean.valueOf(!leads));
-    }
-
-    private static BsonDocument visiblePart(Message reply) {
-        BsonDocument hello = reply.body().decode();
-        HIDDEN_FIELDS.forEach(hello::remove);
-        return hello;
     }
 }

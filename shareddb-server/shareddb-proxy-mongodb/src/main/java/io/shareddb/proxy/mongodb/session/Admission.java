@@ -51,13 +51,13 @@ record Admission(ProxyNode node, Origin origin, InetAddress address) {
         if (!node.config().clients().allows(address)) {
             String host = address.getHostAddress();
             REFUSALS.warn("this node", host, "the client at " + host, "its address is not in ALLOWED_CLIENTS");
-            return refuse("the address " + host + " is not in ALLOWED_CLIENTS");
+            return refuse(ProxyError.refused("the connection", "the address " + host + " is not in ALLOWED_CLIENTS"));
         }
         if (node.config().tls().required() && channel.pipeline().get(SslHandler.class) == null) {
-            return refuse("TLS is required; add tls=true to the URI");
+            return refuse(ProxyError.refused("the connection", "TLS is required; add tls=true to the URI"));
         }
         return node.logins().leaderOnly() && !node.host().role().writable()
-                ? refuseForNow(command, "only the leader accepts clients")
+                ? refuse(ProxyError.refusedForNow(command, "only the leader accepts clients"))
                 : Optional.empty();
     }
 
@@ -81,22 +81,17 @@ record Admission(ProxyNode node, Origin origin, InetAddress address) {
         node.failedLogins().recordSuccess(address, user);
         ProxyConfig.Limits limits = node.config().limits();
         if (node.sessions().clientCount() >= limits.maxConnections()) {
-            return refuseForNow(command, "too many connections");
+            return refuse(ProxyError.refusedForNow(command, "too many connections"));
         }
         if (limits.maxPerAddress() > 0 && node.sessions().clientCount(address) >= limits.maxPerAddress()) {
-            return refuseForNow(command, "too many connections from " + address.getHostAddress());
+            return refuse(ProxyError.refusedForNow(command, "too many connections from " + address.getHostAddress()));
         }
         node.sessions().clientAdmitted(sessionId, address);
         return Optional.empty();
     }
 
-    private Optional<ProxyError> refuseForNow(Command command, String reason) {
+    private Optional<ProxyError> refuse(ProxyError error) {
         node.metrics().increment(ProxyCounter.REFUSED_CONNECTIONS);
-        return Optional.of(ProxyError.refusedForNow(command, reason));
-    }
-
-    private Optional<ProxyError> refuse(String reason) {
-        node.metrics().increment(ProxyCounter.REFUSED_CONNECTIONS);
-        return Optional.of(ProxyError.refused("the connection", reason));
+        return Optional.of(error);
     }
 }

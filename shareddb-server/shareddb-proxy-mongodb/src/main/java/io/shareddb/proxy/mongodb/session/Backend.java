@@ -34,6 +34,7 @@ import org.slf4j.LoggerFactory;
 final class Backend {
     private static final Logger log = LoggerFactory.getLogger(Backend.class);
     private static final int SETUP_TIMEOUT_SECONDS = 10;
+    static final String CURSORS_ONLY = "cursorsOnly";
 
     enum State {
         CONNECTING,
@@ -43,16 +44,8 @@ final class Backend {
         CLOSED
     }
 
-    /** The commands that a backend serves. */
-    enum Purpose {
-        /** All commands, for as long as its node leads. */
-        PRIMARY,
-        /** The cursors that an engine has kept from its time as the primary. */
-        CURSORS
-    }
-
     private final NodeId target;
-    private final Purpose purpose;
+    private final boolean cursorsOnly; // The target need not lead, because it only serves the cursors that it has kept.
     private final boolean local;
     private final EventLoop loop;
     private final Runnable listener;
@@ -64,9 +57,9 @@ final class Backend {
     private @Nullable Link link;
 
     /** Starts to connect and to restore {@code identity}. {@code listener} runs after each later event. */
-    Backend(ProxyNode node, NodeId target, Purpose purpose, Identity identity, EventLoop loop, Runnable listener) {
+    Backend(ProxyNode node, NodeId target, boolean cursorsOnly, Identity identity, EventLoop loop, Runnable listener) {
         this.target = target;
-        this.purpose = purpose;
+        this.cursorsOnly = cursorsOnly;
         this.local = node.isSelf(target);
         this.loop = loop;
         this.listener = listener;
@@ -119,7 +112,7 @@ final class Backend {
         }
         return local
                 ? new LoginReplay(node.engine(), node.keyFile()).restore(identity, this::call)
-                : call(identity.write().append(purpose.name(), true)).thenApply(LoginReplay::result);
+                : call(identity.write().append(CURSORS_ONLY, cursorsOnly)).thenApply(LoginReplay::result);
     }
 
     private CompletionStage<BsonCursor> call(Document command) {
@@ -173,7 +166,7 @@ final class Backend {
 
     /** Returns whether this backend needs the primary, and another node is known to lead. */
     boolean isDeposed(RoleView role) {
-        return purpose == Purpose.PRIMARY && !role.leader().orElse(target).equals(target);
+        return !cursorsOnly && !role.leader().orElse(target).equals(target);
     }
 
     /** Returns whether this node's engine knows the client's address. */

@@ -93,16 +93,12 @@ final class CursorSearch {
             }
             exchange.complete(reply, status);
         }
+        backend.flush();
         boolean connected = backend.state() == Backend.State.CONNECTING || backend.state() == Backend.State.READY;
         return exchange.phase() == Exchange.Phase.DONE
-                || (exchange.phase() == Exchange.Phase.RELAYING && backend.link().input().isReadable())
+                || (exchange.phase() == Exchange.Phase.RELAYING
+                        && backend.link().input().isReadable())
                 || (connected && node.host().runningNodes().contains(candidate));
-    }
-
-    void flush() {
-        if (backend != null) {
-            backend.flush();
-        }
     }
 
     void close() {

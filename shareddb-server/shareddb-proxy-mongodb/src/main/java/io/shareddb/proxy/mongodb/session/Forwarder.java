@@ -34,7 +34,7 @@ final class Forwarder {
     private final Pump pump;
     private final boolean peer;
     private final CursorSearch cursors;
-    private Backend.Purpose purpose = Backend.Purpose.PRIMARY;
+    private boolean cursorsOnly;
     private @Nullable Backend backend;
     private boolean established; // A backend has been ready.
     private long reconnectNanos = System.nanoTime();
@@ -47,16 +47,16 @@ final class Forwarder {
         this.login = login;
         this.pump = pump;
         this.peer = origin == Origin.PEER;
-        this.cursors = new CursorSearch(node, client, target -> connect(target, Backend.Purpose.CURSORS));
+        this.cursors = new CursorSearch(node, client, target -> connect(target, true));
     }
 
     /** Makes a peer's forwarder use this node's engine whichever node leads. */
-    void serveCursors() {
-        purpose = Backend.Purpose.CURSORS;
+    void setCursorsOnly(boolean value) {
+        cursorsOnly = value;
     }
 
-    private Backend connect(NodeId target, Backend.Purpose use) {
-        return new Backend(node, target, use, login.identity(), client.channel().eventLoop(), pump::run);
+    private Backend connect(NodeId target, boolean forCursors) {
+        return new Backend(node, target, forCursors, login.identity(), client.channel().eventLoop(), pump::run);
     }
 
     /** Does all work on {@code exchange} that is possible without waiting. */
@@ -90,7 +90,7 @@ final class Forwarder {
     private void route(Exchange exchange) {
         RoleView role = node.host().role();
         NodeId leader = node.tunnels().isDone() ? role.leader().orElse(null) : null;
-        if (purpose == Backend.Purpose.CURSORS) {
+        if (cursorsOnly) {
             leader = node.tunnels().join().self();
         }
         releaseUnusable(role);
@@ -101,7 +101,7 @@ final class Forwarder {
         } else if (backend != null) {
             dispatch(exchange, backend);
         } else if (System.nanoTime() - reconnectNanos >= 0) {
-            backend = connect(leader, purpose);
+            backend = connect(leader, cursorsOnly);
         } else {
             checkDeadline(exchange);
         }
@@ -110,7 +110,7 @@ final class Forwarder {
     /** A switchover holds new work, but lets open transactions finish. */
     private boolean isHeld(Command command, RoleView role, NodeId leader) {
         return node.isSelf(leader)
-                && purpose == Backend.Purpose.PRIMARY
+                && !cursorsOnly
                 && (!role.writable() || (role.switching() && command.scope() != Command.Scope.OPEN_TRANSACTION));
     }
 
@@ -167,7 +167,10 @@ final class Forwarder {
     private void start(Exchange exchange, Backend target) {
         Command command = exchange.command();
         Optional<ProxyError> refusal = isLocal() && command.needsSpace() && login.isLoggedIn()
-                ? checkWrite(command, exchange.request(), target)
+                ? node.host()
+                        .writeRefusalReason()
+                        .map(reason -> ProxyError.refusedForNow(command, reason))
+                        .or(() -> CommandRules.checkRestrictions(command, exchange.request(), target.seesClient()))
                 : Optional.empty();
         if (refusal.isPresent()) {
             refuse(exchange, refusal.get());
@@ -178,14 +181,6 @@ final class Forwarder {
         }
         suspectSinceNanos = OptionalLong.empty();
         exchange.startSending();
-    }
-
-    /** Applies the rules that depend on the leader's disk and engine. */
-    private Optional<ProxyError> checkWrite(Command command, Message request, Backend target) {
-        return node.host()
-                .writeRefusalReason()
-                .map(reason -> ProxyError.refusedForNow(command, reason))
-                .or(() -> CommandRules.checkRestrictions(command, request, target.seesClient()));
     }
 
     private void refuse(Exchange exchange, ProxyError error) {
@@ -318,7 +313,6 @@ final class Forwarder {
     }
 
     void flush() {
-        cursors.flush();
         if (backend != null) {
             backend.flush();
         }

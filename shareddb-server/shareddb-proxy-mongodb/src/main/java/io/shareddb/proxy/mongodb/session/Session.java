@@ -184,9 +184,7 @@ public final class Session implements ManagedSession {
     private Optional<ProxyError> inspect(Command command, Message request) {
         if (isPeer() && lastCommand == null) {
             login.adopt(Identity.read(request.body()));
-            if (request.body().find(Backend.Purpose.CURSORS.name()).exists()) {
-                forwarder.serveCursors();
-            }
+            forwarder.setCursorsOnly(request.body().find(Backend.CURSORS_ONLY).number(0) != 0);
             return Optional.empty();
         }
         Optional<ProxyError> refusal =

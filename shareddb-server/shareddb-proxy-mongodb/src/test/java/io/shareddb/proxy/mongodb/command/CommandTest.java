@@ -52,7 +52,8 @@ class CommandTest {
             """)
     void restrictionsThatNoClientCouldSatisfyAreRefused(boolean refused, boolean seesClients, String restriction) {
         Message request = message("createRole: 'r', authenticationRestrictions: [" + restriction + "]");
-        assertThat(CommandRules.checkRestrictions(Command.of(request), request, seesClients).isPresent())
+        assertThat(CommandRules.checkRestrictions(Command.of(request), request, seesClients)
+                        .isPresent())
                 .isEqualTo(refused);
     }
 
