@@ -9,6 +9,7 @@ import io.shareddb.proxy.mongodb.command.Command;
 import io.shareddb.proxy.mongodb.command.CommandRules;
 import io.shareddb.proxy.mongodb.command.ProxyError;
 import io.shareddb.proxy.mongodb.command.ReplyStatus;
+import java.net.InetSocketAddress;
 import java.util.Optional;
 import org.bson.Document;
 
@@ -20,7 +21,7 @@ final class MongoInputs {
     private MongoInputs() {}
 
     static void parseRequests(ByteBuf in) {
-        Login login = new Login(user -> true);
+        Login login = new Login(new InetSocketAddress(0), user -> true);
         try {
             while (in.readableBytes() >= Message.HEADER_BYTES) {
                 int length = Message.checkLength(in.getIntLE(in.readerIndex()), in.readableBytes());

@@ -119,7 +119,8 @@ public record Command(
             case "commitTransaction" -> Kind.COMMIT;
             case "abortTransaction" -> Kind.ABORT;
             case "aggregate" -> body.find("pipeline").anyChild(Command::isOutputStage) ? Kind.WRITE : Kind.READ;
-            case "mapReduce", "mapreduce" -> body.find("out").children().find("inline").exists() ? Kind.READ : Kind.WRITE;
+            case "mapReduce", "mapreduce" ->
+                body.find("out").children().find("inline").exists() ? Kind.READ : Kind.WRITE;
             default -> READS.contains(name) ? Kind.READ : Kind.WRITE;
         };
     }

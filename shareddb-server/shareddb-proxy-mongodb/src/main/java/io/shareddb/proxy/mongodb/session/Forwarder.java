@@ -56,7 +56,8 @@ final class Forwarder {
     }
 
     private Backend connect(NodeId target, boolean forCursors) {
-        return new Backend(node, target, forCursors, login.identity(), client.channel().eventLoop(), pump::run);
+        return new Backend(
+                node, target, forCursors, login.identity(), client.channel().eventLoop(), pump::run);
     }
 
     /** Does all work on {@code exchange} that is possible without waiting. */
