@@ -13,6 +13,7 @@ import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.node.config.Setting;
+import io.shareddb.testing.ExpectedLog;
 import io.shareddb.testing.Tags;
 import java.security.GeneralSecurityException;
 import javax.net.ssl.SSLContext;
@@ -54,6 +55,7 @@ class MongoAdmissionIT {
     }
 
     @Test
+    @ExpectedLog("is nearly full")
     void nearlyFullDiskRefusesWritesForNowAndAllowsDrops() throws Exception {
         try (TestCluster cluster = TestCluster.builder()
                 .nodes(1)
