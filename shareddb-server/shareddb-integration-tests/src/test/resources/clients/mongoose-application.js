@@ -5,9 +5,11 @@ const { Readable } = require('node:stream');
 const { pipeline } = require('node:stream/promises');
 
 const { Schema } = mongoose;
-const connection = mongoose.createConnection(process.argv[2], { dbName: 'mongoose', autoIndex: false, autoCreate: false });
+const connection = mongoose.createConnection(process.argv[2],
+  { dbName: 'mongoose', autoIndex: false, autoCreate: false });
 const range = (count, make) => Array.from({ length: count }, (_, i) => make(i));
-const describe = e => ({ error: e.name, code: e.code, key: e.keyValue, labels: e.errorLabels, paths: e.errors && Object.keys(e.errors) });
+const describe = e =>
+  ({ error: e.name, code: e.code, key: e.keyValue, labels: e.errorLabels, paths: e.errors && Object.keys(e.errors) });
 
 async function show(name, action) {
   console.log(`${name}: ${JSON.stringify(await (async () => action())().catch(describe))}`);
@@ -40,14 +42,16 @@ postSchema.index({ author: 1, title: -1 }, { unique: true, partialFilterExpressi
 const User = connection.model('User', userSchema);
 const Post = connection.model('Post', postSchema);
 const Video = Post.discriminator('Video', new Schema({ seconds: Number }));
-const Reading = connection.model('Reading', new Schema({ at: Date, value: Number }, { timeseries: { timeField: 'at' } }));
+const Reading = connection.model('Reading',
+  new Schema({ at: Date, value: Number }, { timeseries: { timeField: 'at' } }));
 const Log = connection.model('Log', new Schema({ _id: Number }, { capped: { size: 4096, max: 3 } }));
 const balances = () => User.find().sort('_id').select('balance').lean();
 const indexes = async model => (await model.listIndexes()).sort((a, b) => a.name.localeCompare(b.name));
 
 async function models() {
   for (const model of [User, Post, Reading, Log]) await model.createCollection();
-  await step('index builds', () => Promise.all([User, Post].map(model => model.createIndexes().then(() => indexes(model)))));
+  await step('index builds', () =>
+    Promise.all([User, Post].map(model => model.createIndexes().then(() => indexes(model)))));
   await step('create', () => User.create([
     { _id: 1, email: 'ADA@example.org', name: 'Äda', tags: ['a'], settings: { theme: 'dark' }, place: [13.4, 52.5] },
     { _id: 2, email: 'bob@example.org', name: 'Bob', place: [2.3, 48.9] },
@@ -61,9 +65,10 @@ async function models() {
   await step('discriminator', () => Video.create({ _id: 500, author: 1, seconds: 7 }).then(() => Video.find().lean()));
   await step('collation', () => User.find({ name: 'ada' }).collation({ locale: 'de', strength: 1 }).lean());
   await step('text search', () => Post.find({ $text: { $search: 'coffee' } }).sort('_id').select('price').lean());
-  await step('near', () => User.find().near('place', { center: { type: 'Point', coordinates: [2, 48] } }).select('name').lean());
-  await step('upsert', () => User.findOneAndUpdate({ _id: 3 }, { email: 'cy@example.org' }, { upsert: true, returnDocument: 'after' }).lean()
-    .then(user => [user.email, user.balance]));
+  await step('near', () =>
+    User.find().near('place', { center: { type: 'Point', coordinates: [2, 48] } }).select('name').lean());
+  await step('upsert', () => User.findOneAndUpdate({ _id: 3 }, { email: 'cy@example.org' },
+    { upsert: true, returnDocument: 'after' }).lean().then(user => [user.email, user.balance]));
   await show('bulk write', () => Post.bulkWrite([
     { updateMany: { filter: { author: 2 }, update: { $set: { 'comments.$[].text': 'edited' } } } },
     { insertOne: { document: { _id: 1 } } },
@@ -81,7 +86,8 @@ async function models() {
   await step('virtual populate', () => User.find().sort('_id').select('name')
     .populate({ path: 'posts', select: 'title', perDocumentLimit: 2, options: { sort: '_id' } }).lean());
   await step('aggregate', () => Post.aggregate().group({ _id: '$author', total: { $sum: '$price' } })
-    .lookup({ from: 'users', localField: '_id', foreignField: '_id', as: 'user' }).project({ total: 1, 'user.email': 1 }).sort('_id'));
+    .lookup({ from: 'users', localField: '_id', foreignField: '_id', as: 'user' })
+    .project({ total: 1, 'user.email': 1 }).sort('_id'));
   await Reading.insertMany(range(10, i => ({ at: new Date(i * 1000), value: i })));
   await step('time series', () => Reading.aggregate().group({ _id: null, mean: { $avg: '$value' } }));
   await step('capped', () => Log.insertMany(range(5, _id => ({ _id }))).then(() => Log.find().lean()));
@@ -127,7 +133,8 @@ async function changeStreams() {
   const read = async (options, count) => {
     const stream = User.watch([{ $match: { 'documentKey._id': 4 } }], options);
     const events = [];
-    await new Promise((resolve, reject) => stream.on('error', reject).on('change', event => events.push(event) === count && resolve()));
+    await new Promise((resolve, reject) =>
+      stream.on('error', reject).on('change', event => events.push(event) === count && resolve()));
     await stream.close();
     return events;
   };
@@ -141,9 +148,11 @@ async function migrations() {
   const { db } = connection;
   await step('rename a field', () => db.collection('users').updateMany({}, { $rename: { name: 'fullName' } }));
   await step('backfill', () => db.collection('posts').updateMany({}, [{ $set: { count: { $size: '$comments' } } }]));
-  const Next = connection.model('Next', new Schema({ _id: Number, fullName: { type: String, unique: true, sparse: true } }), 'users');
+  const Next = connection.model('Next',
+    new Schema({ _id: Number, fullName: { type: String, unique: true, sparse: true } }), 'users');
   await step('sync indexes', async () => [await Next.diffIndexes(), await Next.syncIndexes(), await indexes(Next)]);
-  await show('unique index on duplicates', () => db.collection('posts').createIndex({ count: 1 }, { unique: true }).catch(e => e.code));
+  await show('unique index on duplicates', () =>
+    db.collection('posts').createIndex({ count: 1 }, { unique: true }).catch(e => e.code));
   await db.command({ collMod: 'users', validator: { $jsonSchema: { required: ['email'] } } });
   await show('validator', () => Next.create({ _id: 9 }));
   await Post.aggregate([{ $group: { _id: '$count', posts: { $sum: 1 } } }, { $merge: 'totals' }]);
