@@ -32,9 +32,6 @@ public record EventHeader(long timestamp, int type, long serverId, long length, 
     /** Flag: the sender generated this "fake" event, and it is not in any file. */
     public static final int ARTIFICIAL = 0x0020;
 
-    /** Flag: replicas may ignore the event. */
-    public static final int IGNORABLE = 0x0080;
-
     private static final int TYPE_OFFSET = 4;
     private static final int SERVER_ID_OFFSET = 5;
     private static final int LENGTH_OFFSET = 9;

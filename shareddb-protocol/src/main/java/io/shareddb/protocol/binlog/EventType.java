@@ -60,8 +60,6 @@ public final class EventType {
     public static final int XA_PREPARE = 38;
     /** MySQL: updated rows with partial JSON updates. */
     public static final int PARTIAL_UPDATE_ROWS = 39;
-    /** MySQL: a transaction's events, compressed. */
-    public static final int TRANSACTION_PAYLOAD = 40;
     /** MySQL: a heartbeat that supports files larger than 4 GB. */
     public static final int HEARTBEAT_V2 = 41;
     /** MySQL: starts a transaction whose GTID has a tag. */

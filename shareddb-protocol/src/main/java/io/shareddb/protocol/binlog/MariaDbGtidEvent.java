@@ -27,10 +27,6 @@ public record MariaDbGtidEvent(MariaDbGtid gtid, int flags) {
     public static final int WAITED = 0x10;
     /** Flag: the transaction contains DDL. */
     public static final int DDL = 0x20;
-    /** Flag: prepares an XA transaction. */
-    public static final int PREPARED_XA = 0x40;
-    /** Flag: commits or rolls back an XA transaction. */
-    public static final int COMPLETED_XA = 0x80;
 
     /** Parses {@code event}. The buffer is not released and its reader index does not change. */
     public static MariaDbGtidEvent read(ByteBuf event, Checksum checksum) {

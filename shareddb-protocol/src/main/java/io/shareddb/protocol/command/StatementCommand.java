@@ -33,8 +33,6 @@ public sealed interface StatementCommand extends Command {
      * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_stmt_execute.html">manual</a>
      */
     record ComStmtExecute(long statementId, int flags, long iterations, Bytes parameters) implements StatementCommand {
-        /** Flag: open a read-only cursor, whose rows the client retrieves with COM_STMT_FETCH. */
-        public static final int CURSOR_READ_ONLY = 0x01;
 
         /** Flag, with QUERY_ATTRIBUTES: the command includes the parameter count. */
         public static final int PARAMETER_COUNT_AVAILABLE = 0x08;

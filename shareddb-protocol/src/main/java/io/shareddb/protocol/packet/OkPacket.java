@@ -10,8 +10,6 @@ import io.shareddb.protocol.wire.Fields;
 import io.shareddb.protocol.wire.MalformedPacketException;
 import io.shareddb.protocol.wire.Payload;
 import java.util.List;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A success response.
@@ -110,18 +108,6 @@ public record OkPacket(
      */
     static boolean isEof(ByteBuf payload) {
         return EofPacket.matches(payload) && payload.readableBytes() < MIN_BYTES;
-    }
-
-    /** Returns the value that the statement assigned to the system variable {@code name}, if the server reported it. */
-    public Optional<String> systemVariable(String name) {
-        @Nullable String found = null;
-        for (SessionChange change : changes) {
-            if (change instanceof SessionChange.SystemVariable variable
-                    && variable.name().equals(name)) {
-                found = variable.value();
-            }
-        }
-        return Optional.ofNullable(found);
     }
 
     /** Returns a copy with the given info message. */

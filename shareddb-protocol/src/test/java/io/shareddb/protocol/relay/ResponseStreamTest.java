@@ -15,11 +15,13 @@ import io.shareddb.protocol.capability.Capability;
 import io.shareddb.protocol.capability.ServerStatus;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.OkPacket;
+import io.shareddb.protocol.packet.SessionChange;
 import io.shareddb.protocol.wire.MalformedPacketException;
 import io.shareddb.protocol.wire.Packets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,7 +57,14 @@ class ResponseStreamTest {
 
         @Override
         public boolean onResult(OkPacket ok) {
-            events.add("ok" + ok.systemVariable("last_gtid").map(" "::concat).orElse(""));
+            events.add("ok"
+                    + ok.changes().stream()
+                            .flatMap(change -> change instanceof SessionChange.SystemVariable variable
+                                            && variable.name().equals("last_gtid")
+                                    ? Stream.of(" " + variable.value())
+                                    : Stream.empty())
+                            .findFirst()
+                            .orElse(""));
             return !hold;
         }
 
