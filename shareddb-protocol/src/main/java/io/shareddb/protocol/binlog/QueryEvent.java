@@ -1,6 +1,8 @@
 package io.shareddb.protocol.binlog;
 
 import io.netty.buffer.ByteBuf;
+import io.shareddb.protocol.capability.CharacterSet;
+import io.shareddb.protocol.capability.Collation;
 import io.shareddb.protocol.wire.Bytes;
 import io.shareddb.protocol.wire.Fields;
 import java.nio.charset.StandardCharsets;
@@ -14,9 +16,13 @@ import java.nio.charset.StandardCharsets;
  * </pre>
  *
  * @param database the default database when the statement ran; may be empty
- * @param text the statement, in the character set given by the status variables
+ * @param text the statement, in the {@linkplain #charset client's character set}
  */
 public record QueryEvent(long threadId, int error, String database, Bytes text) {
+    private static final int STATUS_OFFSET = EventHeader.BYTES + 13;
+    private static final int SQL_MODE = 1;
+    private static final int CHARSET = 4;
+    private static final long NO_BACKSLASH_ESCAPES = 1 << 20;
 
     /** Parses {@code event}. The buffer is not released and its reader index does not change. */
     public static QueryEvent read(ByteBuf event, Checksum checksum) {
@@ -52,5 +58,49 @@ public record QueryEvent(long threadId, int error, String database, Bytes text) 
             body.writeShortLE(error).writeShortLE(0).writeBytes(name).writeByte(0);
             text.write(body);
         });
+    }
+
+    /** Returns the character set of the client that sent the statement in {@code event}. */
+    public static CharacterSet charset(ByteBuf event) {
+        int offset = findStatus(event, CHARSET);
+        return offset < 0 ? CharacterSet.UTF8 : CharacterSet.ofCollation(event.getUnsignedShortLE(offset));
+    }
+
+    /**
+     * Changes the status variables in {@code event}, so that a replica parses the text as UTF-8 with backslash escapes.
+     * The caller must recompute the checksum.
+     */
+    public static void markAsEngineText(ByteBuf event) {
+        int charset = findStatus(event, CHARSET);
+        if (charset(event) != CharacterSet.UTF8) {
+            event.setShortLE(charset, Collation.UTF8MB4_GENERAL_CI)
+                    .setShortLE(charset + 2, Collation.UTF8MB4_GENERAL_CI);
+        }
+        int mode = findStatus(event, SQL_MODE);
+        if (mode >= 0) {
+            event.setLongLE(mode, event.getLongLE(mode) & ~NO_BACKSLASH_ESCAPES);
+        }
+    }
+
+    /** Returns the index of a status variable's value, or -1. Only the variables up to the character set are known. */
+    private static int findStatus(ByteBuf event, int wanted) {
+        int position = event.readerIndex() + STATUS_OFFSET;
+        int end = Math.min(position + event.getUnsignedShortLE(position - 2), event.writerIndex() - 1);
+        while (position < end) {
+            int code = event.getUnsignedByte(position++);
+            int bytes =
+                    switch (code) {
+                        case 0, 3 -> 4; // the flags, and the auto-increment settings
+                        case SQL_MODE -> 8;
+                        case CHARSET -> 6;
+                        case 6 -> 1 + event.getUnsignedByte(position); // the catalog
+                        default -> end;
+                    };
+            if (code == wanted && position + bytes <= end) {
+                return position;
+            }
+            position += bytes;
+        }
+        return -1;
     }
 }

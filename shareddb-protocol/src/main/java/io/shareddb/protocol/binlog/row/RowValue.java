@@ -1,6 +1,8 @@
 package io.shareddb.protocol.binlog.row;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.shareddb.protocol.capability.CharacterSet;
 import io.shareddb.protocol.capability.Collation;
 import io.shareddb.protocol.packet.ColumnType;
 import io.shareddb.protocol.wire.Bytes;
@@ -126,7 +128,7 @@ public final class RowValue {
     private static Object decodeText(ByteBuf content, RowColumn column) {
         return column.collation() == Collation.BINARY
                 ? Bytes.of(content)
-                : content.toString(Collation.columnCharset(column.collation()));
+                : CharacterSet.ofCollation(column.collation()).decode(ByteBufUtil.getBytes(content));
     }
 
     /** Restores the trailing zero bytes of a {@code BINARY} value, which binlogs omit. */

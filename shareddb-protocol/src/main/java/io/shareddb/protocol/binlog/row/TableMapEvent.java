@@ -4,12 +4,12 @@ import io.netty.buffer.ByteBuf;
 import io.shareddb.protocol.binlog.Checksum;
 import io.shareddb.protocol.binlog.EventHeader;
 import io.shareddb.protocol.binlog.EventType;
+import io.shareddb.protocol.capability.CharacterSet;
 import io.shareddb.protocol.capability.Collation;
 import io.shareddb.protocol.packet.ColumnType;
 import io.shareddb.protocol.wire.Bytes;
 import io.shareddb.protocol.wire.Fields;
 import io.shareddb.protocol.wire.MalformedPacketException;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -238,14 +238,9 @@ public record TableMapEvent(long tableId, String database, String table, List<Ro
         }
 
         private List<String> memberNames(int column) {
-            if (members.get(column).isEmpty()) {
-                return List.of();
-            }
-            int collation = collations.get(column);
-            Charset charset =
-                    collation == Collation.BINARY ? StandardCharsets.UTF_8 : Collation.columnCharset(collation);
+            CharacterSet charset = CharacterSet.ofCollation(collations.get(column));
             return members.get(column).stream()
-                    .map(name -> name.toString(charset))
+                    .map(name -> charset.decode(name.toByteArray()))
                     .toList();
         }
 

@@ -1,20 +1,27 @@
 package io.shareddb.server.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestDatabase;
+import io.shareddb.protocol.capability.CharacterSet;
 import io.shareddb.testing.Tags;
 import java.net.URLEncoder;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -225,6 +232,123 @@ class ExactValuesIT {
         assertThat(db.get("/v1/changes?from=" + db.awaitSeq() + "&tables=" + db.name() + ".*")
                         .text())
                 .contains(sql);
+    }
+
+    @Test
+    void everyCharacterOfEveryCharacterSetIsDecodedAsTheEngineDoes() throws Exception {
+        db.execute(
+                "SET sql_mode = ''",
+                "CREATE TABLE n (i INT PRIMARY KEY)",
+                "INSERT INTO n WITH RECURSIVE r (i) AS (SELECT 0 UNION ALL SELECT i + 1 FROM r WHERE i < 255)"
+                        + " SELECT i FROM r");
+        String collations = EngineUnderTest.isMySql() ? "collations" : "collation_character_set_applicability";
+        for (String collation : db.column("SELECT CONCAT(id, ' ', character_set_name) FROM information_schema."
+                + collations + " WHERE character_set_name NOT IN ('binary', 'utf8mb3', 'utf8mb4')")) {
+            String[] parts = collation.split(" ", -1);
+            assertThat(CharacterSet.ofCollation(Integer.parseInt(parts[0])))
+                    .as(collation)
+                    .isSameAs(CharacterSet.named(parts[1]))
+                    .isNotSameAs(CharacterSet.UTF8);
+        }
+        for (String charset : db.column("SELECT character_set_name FROM information_schema.character_sets"
+                + " WHERE character_set_name NOT REGEXP 'binary|utf|ucs2'")) {
+            String codes = "SELECT CHAR(i) AS b FROM n";
+            if (charset.matches("big5|cp932|euc.*|gb.*|.jis")) {
+                codes += " UNION ALL SELECT CHAR(x.i, y.i) FROM n x, n y WHERE x.i > 127 AND y.i > 63"
+                        + " UNION ALL SELECT CHAR(143, x.i, y.i) FROM n x, n y WHERE x.i > 160 AND y.i > 160"
+                        + " UNION ALL SELECT CHAR(x.i, 48 + y.i % 10, 129 + y.i DIV 10, 48 + z.i)"
+                        + " FROM n x, n y, n z WHERE x.i BETWEEN 129 AND 131 AND z.i < 10";
+            }
+            String text = "CONVERT(b USING " + charset + ")";
+            for (String pair : db.column("SELECT CONCAT(HEX(b), ' ', HEX(CONVERT(" + text + " USING utf8mb4))) FROM ("
+                    + codes + ") codes WHERE CHAR_LENGTH(" + text + ") = 1 AND HEX(" + text + ") = HEX(b)")) {
+                String[] hex = pair.split(" ", -1);
+                String decoded =
+                        CharacterSet.named(charset).decode(HexFormat.of().parseHex(hex[0]));
+                if (!HexFormat.of()
+                        .formatHex(decoded.getBytes(StandardCharsets.UTF_8))
+                        .equalsIgnoreCase(hex[1])) {
+                    fail("%s %s was decoded as %s", charset, pair, decoded);
+                }
+            }
+        }
+    }
+
+    @Test
+    void changeStreamShowsTheColumnsAndValuesOfASelect() throws Exception {
+        Map<String, String> values = new LinkedHashMap<>(Map.of(
+                "TEXT CHARSET latin1",
+                "_latin1 X'C3816CE2809D'",
+                "CHAR(9) CHARSET macroman",
+                "'Genève'",
+                "ENUM('Ö') CHARSET hp8",
+                "1"));
+        List<String> types = List.copyOf(values.keySet());
+        List<String> names =
+                IntStream.range(0, types.size()).mapToObj(i -> "c" + i).toList();
+        db.execute(
+                IntStream.range(0, types.size())
+                        .mapToObj(i -> names.get(i) + " " + types.get(i))
+                        .collect(Collectors.joining(
+                                ", ",
+                                "CREATE TABLE t (",
+                                EngineUnderTest.isMySql() ? ", n INT, KEY ((n + 1)))" : ", n TEXT UNIQUE)")),
+                "INSERT INTO t VALUES (" + String.join(", ", values.values()) + ", NULL)");
+        JsonNode row = changesFrom(db.awaitSeq()).get(0).path("after");
+        assertThat(row.size()).as("%s", row).isEqualTo(names.size() + 1);
+        for (String name : names) {
+            assertThat(db.column("SELECT CONVERT(" + name + " USING utf8mb4) FROM t"))
+                    .containsExactly(row.path(name).asText());
+        }
+    }
+
+    @Test
+    @Tag(Tags.MARIADB)
+    void changeStreamShowsTheStatementsOfTheClient() throws Exception {
+        db.execute("CREATE TABLE t (id INT PRIMARY KEY, password TEXT)", "INSERT INTO t VALUES (1, '')");
+        String from = db.awaitSeq();
+        List<String> statements = List.of(
+                "CREATE TABLE łódź (a INT, b INT AS (a / 2)) COMMENT 'żółć'",
+                "ALTER TABLE t ADD COLUMN u CHAR(36) DEFAULT (UUID())");
+        String view = "SELECT id FROM t WHERE password = 'none' AND u <> 'x'";
+        db.load(
+                ("SET div_precision_increment = 1; " + String.join("; ", statements) + "; CREATE VIEW v AS " + view)
+                        .getBytes(Charset.forName("windows-1250")),
+                "cp1250");
+        List<JsonNode> changes = changesFrom(from);
+        assertThat(changes)
+                .extracting(change -> change.path("type").asText())
+                .containsExactly("insert", "statement", "statement", "omitted", "statement");
+        assertThat(changes.subList(1, 3))
+                .extracting(change -> change.path("sql").asText())
+                .isEqualTo(statements);
+        assertThat(changes.get(4).path("sql").asText()).endsWith(view);
+    }
+
+    @Test
+    void createTableAsSelectHasTheSameDefinitionOnEveryEngine(TestCluster cluster) throws Exception {
+        db.execute(
+                "CREATE TABLE t (`größe` VARCHAR(9) DEFAULT 'a\\\\ü')",
+                "INSERT INTO t VALUES ()",
+                "SET NAMES latin1, sql_mode = 'NO_BACKSLASH_ESCAPES'",
+                "CREATE TABLE u AS SELECT * FROM t");
+        assertThat(changesFrom(db.awaitSeq()).get(0).path("sql").asText()).contains("größe");
+        cluster.assertEnginesEqual();
+    }
+
+    /** Returns the row changes and statements of the test's database. */
+    private List<JsonNode> changesFrom(String seq) throws Exception {
+        List<JsonNode> changes = new ArrayList<>();
+        for (String line : db.get("/v1/changes?from=" + seq + "&tables=" + db.name() + ".*")
+                .text()
+                .lines()
+                .toList()) {
+            JsonNode change = new ObjectMapper().readTree(line);
+            if (!change.path("type").asText().matches("position|begin|schema|commit|end")) {
+                changes.add(change);
+            }
+        }
+        return changes;
     }
 
     @Test

@@ -21,12 +21,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes binlog events for one reader of the change stream. Not thread-safe. */
@@ -34,6 +37,10 @@ public final class BinlogChangeStream implements ChangeStream {
 
     private static final int LARGE_EVENT_BYTES = 256 << 10;
     private static final int PERMIT_TIMEOUT_SECONDS = 60;
+
+    /** Matches the logged columns that no {@code SELECT} shows. */
+    private static final Pattern HIDDEN_COLUMN =
+            Pattern.compile("DB_ROW_HASH_\\d+|!hidden!.*|" + ClientDdl.STAGED_NAME);
 
     /**
      * The maximum total number of columns in the schema cache. Above it, the cache is cleared and schemas are sent
@@ -98,7 +105,7 @@ public final class BinlogChangeStream implements ChangeStream {
                 if (event.length() > EventCursor.MAX_STATEMENT_BYTES) {
                     listener.onOmitted(null, "a statement of " + event.length() + " bytes (limit: 1 MB)");
                 } else if (filter.matches(statement)) {
-                    listener.onStatement(statement.database(), statement.withoutPasswords());
+                    ClientDdl.report(statement, listener);
                 }
             }
         }
@@ -119,8 +126,10 @@ public final class BinlogChangeStream implements ChangeStream {
         try {
             RowsEvent.read(event.readFully(), Checksum.CRC32, table, change -> {
                 try {
-                    sendSchemaIfChanged(name, table, listener);
-                    listener.onRow(name, image(table, change.before()), image(table, change.after()));
+                    if (!changesOnlyHiddenColumns(table, change)) {
+                        sendSchemaIfChanged(name, table, listener);
+                        listener.onRow(name, image(table, change.before()), image(table, change.after()));
+                    }
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);
                 }
@@ -149,13 +158,28 @@ public final class BinlogChangeStream implements ChangeStream {
         }
         listener.onSchema(
                 name,
-                columns,
+                columns.stream().filter(column -> !isHidden(column.name())).toList(),
                 table.key().stream().map(column -> columns.get(column).name()).toList());
         cachedColumns += columns.size();
         if (cachedColumns > MAX_CACHED_COLUMNS) {
             schemas.clear();
             cachedColumns = 0;
         }
+    }
+
+    private static boolean isHidden(String column) {
+        return HIDDEN_COLUMN.matcher(column).matches();
+    }
+
+    private static boolean changesOnlyHiddenColumns(TableMapEvent table, RowsEvent.Change change) {
+        List<@Nullable Object> before = change.before();
+        List<@Nullable Object> after = change.after();
+        return before != null
+                && after != null
+                && !before.equals(after)
+                && IntStream.range(0, before.size())
+                        .allMatch(i -> Objects.equals(before.get(i), after.get(i))
+                                || isHidden(table.columns().get(i).name()));
     }
 
     private static @Nullable Map<String, @Nullable Object> image(
@@ -165,7 +189,8 @@ public final class BinlogChangeStream implements ChangeStream {
         }
         Map<String, @Nullable Object> image = new LinkedHashMap<>();
         for (int i = 0; i < values.size(); i++) {
-            if (values.get(i) != RowValue.ABSENT) {
+            if (values.get(i) != RowValue.ABSENT
+                    && !isHidden(table.columns().get(i).name())) {
                 image.put(RowValues.columnName(table, i), RowValues.convert(values.get(i)));
             }
         }
@@ -215,6 +240,7 @@ public final class BinlogChangeStream implements ChangeStream {
 
         boolean matches(TableMapEvent table) {
             return !LoggedSql.isSystemDatabase(table.database())
+                    && !ClientDdl.STAGED_NAME.matcher(table.table()).matches()
                     && anyMatch(name -> name.database().equals(table.database())
                             && (name.table().equals(ANY) || name.table().equals(table.table())));
         }

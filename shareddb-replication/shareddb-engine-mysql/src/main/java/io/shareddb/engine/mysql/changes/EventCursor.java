@@ -10,6 +10,7 @@ import io.shareddb.protocol.binlog.EventHeader;
 import io.shareddb.protocol.binlog.EventType;
 import io.shareddb.protocol.binlog.QueryEvent;
 import io.shareddb.protocol.binlog.row.RowsEvent;
+import io.shareddb.protocol.capability.CharacterSet;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -214,7 +215,21 @@ public final class EventCursor {
         int bytes = (int) Math.min(length(), MAX_STATEMENT_BYTES);
         QueryEvent query = QueryEvent.read(fill(bytes).setIntLE(LENGTH_OFFSET, bytes), Checksum.CRC32);
         head.setIntLE(LENGTH_OFFSET, (int) length());
-        return new LoggedSql(query.database(), query.text().toString(StandardCharsets.UTF_8));
+        CharacterSet charset = isEngineText() ? CharacterSet.UTF8 : QueryEvent.charset(head);
+        return new LoggedSql(query.database(), charset.decode(query.text().toByteArray()));
+    }
+
+    /**
+     * Returns whether this query event holds a text that the engine wrote, although it names the client's settings.
+     * This is the definition from {@code CREATE TABLE … SELECT}, the only DDL that other events follow.
+     */
+    public boolean isEngineText() {
+        return !isLast()
+                && length() > EventHeader.BYTES + "CREATE TABLE `t` (`c` int)".length()
+                && length() <= MAX_STATEMENT_BYTES
+                && QueryEvent.text(view(), Checksum.CRC32)
+                        .toString(StandardCharsets.ISO_8859_1)
+                        .startsWith("CREATE ");
     }
 
     private ByteBuf fill(int bytes) {

@@ -4,7 +4,7 @@ import io.shareddb.log.archive.TransactionRecord;
 import io.shareddb.protocol.binlog.row.RowColumn;
 import io.shareddb.protocol.binlog.row.RowsEvent;
 import io.shareddb.protocol.binlog.row.TableMapEvent;
-import io.shareddb.protocol.capability.Collation;
+import io.shareddb.protocol.capability.CharacterSet;
 import io.shareddb.protocol.packet.ColumnType;
 import io.shareddb.protocol.wire.Bytes;
 import java.util.ArrayList;
@@ -25,10 +25,10 @@ public record LosslessRowChange(TableMapEvent table, RowsEvent.Change change, bo
 
     /** The raw bytes of a character value, with the collation ID of its column. */
     public record Text(Bytes bytes, int collation) {
-        /** Decodes the text for display. Bytes that Java cannot map to a character are lost. */
+        /** Decodes the text for display. Bytes without a Unicode form are lost. */
         @Override
         public String toString() {
-            return bytes.toString(Collation.columnCharset(collation));
+            return CharacterSet.ofCollation(collation).decode(bytes.toByteArray());
         }
     }
 

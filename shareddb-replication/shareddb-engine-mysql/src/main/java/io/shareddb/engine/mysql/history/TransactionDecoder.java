@@ -4,15 +4,14 @@ import io.netty.buffer.ByteBuf;
 import io.shareddb.engine.history.changes.TransactionOverview;
 import io.shareddb.engine.history.changes.TransactionOverview.LoggedStatement;
 import io.shareddb.engine.mysql.changes.EventCursor;
+import io.shareddb.engine.mysql.sql.LoggedSql;
 import io.shareddb.log.archive.TransactionRecord;
 import io.shareddb.protocol.binlog.Checksum;
 import io.shareddb.protocol.binlog.EventType;
-import io.shareddb.protocol.binlog.QueryEvent;
 import io.shareddb.protocol.binlog.row.RowsEvent;
 import io.shareddb.protocol.binlog.row.TableMapEvent;
 import io.shareddb.protocol.wire.Bytes;
 import io.shareddb.protocol.wire.MalformedPacketException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -128,7 +127,7 @@ public final class TransactionDecoder {
                 TableMapEvent table = TableMapEvent.read(event, Checksum.CRC32);
                 tables.put(table.tableId(), listener.decodeAs(table));
             } else if (type == EventType.QUERY) {
-                decodeStatement(event, listener::onStatement);
+                decodeStatement(events.statement(), listener::onStatement);
             } else if (RowsEvent.kind(type) != null) {
                 TableMapEvent table = tables.get(RowsEvent.tableId(event, Checksum.CRC32));
                 if (table == null) {
@@ -149,9 +148,8 @@ public final class TransactionDecoder {
         return CREDENTIALS.matcher(sql).replaceFirst("$1 …");
     }
 
-    static void decodeStatement(ByteBuf event, Consumer<LoggedStatement> statements) {
-        QueryEvent query = QueryEvent.read(event, Checksum.CRC32);
-        String text = withoutCredentials(query.text().toString(StandardCharsets.UTF_8));
+    static void decodeStatement(LoggedSql query, Consumer<LoggedStatement> statements) {
+        String text = withoutCredentials(query.text());
         if (!TRANSACTION_BOUNDARIES.contains(text) && !text.startsWith("SAVEPOINT ")) {
             statements.accept(new LoggedStatement(
                     query.database(),

@@ -6,15 +6,14 @@ import io.shareddb.engine.history.changes.TransactionOverview;
 import io.shareddb.engine.history.changes.TransactionOverview.LoggedStatement;
 import io.shareddb.engine.history.changes.TransactionOverview.TableCounts;
 import io.shareddb.engine.mysql.changes.EventCursor;
+import io.shareddb.engine.mysql.sql.LoggedSql;
 import io.shareddb.log.archive.TransactionRecord;
 import io.shareddb.protocol.binlog.Checksum;
 import io.shareddb.protocol.binlog.EventHeader;
 import io.shareddb.protocol.binlog.EventType;
-import io.shareddb.protocol.binlog.QueryEvent;
 import io.shareddb.protocol.binlog.row.RowsEvent;
 import io.shareddb.protocol.binlog.row.TableMapEvent;
 import io.shareddb.protocol.wire.MalformedPacketException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -70,6 +69,8 @@ final class TransactionScan {
         while (events.end() <= maxBytes && !listener.isDone() && events.next()) {
             if (events.isTooLargeToDecode()) {
                 markSkipped();
+            } else if (events.type() == EventType.QUERY) {
+                readStatement(events.statement());
             } else {
                 read(events.view(), listener);
             }
@@ -87,10 +88,7 @@ final class TransactionScan {
 
     private void read(ByteBuf event, KeyListener listener) {
         int type = EventHeader.type(event);
-        if (type == EventType.QUERY) {
-            readStatement(event);
-            return;
-        }
+
         RowsEvent.Kind kind = RowsEvent.kind(type);
         try {
             if (type == EventType.TABLE_MAP) {
@@ -117,13 +115,13 @@ final class TransactionScan {
         return marker;
     }
 
-    private void readStatement(ByteBuf event) {
-        String text = QueryEvent.read(event, Checksum.CRC32).text().toString(StandardCharsets.ISO_8859_1);
+    private void readStatement(LoggedSql statement) {
+        String text = statement.text();
         if (!text.equals("COMMIT")) {
             marker = MarkerSavepoint.parse(text); // A marker that is followed by ROLLBACK does not count.
         }
         if (statements.size() < MAX_STATEMENTS) {
-            TransactionDecoder.decodeStatement(event, statements::add);
+            TransactionDecoder.decodeStatement(statement, statements::add);
         }
     }
 

@@ -11,6 +11,7 @@ import io.shareddb.protocol.binlog.EventHeader;
 import io.shareddb.protocol.binlog.EventType;
 import io.shareddb.protocol.binlog.FormatDescriptionEvent;
 import io.shareddb.protocol.binlog.HeartbeatEvent;
+import io.shareddb.protocol.binlog.QueryEvent;
 import io.shareddb.protocol.binlog.RotateEvent;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -104,7 +105,8 @@ final class EventStream {
         while (cursor.next()) {
             if (cursor.type() == EventType.GTID) {
                 dialect.adaptDependencies(cursor.readFully());
-                scratch.writerIndex(scratch.writerIndex() - CHECKSUM_BYTES);
+            } else if (cursor.type() == EventType.QUERY && cursor.isEngineText()) {
+                QueryEvent.markAsEngineText(cursor.readFully());
             }
             copyEvent(cursor);
         }
@@ -120,7 +122,6 @@ final class EventStream {
         EventCursor gtid = new EventCursor(last, scratch);
         gtid.next();
         dialect.adaptToMerge(gtid.readFully(), transactions);
-        scratch.writerIndex(scratch.writerIndex() - CHECKSUM_BYTES);
         copyEvent(gtid);
         for (TransactionRecord transaction : transactions) {
             EventCursor cursor = new EventCursor(transaction, scratch);
@@ -134,6 +135,7 @@ final class EventStream {
 
     /** Writes the current event of {@code cursor}, whose first bytes are in {@link #scratch}. */
     private void copyEvent(EventCursor cursor) throws IOException {
+        scratch.writerIndex((int) Math.min(scratch.writerIndex(), cursor.length() - CHECKSUM_BYTES));
         position += cursor.length();
         beginEvent(cursor.length());
         EventHeader.setNextPosition(scratch, position);

@@ -1,5 +1,6 @@
 package io.shareddb.engine.mysql.sql;
 
+import io.shareddb.protocol.capability.CharacterSet;
 import java.util.BitSet;
 
 /**
@@ -47,13 +48,7 @@ public enum ClientCharset {
      * @param id the collation id
      */
     public static ClientCharset ofCollation(int id) {
-        return switch (id) {
-            case 1, 84 -> BIG5;
-            case 28, 87 -> GBK;
-            case 13, 88, 95, 96 -> SJIS;
-            case 248, 249, 250 -> GB18030;
-            default -> PLAIN;
-        };
+        return of(CharacterSet.ofCollation(id).name());
     }
 
     /**

@@ -2,6 +2,7 @@ package io.shareddb.engine.mysql.sql;
 
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * A statement that the binlog stores as text.
@@ -11,6 +12,11 @@ import java.util.Set;
 public record LoggedSql(String database, String text) {
     private static final Set<String> SYSTEM_DATABASES = Set.of("mysql", "shareddb");
     private static final Set<String> BEFORE_PASSWORD = Set.of("IDENTIFIED", "PASSWORD", "CONNECTION");
+    private static final Set<String> AFTER_CLAUSE =
+            Set.of("DEFAULT", "COMMENT", "ENUM", "AND", "FROM", "WHERE", "THEN");
+    private static final Set<String> BEFORE_COLUMN =
+            Set.of("WHERE", "HAVING", "AND", "OR", "NOT", "WHEN", "IF", "ELSEIF");
+    private static final Pattern CALL = Pattern.compile("\\s*+[(]");
 
     /** The category of a statement. */
     public enum Subject {
@@ -159,6 +165,7 @@ public record LoggedSql(String database, String text) {
         int checkDepth = 0; // Parenthesis depth in a CHECK constraint, which compares a column and sets no password.
         boolean afterCheck = false;
         boolean inPasswordClause = false;
+        boolean inCondition = false; // Whether the previous token makes a following name a column.
         while (tokens.advance() != SqlTokens.Kind.END) {
             if (checkDepth > 0 || (afterCheck && tokens.isSymbol('('))) {
                 checkDepth += tokens.isSymbol('(') ? 1 : tokens.isSymbol(')') ? -1 : 0;
@@ -171,10 +178,22 @@ public record LoggedSql(String database, String text) {
                 result.append(text, copied, tokens.begin()).append("'…'");
                 copied = tokens.mark();
             }
-            inPasswordClause =
-                    BEFORE_PASSWORD.stream().anyMatch(tokens::is) || (inPasswordClause && !endsClause(tokens));
+            inPasswordClause = startsClause(tokens, inCondition) || (inPasswordClause && !endsClause(tokens));
+            inCondition = BEFORE_COLUMN.stream().anyMatch(tokens::is)
+                    || tokens.isSymbol('.')
+                    || (inCondition && tokens.isSymbol('('));
         }
         return result.append(text, copied, text.length()).toString();
+    }
+
+    /** Returns whether the current token is a keyword of a password clause, and not a column in a condition. */
+    private boolean startsClause(SqlTokens tokens, boolean inCondition) {
+        return BEFORE_PASSWORD.stream().anyMatch(tokens::is)
+                && (!inCondition
+                        || tokens.is("IDENTIFIED")
+                        || CALL.matcher(text)
+                                .region(tokens.mark(), text.length())
+                                .lookingAt());
     }
 
     /**
@@ -184,9 +203,7 @@ public record LoggedSql(String database, String text) {
     private static boolean endsClause(SqlTokens tokens) {
         return tokens.isSymbol(',')
                 || tokens.isSymbol(';')
-                || tokens.is("DEFAULT")
-                || tokens.is("COMMENT")
-                || tokens.is("ENUM")
+                || AFTER_CLAUSE.stream().anyMatch(tokens::is)
                 || tokens.isSymbol('<')
                 || tokens.isSymbol('!');
     }

@@ -6,6 +6,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.shareddb.log.NodeId;
+import io.shareddb.protocol.capability.CharacterSet;
 import io.shareddb.protocol.handshake.ClientSession;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.SessionChange;
@@ -226,7 +227,7 @@ public final class Backend extends ChannelInboundHandlerAdapter {
                 database = schema.name();
             } else if (change instanceof SessionChange.SystemVariable variable
                     && variable.name().equals("character_set_client")) {
-                charset = javaCharset(variable.value());
+                charset = CharacterSet.named(variable.value()).closest();
             }
         }
     }
@@ -372,31 +373,5 @@ public final class Backend extends ChannelInboundHandlerAdapter {
             log.warn("closing a connection to the engine: its response cannot be handled", cause);
         }
         ctx.close();
-    }
-
-    /**
-     * Returns the Java character set for an engine's character set.
-     *
-     * @param name a value of {@code character_set_client}
-     * @return the equivalent character set, or UTF-8 if Java has none
-     */
-    private static Charset javaCharset(String name) {
-        String javaName =
-                switch (name) {
-                    case "utf8mb3", "utf8mb4" -> "UTF-8";
-                    case "latin1" -> "windows-1252"; // The engines' latin1 is really this code page.
-                    case "latin7" -> "ISO-8859-13";
-                    case "koi8r" -> "KOI8-R";
-                    case "koi8u" -> "KOI8-U";
-                    case "ujis", "eucjpms" -> "EUC-JP";
-                    case "cp932" -> "windows-31j";
-                    case "binary" -> "UTF-8"; // The engine takes the bytes as it stores identifiers.
-                    default -> name;
-                };
-        try {
-            return Charset.forName(javaName);
-        } catch (IllegalArgumentException e) { // Java has no character set with this name.
-            return StandardCharsets.UTF_8;
-        }
     }
 }
