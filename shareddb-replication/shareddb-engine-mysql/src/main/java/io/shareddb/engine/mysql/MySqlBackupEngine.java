@@ -39,6 +39,6 @@ record MySqlBackupEngine(EngineConfig config, Supplier<MySqlProcess> engine) imp
         }
         return parent -> new MySqlScratchInstance(
                 ScratchEngine.start(binaries, config.cache(), new AdminPoolFactory(), parent),
-                () -> engine.get().access().administration());
+                () -> engine.get().access());
     }
 }

@@ -308,12 +308,79 @@ class ExactBackupIT {
         JsonNode backup = db.backUp();
         recreateDatabase();
         db.restore(backup);
-        assertThat(db.dump().replace("_cp1250'", "'"))
-                .as("a view's literal gains an introducer")
-                .isEqualTo(original);
+        assertThat(db.dump()).isEqualTo(original);
         db.execute("INSERT INTO t VALUES (1, '')");
         for (String sql : List.of("SELECT note FROM t", "CALL greet()", "SELECT name FROM town")) {
             assertThat(db.column(sql)).as(sql).containsExactly("łódź");
+        }
+    }
+
+    @Test
+    void programsOfOldClientsAndEmojiLabelsKeepTheirBytesInARestoreAndAReseed() throws Exception {
+        Map<String, String> words = Map.of("latin1", "C381E2809DC3BC", "macroman", "8F", "sjis", "975C955C");
+        for (Map.Entry<String, String> word : words.entrySet()) {
+            String script = """
+        CREATE FUNCTION f_%1$s() RETURNS TEXT DETERMINISTIC RETURN HEX('%2$s');
+        CREATE VIEW v_%1$s AS SELECT HEX('%2$s') AS `%2$s`, f_%1$s() AS f;
+        """.formatted(
+                    word.getKey(), new String(HexFormat.of().parseHex(word.getValue()), StandardCharsets.ISO_8859_1));
+            db.load(script.getBytes(StandardCharsets.ISO_8859_1), word.getKey());
+        }
+        db.execute(
+                "CREATE TABLE moods (e ENUM('😀', 'why?'), lossy ENUM('😀') DEFAULT '😀')",
+                "INSERT INTO moods (e) VALUES (1)");
+        String original = db.dump();
+        JsonNode backup = db.backUp();
+        recreateDatabase();
+        db.restore(backup);
+        assertThat(db.column("SELECT HEX(e) FROM moods")).containsExactly("F09F9880");
+        assertThat(db.dump()).isEqualTo(original.replace(",0xF09F9880)", ",0x3F)"));
+
+        TestNode follower = cluster.follower();
+        db.backups().run("/v1/nodes/" + follower.name() + "/reseed", "");
+        cluster.awaitHealthy();
+        try (Connection engine = follower.connectEngine(db.name());
+                Statement statement = engine.createStatement()) {
+            for (Map.Entry<String, String> word : words.entrySet()) {
+                assertThat(Engines.column(statement, "SELECT * FROM v_" + word.getKey()))
+                        .containsExactly(word.getValue());
+            }
+        }
+    }
+
+    @Test
+    void queryOfThePastUsesTheGlobalSettings() throws Throwable {
+        db.execute("CREATE TABLE t (at TIMESTAMP NULL)", "INSERT INTO t VALUES ('2024-05-01 12:00:00')");
+        db.backups().run("/v1/backups", "");
+        withGlobalSettings(List.of("time_zone", "div_precision_increment"), () -> {
+            String query = "{'sql':'SELECT at, 7 / 3 FROM " + db.name() + ".t','atSeq':'" + db.awaitSeq() + "'}";
+            assertThat(db.backups().api().query(query).json().path("rows"))
+                    .hasToString("[[\"2024-05-01 20:00:00\",\"2\"]]");
+        });
+    }
+
+    @Test
+    void uploadAddsRowsToExistingTablesAndNeverDiscardsANewerRow() throws Exception {
+        db.execute(
+                "CREATE TABLE country (code CHAR(2) PRIMARY KEY)",
+                "CREATE TABLE city (id INT PRIMARY KEY, country CHAR(2),"
+                        + " FOREIGN KEY (country) REFERENCES country (code))",
+                "CREATE TABLE audit (id INT PRIMARY KEY)",
+                "CREATE TRIGGER noted AFTER INSERT ON city FOR EACH ROW INSERT INTO audit VALUES (NEW.id)",
+                "INSERT INTO country VALUES ('pl')",
+                "INSERT INTO city VALUES (1, 'pl')");
+        db.awaitSeq();
+        JsonNode dump = db.upload("LOCK TABLES city WRITE; INSERT INTO city VALUES (2, 'pl'); UNLOCK TABLES;"
+                .getBytes(StandardCharsets.US_ASCII));
+        String restore = BackupClient.path(dump) + "/restore";
+        db.backups().preview(restore, "{}");
+        db.execute("INSERT INTO city VALUES (3, 'pl')");
+        assertThat(db.backups().awaitFailure(db.backups().api().send("POST", restore, "{}")))
+                .contains("has changed since the dump was loaded");
+        db.restore(dump);
+        db.execute("INSERT INTO city VALUES (4, 'pl')");
+        for (String table : List.of("city", "audit")) {
+            assertThat(db.column("SELECT id FROM " + table + " ORDER BY id")).containsExactly("1", "2", "3", "4");
         }
     }
 

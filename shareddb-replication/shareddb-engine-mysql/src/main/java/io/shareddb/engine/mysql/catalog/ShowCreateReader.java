@@ -2,6 +2,7 @@ package io.shareddb.engine.mysql.catalog;
 
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.client.AdminSession;
+import io.shareddb.protocol.capability.CharacterSet;
 import java.nio.charset.StandardCharsets;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -22,7 +23,7 @@ public final class ShowCreateReader {
     private static final Pattern QUOTED = Pattern.compile("`[^`]*+`|'((?:[^'\\\\]++|''|\\\\.)*+)'", Pattern.DOTALL);
     private static final Pattern ESCAPE = Pattern.compile("['\\\\](.)", Pattern.DOTALL);
     private static final Pattern ENUM_OR_SET_COLUMN =
-            Pattern.compile("(?md)^  ((?:`[^`]*+`)++) (enum|set)\\(((?:'(?:[^'\\\\]++|\\\\.)*+',?+)++)\\)");
+            Pattern.compile("(?md)^  ((?:`[^`]*+`)++) (enum|set)\\(((?:'(?:[^'\\\\]++|\\\\.)*+',?+)++)\\)(?=(.*))");
     private static final String TABLE_PREFIX = "TABLE ";
     private static final char REPLACEMENT_CHARACTER = 0xfffd;
 
@@ -45,7 +46,11 @@ public final class ShowCreateReader {
                 keyword.equals("TABLE") ? Map.of() : row(session, object).orElseThrow();
         String sql =
                 switch (keyword) {
-                    case "TABLE", "VIEW", "SEQUENCE" -> definitionOf(session, object);
+                    case "TABLE", "SEQUENCE" -> definitionOf(session, object);
+                    case "VIEW" ->
+                        CharacterSet.named(AdminSession.text(row, "character_set_client")) == CharacterSet.UTF8
+                                ? definitionOf(session, object)
+                                : AdminSession.text(row, "create view");
                     case "TRIGGER" -> AdminSession.text(row, "sql original statement");
                     default -> AdminSession.text(row, "create " + keyword.toLowerCase(Locale.ROOT));
                 };
@@ -73,20 +78,23 @@ public final class ShowCreateReader {
     }
 
     /**
-     * Restores the binary labels of an {@code ENUM} or {@code SET} column. MariaDB shows each byte that is not valid
+     * Restores the exact labels of an {@code ENUM} or {@code SET} column. MariaDB shows each byte that is not valid
      * {@code utf8mb3} as a question mark.
      */
     private static String withExactLabels(AdminSession session, String table, MatchResult column) {
         if (!column.group(3).contains("?") || !session.value("SELECT VERSION()").contains("MariaDB")) {
             return column.group();
         }
+        // A default that has lost a character is valid only if its label has lost it too.
+        String inexactCharsets =
+                column.group(4).matches(".* DEFAULT '[^']*[?].*") ? "^(?!binary)" : "^(ucs2|utf16|utf32)";
         List<String> labels = new ArrayList<>();
         for (MatchResult label : QUOTED.matcher(column.group(3)).results().toList()) {
             String number =
                     Long.toUnsignedString(column.group(2).equals("set") ? 1L << labels.size() : labels.size() + 1);
             labels.add(
                     label.group().contains("?")
-                            ? binaryLabel(session, table + "." + column.group(1), number)
+                            ? exactLabel(session, table + "." + column.group(1), number, inexactCharsets)
                                     .orElse(label.group())
                             : label.group());
         }
@@ -94,12 +102,13 @@ public final class ShowCreateReader {
     }
 
     /**
-     * Reads a label through a variable of the column's type. Returns a hexadecimal literal, or empty if the label is
-     * text.
+     * Reads a label through a variable of the column's type. Returns a hexadecimal literal, or empty if the column's
+     * character set matches the pattern {@code inexactCharsets}.
      */
-    private static Optional<String> binaryLabel(AdminSession session, String column, String number) {
+    private static Optional<String> exactLabel(
+            AdminSession session, String column, String number, String inexactCharsets) {
         session.execute("BEGIN NOT ATOMIC DECLARE v TYPE OF " + column + " DEFAULT " + number
-                + "; SET @shareddb_label = IF(CHARSET(v) = 'binary', HEX(v), ''); END");
+                + "; SET @shareddb_label = IF(CHARSET(v) REGEXP '" + inexactCharsets + "', '', HEX(v)); END");
         String hex = session.value("SELECT @shareddb_label");
         return hex.isEmpty() ? Optional.empty() : Optional.of("X'" + hex + "'");
     }

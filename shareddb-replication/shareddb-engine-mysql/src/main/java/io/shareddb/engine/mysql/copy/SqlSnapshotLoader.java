@@ -3,6 +3,7 @@ package io.shareddb.engine.mysql.copy;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.client.AdminSession;
+import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.sql.Quoting;
@@ -14,15 +15,18 @@ import io.shareddb.engine.snapshot.SnapshotLoader;
 import io.shareddb.engine.snapshot.SnapshotProgress;
 import io.shareddb.engine.snapshot.SnapshotReader;
 import io.shareddb.log.position.EnginePosition;
+import io.shareddb.protocol.capability.CharacterSet;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -151,7 +155,7 @@ public final class SqlSnapshotLoader implements SnapshotLoader {
             this.meter = meter;
             this.reader = reader;
             this.progress = progress;
-            this.ddlExecutor = new DdlExecutor(session, dialect, this::report);
+            this.ddlExecutor = new DdlExecutor(session, this::report);
             session.connection().setAutoCommit(false);
         }
 
@@ -241,10 +245,9 @@ public final class SqlSnapshotLoader implements SnapshotLoader {
     }
 
     /** Executes the DDL and account statements of a snapshot. Not thread-safe. */
-    private static final class DdlExecutor {
+    private final class DdlExecutor {
 
         private final AdminSession session;
-        private final LoadDialect dialect;
         private final Consumer<String> phaseListener;
         private final List<SnapshotFrame.Statement> deferred = new ArrayList<>();
 
@@ -253,9 +256,8 @@ public final class SqlSnapshotLoader implements SnapshotLoader {
          *
          * @param phaseListener receives the name of the object that is being created
          */
-        DdlExecutor(AdminSession session, LoadDialect dialect, Consumer<String> phaseListener) {
+        DdlExecutor(AdminSession session, Consumer<String> phaseListener) {
             this.session = session;
-            this.dialect = dialect;
             this.phaseListener = phaseListener;
         }
 
@@ -281,33 +283,50 @@ public final class SqlSnapshotLoader implements SnapshotLoader {
 
         /**
          * Executes a statement with its original session settings, because the engine stores the character set and
-         * collation of views and triggers. The text itself is always sent as UTF-8.
+         * collation of views and triggers.
          */
         private void execute(SnapshotFrame.Statement statement) throws SQLException {
             if (!statement.database().isEmpty()) {
                 session.executeRaw("USE " + Quoting.identifier(statement.database()));
             }
-            boolean hasSettings = !statement.charset().isEmpty();
-            if (hasSettings) {
-                session.executeRaw("SET SESSION sql_mode=" + Quoting.string(statement.sqlMode())
-                        + ", collation_connection="
-                        + statement.collation()
-                        + (canUseOriginalCharset(statement) ? ", character_set_client=" + statement.charset() : ""));
+            if (statement.charset().isEmpty()) {
+                session.executeRaw(statement.sql());
+                return;
             }
+            Optional<byte[]> original = CharacterSet.named(statement.charset()).encode(statement.sql());
+            String settings = "SET SESSION sql_mode=" + Quoting.string(statement.sqlMode())
+                    + ", collation_connection=" + statement.collation()
+                    + ", character_set_client=" + (original.isPresent() ? statement.charset() : "utf8mb4");
+            if (original.isPresent()
+                    && !Arrays.equals(original.get(), statement.sql().getBytes(StandardCharsets.UTF_8))) {
+                executeBytes(statement, settings, original.get());
+                return;
+            }
+            session.executeRaw(settings);
             try {
                 session.executeRaw(statement.sql());
             } finally {
-                if (hasSettings) {
-                    session.executeRaw("SET SESSION sql_mode='NO_AUTO_VALUE_ON_ZERO', character_set_client=utf8mb4,"
-                            + " collation_connection=DEFAULT");
-                    session.executeRaw("SET SESSION character_set_connection=utf8mb4");
-                }
+                session.executeRaw("SET SESSION sql_mode='NO_AUTO_VALUE_ON_ZERO', character_set_client=utf8mb4,"
+                        + " collation_connection=DEFAULT");
+                session.executeRaw("SET SESSION character_set_connection=utf8mb4");
             }
         }
 
-        private static boolean canUseOriginalCharset(SnapshotFrame.Statement statement) {
-            return statement.charset().toLowerCase(Locale.ROOT).startsWith("utf8")
-                    || StandardCharsets.US_ASCII.newEncoder().canEncode(statement.sql());
+        /** Executes a text that is not UTF-8, which JDBC cannot send. */
+        private void executeBytes(SnapshotFrame.Statement statement, String settings, byte[] sql) throws SQLException {
+            session.execute("COMMIT");
+            try (BulkConnection connection = BulkConnection.open(access)) {
+                for (String setup : dialect.settings().setup()) {
+                    connection.execute(setup);
+                }
+                connection.execute("USE " + Quoting.identifier(statement.database()));
+                connection.execute(settings + ", time_zone=" + Quoting.string(session.value("SELECT @@time_zone")));
+                connection.execute(new ByteArrayInputStream(sql), sql.length, statement.name());
+            } catch (IOException e) {
+                throw new EngineException("cannot create " + statement.name() + ": " + e.getMessage(), e);
+            } catch (EngineException e) {
+                throw new SQLException(e.getMessage(), "HY000", EngineErrors.code(e), e);
+            }
         }
 
         /**

@@ -14,6 +14,7 @@ import io.shareddb.engine.mysql.copy.TableCopy;
 import io.shareddb.engine.mysql.dump.SchemaObject.Kind;
 import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.snapshot.TableSize;
+import io.shareddb.protocol.capability.CharacterSet;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -230,7 +231,7 @@ public final class Schema {
         if (charset.isEmpty()) {
             return SETTINGS;
         }
-        boolean encodable = ProgramCharsets.canEncode(charset, text);
+        boolean encodable = CharacterSet.named(charset).encode(text).isPresent();
         String zone = definition.timeZone();
         return "SET character_set_client=" + Quoting.string(encodable ? charset : "utf8mb4")
                 + ", collation_connection=" + Quoting.string(definition.collation())

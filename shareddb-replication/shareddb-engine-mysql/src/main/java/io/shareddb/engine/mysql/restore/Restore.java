@@ -11,6 +11,7 @@ import io.shareddb.engine.mysql.dump.RowScan;
 import io.shareddb.engine.mysql.dump.Schema;
 import io.shareddb.engine.mysql.dump.SchemaObject;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
+import io.shareddb.engine.mysql.scratch.BorrowedTables;
 import io.shareddb.engine.mysql.scratch.DumpLoader;
 import io.shareddb.engine.mysql.scratch.ScratchEngine;
 import io.shareddb.engine.mysql.scratch.WithheldRows;
@@ -25,6 +26,7 @@ final class Restore implements RestoreEngine.Plan {
     private final RestoreTarget target;
     private final EngineAccess source;
     private final WithheldRows withheld;
+    private final BorrowedTables borrowed;
     private final RestoreScope scope;
     private final TaskContext taskContext;
     private final Schema sourceSchema;
@@ -34,6 +36,7 @@ final class Restore implements RestoreEngine.Plan {
         this.target = target;
         this.source = source.access();
         this.withheld = source.withheldRows();
+        this.borrowed = source.borrowedTables();
         this.scope = scope;
         this.accounts = Account.listAll(target.engine().administration());
         this.taskContext = taskContext;
@@ -47,7 +50,7 @@ final class Restore implements RestoreEngine.Plan {
         try (BulkConnection live = RowScan.prepare(BulkConnection.open(target.engine()));
                 BulkConnection sourceRows = RowScan.prepare(BulkConnection.open(source));
                 RowPatch patch = new RowPatch(taskContext, false)) {
-            diff.compareRows(live, sourceRows, patch, taskContext);
+            compareRows(diff, live, sourceRows, patch);
         }
         return checks(diff).toPreview(diff.tables(), diff.schemaChanges(), onlyRows);
     }
@@ -62,7 +65,7 @@ final class Restore implements RestoreEngine.Plan {
                     return applySteps(diff, transaction, sourceRows, patch);
                 }
                 transaction.lock(diff);
-                diff.compareRows(transaction.session(), sourceRows, patch, taskContext);
+                compareRows(diff, transaction.session(), sourceRows, patch);
                 patch.apply(transaction.session());
                 return transaction.commit(List.of(), diff.tables(), List.of());
             }
@@ -79,12 +82,22 @@ final class Restore implements RestoreEngine.Plan {
             transaction.closeFence();
             RestoreDiff diff = compareSchemas();
             transaction.lock(diff);
-            diff.compareRows(transaction.session(), sourceRows, patch, taskContext);
+            compareRows(diff, transaction.session(), sourceRows, patch);
             staging.stage(validate(diff));
             transaction.dropTriggers(diff.triggersToDrop());
             patch.apply(transaction.session());
             return transaction.commit(diff.steps(staging, this::adapt), diff.tables(), diff.schemaChanges());
         }
+    }
+
+    private void compareRows(RestoreDiff diff, BulkConnection liveRows, BulkConnection sourceRows, RowPatch patch)
+            throws IOException {
+        borrowed.verify(
+                diff.live(),
+                table -> scope.includes(table) && sourceSchema.find(table).isPresent(),
+                liveRows,
+                taskContext);
+        diff.compareRows(liveRows, sourceRows, patch, taskContext);
     }
 
     private RestoreDiff compareSchemas() {

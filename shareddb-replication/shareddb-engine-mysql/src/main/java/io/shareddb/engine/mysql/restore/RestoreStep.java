@@ -4,8 +4,6 @@ import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.dump.ProgramCharsets;
 import io.shareddb.engine.mysql.dump.Schema;
 import io.shareddb.engine.mysql.dump.SchemaObject;
-import io.shareddb.engine.mysql.sql.Quoting;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 
 /**
@@ -32,10 +30,6 @@ record RestoreStep(String database, String settings, String sql) {
     }
 
     void execute(BulkConnection session) throws IOException {
-        session.execute(Schema.SETTINGS);
-        session.execute("USE " + Quoting.identifier(database));
-        session.execute(settings);
-        byte[] bytes = ProgramCharsets.encode(settings, sql);
-        session.execute(new ByteArrayInputStream(bytes), bytes.length, sql.substring(0, Math.min(sql.length(), 100)));
+        ProgramCharsets.execute(session, database, settings, sql);
     }
 }

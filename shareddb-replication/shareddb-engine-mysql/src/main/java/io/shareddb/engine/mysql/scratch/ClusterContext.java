@@ -4,21 +4,21 @@ import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.dump.Schema;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.sql.Quoting;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import javax.sql.DataSource;
 
 /**
  * Provides the cluster state that affects how an uploaded dump is interpreted: global variables, database defaults, and
  * the tables that the dump's views use. Thread-safe; each method queries the engine.
  *
- * @param engine supplies connections to an engine of the cluster
+ * @param engine supplies an engine of the cluster
  */
-record ClusterContext(Supplier<DataSource> engine) {
+record ClusterContext(Supplier<EngineAccess> engine) {
     /** The global variables that a client session inherits and that affect tables or values. */
     private static final Set<String> INHERITED_VARIABLES = Set.of(
             "time_zone",
@@ -34,16 +34,33 @@ record ClusterContext(Supplier<DataSource> engine) {
             "foreign_key_checks",
             "check_constraint_checks",
             "old_mode",
+            "block_encryption_mode",
+            "default_regex_flags",
+            "max_sort_length",
+            "max_recursive_iterations",
+            "cte_max_recursion_depth",
             "character_set_collations");
 
-    /** Returns the statement that gives a session the settings of a new client of the cluster. */
-    String sessionSettingsSql() {
-        try (AdminSession session = AdminSession.open(engine.get())) {
+    /**
+     * Returns the statements that give {@code scratch} the settings of a new client of the cluster.
+     *
+     * @param scope {@code SESSION} or {@code GLOBAL}
+     */
+    List<String> settingsSql(String scope, ScratchEngine scratch) {
+        List<String> present = assignments(scratch.access());
+        return assignments(engine.get()).stream()
+                .filter(assignment -> scope.equals("SESSION") || !present.contains(assignment)) // Some are read-only.
+                .map(assignment -> "SET " + scope + " " + assignment)
+                .toList();
+    }
+
+    private static List<String> assignments(EngineAccess access) {
+        try (AdminSession session = AdminSession.open(access.administration())) {
             return session.rows("SHOW GLOBAL VARIABLES").stream()
                     .filter(row -> INHERITED_VARIABLES.contains(AdminSession.text(row, "variable_name")))
                     .map(row ->
                             AdminSession.text(row, "variable_name") + "=" + literal(AdminSession.text(row, "value")))
-                    .collect(Collectors.joining(", ", "SET ", ""));
+                    .toList();
         }
     }
 
@@ -56,7 +73,7 @@ record ClusterContext(Supplier<DataSource> engine) {
      * the same collation.
      */
     String createDatabaseSql(String database) {
-        try (AdminSession session = AdminSession.open(engine.get())) {
+        try (AdminSession session = AdminSession.open(engine.get().administration())) {
             return "CREATE DATABASE IF NOT EXISTS " + Quoting.identifier(database)
                     + Catalog.of(session)
                             .databaseCollation(database)
@@ -67,7 +84,7 @@ record ClusterContext(Supplier<DataSource> engine) {
 
     /** Returns the cluster's tables and views that the engine's {@code error} about a missing object may refer to. */
     List<TableName> tablesNamedIn(String error) {
-        try (AdminSession session = AdminSession.open(engine.get())) {
+        try (AdminSession session = AdminSession.open(engine.get().administration())) {
             return Catalog.of(session).tables().stream()
                     .filter(table -> error.contains("'" + table.database() + "." + table.name() + "'")
                             || error.endsWith("database '" + table.database() + "'"))
@@ -80,7 +97,7 @@ record ClusterContext(Supplier<DataSource> engine) {
      * such a view.
      */
     Optional<String> placeholderViewSql(TableName table) {
-        try (AdminSession session = AdminSession.open(engine.get())) {
+        try (AdminSession session = AdminSession.open(engine.get().administration())) {
             String columns = Catalog.of(session).columns(table.database(), table.name()).stream()
                     .map(column -> "NULL AS " + Quoting.identifier(column.name()))
                     .collect(Collectors.joining(", "));
@@ -93,7 +110,7 @@ record ClusterContext(Supplier<DataSource> engine) {
 
     /** Returns the cluster's database that the engine's {@code error} reports as unknown. */
     Optional<String> databaseNamedIn(String error) {
-        try (AdminSession session = AdminSession.open(engine.get())) {
+        try (AdminSession session = AdminSession.open(engine.get().administration())) {
             return Catalog.of(session).hiding(List.of()).databases().stream()
                     .filter(name -> error.endsWith("database '" + name + "'"))
                     .findFirst();

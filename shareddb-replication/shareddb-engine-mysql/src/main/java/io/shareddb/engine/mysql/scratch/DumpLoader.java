@@ -9,12 +9,17 @@ import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.dump.Account;
+import io.shareddb.engine.mysql.dump.ProgramCharsets;
+import io.shareddb.engine.mysql.dump.Row;
+import io.shareddb.engine.mysql.dump.RowScan;
 import io.shareddb.engine.mysql.dump.Schema;
 import io.shareddb.engine.mysql.dump.SchemaObject;
 import io.shareddb.engine.mysql.dump.Spool;
 import io.shareddb.engine.mysql.dump.SqlScript;
+import io.shareddb.engine.mysql.dump.StatementBatch;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.sql.ClientCharset;
+import io.shareddb.engine.mysql.sql.LoggedSql;
 import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.protocol.capability.StatusFlag;
 import io.shareddb.protocol.packet.OkPacket;
@@ -122,8 +127,9 @@ public final class DumpLoader {
         try (BulkConnection connection = connect();
                 Spool statement = new Spool(taskContext.directory())) {
             connection.execute("SET NAMES utf8mb4");
-            if (cluster.isPresent()) {
-                connection.execute(cluster.get().sessionSettingsSql());
+            for (String setting : cluster.map(context -> context.settingsSql("SESSION", engine))
+                    .orElse(List.of())) {
+                connection.execute(setting);
             }
             while (script.next(statement)) {
                 taskContext.report("loading the dump into a scratch engine");
@@ -132,10 +138,10 @@ public final class DumpLoader {
                 }
                 try {
                     if (screenStatement(connection, statement, script.line())) {
-                        execute(connection, statement, database)
+                        execute(connection, statement, database, taskContext)
                                 .ifPresent(ok ->
                                         script.setBackslashEscapes(!ok.status().has(StatusFlag.NO_BACKSLASH_ESCAPES)));
-                        if (!trusted && DumpRules.mayChangeCharset(statement.head(HEAD_BYTES))) {
+                        if (DumpRules.mayChangeCharset(statement.head(HEAD_BYTES))) {
                             script.setCharset(ClientCharset.of(evaluate(connection, "@@character_set_client")));
                         }
                     }
@@ -266,10 +272,11 @@ public final class DumpLoader {
     }
 
     /**
-     * Executes one statement. Creates the cluster's databases, or placeholder views for its tables, only if the
-     * statement needs them.
+     * Executes one statement. Creates the cluster's databases, and copies of its tables or placeholder views for them,
+     * only if the statement needs them.
      */
-    private Optional<OkPacket> execute(BulkConnection connection, Spool statement, String database) throws IOException {
+    private Optional<OkPacket> execute(
+            BulkConnection connection, Spool statement, String database, TaskContext taskContext) throws IOException {
         try {
             return connection.execute(statement.read(0), statement.size(), "a statement of the dump");
         } catch (EngineException e) {
@@ -277,27 +284,67 @@ public final class DumpLoader {
                 connection.execute(cluster.map(context -> context.createDatabaseSql(database))
                         .orElse("CREATE DATABASE IF NOT EXISTS " + Quoting.identifier(database)));
                 connection.execute("USE " + Quoting.identifier(database));
-                return execute(connection, statement, "");
+                return execute(connection, statement, "", taskContext);
             }
             boolean missing = EngineErrors.code(e) == EngineErrors.UNKNOWN_TABLE
                     || EngineErrors.code(e) == EngineErrors.UNKNOWN_DATABASE;
             List<TableName> tables = missing && cluster.isPresent() && DumpRules.createsView(statement.head(HEAD_BYTES))
                     ? cluster.get().tablesNamedIn(String.valueOf(e.getMessage()))
                     : List.of();
+            if (tables.isEmpty()
+                    && cluster.isPresent()
+                    && EngineErrors.code(e) == EngineErrors.UNKNOWN_TABLE
+                    && borrow(cluster.get(), String.valueOf(e.getMessage()), taskContext)) {
+                return execute(connection, statement, database, taskContext);
+            }
             if (tables.isEmpty()) {
                 String existing = cluster.filter(context -> EngineErrors.code(e) == EngineErrors.UNKNOWN_DATABASE)
                         .flatMap(context -> context.databaseNamedIn(String.valueOf(e.getMessage())))
                         .orElseThrow(() -> e);
                 connection.execute(cluster.orElseThrow().createDatabaseSql(existing));
-                return execute(connection, statement, database);
+                return execute(connection, statement, database, taskContext);
             }
             tables.forEach(this::createPlaceholder);
             try {
-                return execute(connection, statement, database);
+                return execute(connection, statement, database, taskContext);
             } finally { // A placeholder has no real rows, so no other statement may read it.
                 tables.forEach(table -> engine.execute("DROP VIEW IF EXISTS " + table.quoted()));
             }
         }
+    }
+
+    /**
+     * Copies the cluster's table that {@code error} reports as missing, together with the tables that its foreign keys
+     * and triggers involve. Returns false if the cluster has no such table.
+     */
+    private boolean borrow(ClusterContext context, String error, TaskContext taskContext) throws IOException {
+        EngineAccess source = context.engine().get();
+        Schema live = Schema.read(source.administration(), database -> !LoggedSql.isSystemDatabase(database));
+        Schema loaded = Schema.read(engine.access().administration(), database -> true);
+        List<SchemaObject> tables = engine.borrowedTables().select(live, loaded, error);
+        try (BulkConnection from = RowScan.prepare(BulkConnection.open(source));
+                BulkConnection to = RowScan.prepare(BulkConnection.open(engine.access()))) {
+            for (SchemaObject table : tables) {
+                engine.execute(context.createDatabaseSql(table.database()));
+                ProgramCharsets.execute(to, table.database(), table.settings(), table.sql());
+                to.execute(Row.SETTINGS);
+                TableChecksum rows = StatementBatch.copy(
+                        from,
+                        live.tableCopy(table),
+                        table.quoted(),
+                        taskContext,
+                        insert -> to.execute(insert.read(0), insert.size(), "rows of " + table.label()));
+                for (SchemaObject trigger : live.triggers(table)) {
+                    engine.addDefiner(Account.definerOf(trigger.sql())
+                            .filter(definer -> !definer.isInternal())
+                            .orElseThrow(() -> new DumpException("a dump may not fire the " + trigger.label()
+                                    + ", which has the operator's privileges")));
+                    ProgramCharsets.execute(to, trigger.database(), trigger.settings(), trigger.sql());
+                }
+                engine.borrowedTables().add(table, live.triggers(table), rows);
+            }
+        }
+        return !tables.isEmpty();
     }
 
     private void createPlaceholder(TableName table) {

@@ -6,6 +6,7 @@ import io.shareddb.engine.backup.TableChecksum;
 import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.metadata.MetadataStore;
 import io.shareddb.engine.mysql.dump.Account;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
@@ -13,14 +14,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
-import javax.sql.DataSource;
 
 /**
  * Reconstructs an earlier state in a {@link ScratchEngine}, from an SQL dump and the binlog events of the history.
  *
- * @param cluster supplies connections to an engine of the cluster
+ * @param cluster supplies an engine of the cluster
  */
-public record MySqlScratchInstance(ScratchEngine engine, Supplier<DataSource> cluster) implements ScratchInstance {
+public record MySqlScratchInstance(ScratchEngine engine, Supplier<EngineAccess> cluster) implements ScratchInstance {
 
     @Override
     public Optional<String> load(InputStream dump, boolean trusted, String database, TaskContext taskContext)
@@ -37,13 +37,14 @@ public record MySqlScratchInstance(ScratchEngine engine, Supplier<DataSource> cl
 
     @Override
     public void replay(HistoryRange range, TaskContext taskContext, LongConsumer progress) throws IOException {
-        Account.listAll(cluster.get()).forEach(engine::addDefiner);
+        Account.listAll(cluster.get().administration()).forEach(engine::addDefiner);
         new LogReplay(range).replayInto(engine, taskContext, progress);
     }
 
     @Override
     public Credentials openForReading() {
         Credentials account = engine.addAccount("shareddb_reader", "SELECT, SHOW VIEW");
+        adoptSettings();
         engine.execute("SET GLOBAL TRANSACTION READ ONLY");
         return account;
     }
@@ -52,7 +53,13 @@ public record MySqlScratchInstance(ScratchEngine engine, Supplier<DataSource> cl
     public Credentials openAsBranch() {
         Credentials account = engine.addAccount("branch", "ALL");
         engine.execute("DROP DATABASE IF EXISTS " + MetadataStore.DATABASE);
+        adoptSettings();
         return account;
+    }
+
+    /** Makes queries give the same results as on the cluster, for example in its time zone. */
+    private void adoptSettings() {
+        new ClusterContext(cluster).settingsSql("GLOBAL", engine).forEach(engine::execute);
     }
 
     @Override
@@ -62,7 +69,7 @@ public record MySqlScratchInstance(ScratchEngine engine, Supplier<DataSource> cl
 
     @Override
     public boolean isAlive() {
-        return engine.isAlive();
+        return engine.isAlive() && !engine.borrowedTables().isOutdated();
     }
 
     @Override

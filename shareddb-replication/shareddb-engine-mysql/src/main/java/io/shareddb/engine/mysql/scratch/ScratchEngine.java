@@ -59,6 +59,7 @@ public final class ScratchEngine implements AutoCloseable {
     private final Path directory;
     private final ManagedEngine engine;
     private final WithheldRows withheldRows;
+    private final BorrowedTables borrowedTables = new BorrowedTables();
     private final Set<Account> definers = ConcurrentHashMap.newKeySet();
 
     private ScratchEngine(Path directory, ManagedEngine engine) {
@@ -123,6 +124,10 @@ public final class ScratchEngine implements AutoCloseable {
     /** Returns the rows that {@link DumpLoader#withholding} has not loaded. Only the loading thread may use them. */
     public WithheldRows withheldRows() {
         return withheldRows;
+    }
+
+    public BorrowedTables borrowedTables() {
+        return borrowedTables;
     }
 
     boolean isAlive() {
