@@ -3,6 +3,7 @@ package io.shareddb.proxy.mysql;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.backup.RestoreFence;
 import io.shareddb.engine.history.NodeHistory;
+import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.mysql.history.LoggedStatements;
@@ -15,8 +16,6 @@ import io.shareddb.proxy.ProxyHost;
 import io.shareddb.proxy.mysql.accounts.EngineAccounts;
 import io.shareddb.proxy.mysql.cluster.ClusterAccess;
 import io.shareddb.proxy.mysql.cluster.LocalEngine;
-import io.shareddb.proxy.mysql.cluster.SessionDefaults;
-import io.shareddb.proxy.mysql.cluster.SessionDefaultsCache;
 import io.shareddb.proxy.mysql.programs.StoredPrograms;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -36,15 +35,14 @@ final class HostedClusterAccess implements ClusterAccess {
     // A client may log in to any node right after an account change, so that change must not wait for a batch.
     private final LoggedStatements statements =
             new LoggedStatements(() -> history().expedite(ReadDemand.WAITING));
-    private final StoredPrograms programs = new StoredPrograms(this::adminDataSource);
-    private final SessionDefaultsCache defaults = new SessionDefaultsCache(this::adminDataSource);
+    private final StoredPrograms programs = new StoredPrograms(this::adminDataSource, this::awaitApplied);
 
     // This node has not examined the transactions up to this one, so any of them may have changed accounts.
     private volatile long unobservedSeq;
 
     HostedClusterAccess(ProxyHost host) {
         this.host = host;
-        statements.addDdlListener(ddl -> programs.onDdlExecuted(ddl.sql()));
+        statements.addDdlListener(ddl -> programs.onDdlCommitted(ddl.seq(), ddl.sql()));
         host.onChange(role -> {
             if (!role.writable()) {
                 programs.invalidate(); // The engine may be reseeded before it leads again.
@@ -69,18 +67,13 @@ final class HostedClusterAccess implements ClusterAccess {
     }
 
     @Override
-    public SessionDefaults sessionDefaults() {
-        return defaults.get();
-    }
-
-    @Override
     public CompletionStage<Void> replicateVariables() {
-        return host.replicateVariables().thenCompose(ignored -> defaults.refresh());
+        return host.replicateVariables();
     }
 
     @Override
     public CompletionStage<Void> adoptVariables(Duration timeout) {
-        return host.adoptVariables(timeout).thenCompose(ignored -> defaults.refresh());
+        return host.adoptVariables(timeout);
     }
 
     @Override
@@ -127,6 +120,18 @@ final class HostedClusterAccess implements ClusterAccess {
                 ? Optional.empty()
                 : Optional.of(
                         engine.flavor().sessions().awaitAppliedQuery(history().position(), ACCOUNT_SYNC_TIMEOUT));
+    }
+
+    private boolean awaitApplied(AdminSession session, long seq) {
+        CommittedHistory history = history();
+        if (role().writable() || seq <= history.appliedSeq()) {
+            return true;
+        }
+        history.expedite(ReadDemand.WAITING);
+        boolean published = seq <= history.committedSeq();
+        String sql =
+                engine().orElseThrow().flavor().sessions().awaitAppliedQuery(history.position(), ACCOUNT_SYNC_TIMEOUT);
+        return "0".equals(session.values(sql).get(0).get(0)) && published;
     }
 
     private Optional<DataSource> adminDataSource() {

@@ -1,7 +1,5 @@
 package io.shareddb.proxy.mysql.backend;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import io.netty.channel.EventLoop;
 import io.shareddb.protocol.capability.Capabilities;
 import io.shareddb.protocol.packet.ErrPacket;
@@ -42,8 +40,6 @@ import org.slf4j.LoggerFactory;
 public final class BackendPool implements Backend.Owner {
     private static final Logger log = LoggerFactory.getLogger(BackendPool.class);
     private static final int MAX_IDLE = 64;
-    private static final int MAX_LOGIN_CACHE_BYTES = 2 << 20;
-    private static final int LOGIN_ENTRY_OVERHEAD_BYTES = 400;
     private static final Duration MAX_AGE = Duration.ofMinutes(1);
 
     private final Duration idleTimeout;
@@ -51,12 +47,6 @@ public final class BackendPool implements Backend.Owner {
     private final LongSupplier accountsSeq;
     private final Map<EventLoop, Map<Key, Deque<IdleBackend>>> idleByLoop = new ConcurrentHashMap<>();
     private final Map<Integer, String> setNamesByCollation = new ConcurrentHashMap<>();
-    private final Cache<SessionLogin.Principal, RecentLogin> logins = Caffeine.newBuilder()
-            .executor(Runnable::run)
-            .maximumWeight(MAX_LOGIN_CACHE_BYTES)
-            .weigher((SessionLogin.Principal principal, RecentLogin login) ->
-                    LOGIN_ENTRY_OVERHEAD_BYTES + principal.account().user().length())
-            .build();
     private final AtomicInteger idleCount = new AtomicInteger();
 
     /**
@@ -78,8 +68,6 @@ public final class BackendPool implements Backend.Owner {
             boolean encrypted,
             @Nullable InetAddress client,
             String database) {}
-
-    private record RecentLogin(long sinceNanos, long seq) {}
 
     private record IdleBackend(Backend backend, long sinceNanos) {}
 
@@ -153,25 +141,6 @@ public final class BackendPool implements Backend.Owner {
                 .computeIfAbsent(backend.channel().eventLoop(), loop -> new HashMap<>())
                 .computeIfAbsent(key, unusedKey -> new ArrayDeque<>())
                 .addLast(new IdleBackend(backend, System.nanoTime()));
-    }
-
-    /**
-     * Records that the engine accepted a login of {@code principal} when it had applied up to {@code seq}. May be
-     * called from any thread.
-     */
-    public void recordLogin(SessionLogin.Principal principal, long seq) {
-        logins.put(principal, new RecentLogin(System.nanoTime(), seq));
-    }
-
-    /**
-     * Returns whether the engine accepted {@code principal} recently and no account has changed since, so that another
-     * login would succeed. May be called from any thread.
-     */
-    public boolean hasValidRecentLogin(SessionLogin.Principal principal) {
-        RecentLogin last = logins.getIfPresent(principal);
-        return last != null
-                && System.nanoTime() - last.sinceNanos() < MAX_AGE.toNanos()
-                && last.seq() >= accountsSeq.getAsLong();
     }
 
     /** Returns whether no account has changed since {@code backend} logged in. */

@@ -31,9 +31,4 @@ public interface ClusterAccess extends Topology {
     default Optional<StoredPrograms> programs() {
         return Optional.empty();
     }
-
-    /** Returns the defaults for a session that begins now. */
-    default SessionDefaults sessionDefaults() {
-        return SessionDefaults.DEFAULT;
-    }
 }

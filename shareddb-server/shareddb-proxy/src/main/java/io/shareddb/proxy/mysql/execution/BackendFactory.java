@@ -18,39 +18,34 @@ import io.shareddb.proxy.mysql.backend.EngineConnector;
 import io.shareddb.proxy.mysql.backend.InternalQuery;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.cluster.LocalEngine;
+import io.shareddb.proxy.mysql.state.LoginDefaults;
 import io.shareddb.proxy.mysql.state.SessionConnections;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Opens the backends of a session, one at a time. It logs in, enables the session tracking that the proxy needs, and
- * makes reader connections read-only. Event loop only.
+ * Opens the backends of a session, one at a time. It logs in, restores the session's {@link LoginDefaults}, enables
+ * the session tracking that the proxy needs, and makes reader connections read-only. Event loop only.
  */
 final class BackendFactory {
-    private static final Logger log = LoggerFactory.getLogger(BackendFactory.class);
 
     /** Receives the result of a connection attempt. */
     interface Listener {
         /** Called when the backend is ready and has been added to the session's {@link SessionConnections}. */
         void opened(Backend backend);
 
-        /** Called when the server is unreachable or has rejected the connection. */
+        /** Called when the server is unreachable or has rejected the connection or its setup. */
         void openFailed(ConnectionRole role, SocketAddress address, Throwable failure);
-
-        /**
-         * Called when the engine rejects the session setup that the proxy requires. The connection is already closed.
-         */
-        void setupRejected(ErrPacket error);
 
         /** Called when the connection was lost before it was ready. */
         void lostWhileOpening();
@@ -112,12 +107,8 @@ final class BackendFactory {
         long seq = role == ConnectionRole.READER && !view.writable() ? history.appliedSeq() : history.committedSeq();
         Attempt attempt =
                 new Attempt(++attemptCount, address, route, engine, leader, login, loginDatabase, initialSql, seq);
-        if (local && session.cluster().sessionDefaults().initConnect()) {
-            connect(attempt);
-        } else {
-            pool.acquire(client.eventLoop(), address, route, login, loginDatabase)
-                    .ifPresentOrElse(pooled -> reusePooled(pooled, attempt), () -> connect(attempt));
-        }
+        pool.acquire(client.eventLoop(), address, route, login, loginDatabase)
+                .ifPresentOrElse(pooled -> reusePooled(pooled, attempt), () -> connect(attempt));
         return true;
     }
 
@@ -147,7 +138,7 @@ final class BackendFactory {
                         pooled.close();
                     } else if (usable) {
                         pooled.transferTo(owner);
-                        onLoggedIn(pooled, attempt);
+                        onLoggedIn(pooled, attempt, true);
                     } else {
                         connect(attempt);
                     }
@@ -162,16 +153,13 @@ final class BackendFactory {
                 if (backend != null) {
                     backend.close();
                 }
-            } else if (failure instanceof SqlException refused && ProxyErrors.isPasswordExpired(refused.error())) {
-                pendingRoute = null;
-                listener.setupRejected(ProxyErrors.passwordExpired());
             } else if (failure != null) {
                 pendingRoute = null;
                 listener.openFailed(attempt.route().role(), attempt.address(), failure);
             } else {
-                pool.recordLogin(attempt.login().principal(), attempt.seq());
+
                 backend.markReusable(new Backend.Origin(attempt.address(), attempt.login(), attempt.seq()));
-                onLoggedIn(backend, attempt);
+                onLoggedIn(backend, attempt, false);
             }
         });
     }
@@ -198,11 +186,28 @@ final class BackendFactory {
         return pendingRoute == null || attemptCount != attempt.number() || !client.isActive();
     }
 
-    private void onLoggedIn(Backend backend, Attempt attempt) {
-        pendingRoute = null;
+    /** Reads the defaults of a new backend. They become the session's, unless the session already has defaults. */
+    private void onLoggedIn(Backend backend, Attempt attempt, boolean reused) {
         backend.database(attempt.database());
         backend.charset(Collation.charset(attempt.login().collation()));
-        initialize(backend, attempt.engine(), attempt.initialSql());
+        String version = version();
+        InternalQuery.run(backend, LoginDefaults.query(version)).thenAccept(response -> {
+            LoginDefaults found = response.value()
+                    .map(text -> LoginDefaults.parse(version, text))
+                    .orElse(null);
+            // A reset does not run init_connect, and the pool's own queries begin a transaction without autocommit.
+            boolean needsLogin = found != null && (found.runsInitConnect() || !found.autocommit());
+            if (isCancelled(attempt)) {
+                backend.close();
+            } else if (needsLogin && reused && backend.route().local()) {
+                backend.close();
+                connect(attempt);
+            } else {
+                pendingRoute = null;
+                backends.add(backend);
+                initialize(backend, attempt, response, found);
+            }
+        });
     }
 
     /**
@@ -233,18 +238,53 @@ final class BackendFactory {
         return false;
     }
 
-    private void initialize(Backend backend, @Nullable LocalEngine engine, Optional<String> initialSql) {
-        backends.add(backend);
-        Deque<String> setup = new ArrayDeque<>(2);
+    private void initialize(
+            Backend backend, Attempt attempt, InternalQuery.Result response, @Nullable LoginDefaults found) {
+        LoginDefaults wanted = session.state().loginDefaults();
+        Deque<String> setup = new ArrayDeque<>();
+        if (found == null) { // With an expired password, a new session can still change that password.
+            if (wanted != null
+                    || response.error().filter(ProxyErrors::isPasswordExpired).isEmpty()) {
+                onSetupFailed(backend, response);
+                return;
+            }
+        } else if (wanted == null) {
+            session.state().adoptDefaults(found, response.status());
+        } else if (attempt.login().principal().account().identity().isPresent()
+                && !found.account().equals(wanted.account())) {
+            refuse(backend, ProxyErrors.otherAccount(found.account(), wanted.account()));
+            return;
+        } else {
+            setup.addAll(wanted.restoreVariables(found));
+            wanted.restoreRoles(found).ifPresent(sql -> {
+                backend.markNotReusable(); // A reset keeps the roles.
+                setup.add(new String(sql.getBytes(backend.charset()), StandardCharsets.ISO_8859_1));
+            });
+        }
+        LocalEngine engine = attempt.engine();
         if (backend.route().local() && engine != null) {
-            setup.add(engine.flavor().sessions().setup());
+            setup.addFirst(engine.flavor().sessions().setup());
         }
         if (backend.route().role() == ConnectionRole.WRITER) {
-            initialSql.ifPresent(setup::add);
-        } else {
-            setup.add("SET SESSION TRANSACTION READ ONLY");
+            attempt.initialSql().ifPresent(setup::add);
+            if (found != null && !Objects.requireNonNullElse(wanted, found).autocommit()) {
+                // MySQL's status flag shows autocommit as on until the variable changes.
+                setup.addAll(List.of("SET autocommit = 1", "SET autocommit = 0"));
+            }
+        } else { // A session reads locally only while its autocommit is on.
+            setup.add("SET autocommit = 1, " + LoginDefaults.readOnlyVariable(version()) + " = 1");
         }
         setUp(backend, setup);
+    }
+
+    private String version() {
+        return session.engine().lastKnown().map(LocalEngine::version).orElse("");
+    }
+
+    private void refuse(Backend backend, ErrPacket error) {
+        backends.remove(backend);
+        backend.close();
+        listener.openFailed(backend.route().role(), backend.channel().remoteAddress(), new SqlException(error));
     }
 
     private void setUp(Backend backend, Deque<String> statements) {
@@ -254,29 +294,22 @@ final class BackendFactory {
             return;
         }
         InternalQuery.run(backend, next).thenAccept(response -> {
-            Optional<ErrPacket> error = response.error();
-            if (error.isEmpty()) {
+            if (response.error().isEmpty()) {
                 setUp(backend, statements);
-            } else if (response.isLost()) {
-                backends.remove(backend);
-                backend.close();
-                listener.lostWhileOpening();
             } else {
-                onSetupRejected(backend, error.get());
+                onSetupFailed(backend, response);
             }
         });
     }
 
-    private void onSetupRejected(Backend backend, ErrPacket error) {
-        backends.remove(backend);
-        backend.close();
-        if (ProxyErrors.isPasswordExpired(error)) {
-            listener.setupRejected(ProxyErrors.passwordExpired());
-        } else if (backend.route().role() == ConnectionRole.READER) { // The engine's init_connect may write.
-            listener.openFailed(ConnectionRole.READER, backend.channel().remoteAddress(), new SqlException(error));
+    private void onSetupFailed(Backend backend, InternalQuery.Result response) {
+        ErrPacket error = response.error().orElseThrow();
+        if (response.isLost() || ProxyErrors.isNotLeader(error)) {
+            backends.remove(backend);
+            backend.close();
+            listener.lostWhileOpening();
         } else {
-            log.warn("the engine refused a session setting that the proxy needs: {}", error.message());
-            listener.setupRejected(error);
+            refuse(backend, error); // For example, a reader fails if the engine's init_connect writes.
         }
     }
 }

@@ -31,12 +31,15 @@ final class BackendSelector implements Router.RoutingContext {
         };
     }
 
-    private static Router.EngineRequirement requirementOf(Execution execution) {
+    private Router.EngineRequirement requirementOf(Execution execution) {
         Request request = execution.request();
         if (execution.requiresLeader() || request.large()) {
             return Router.EngineRequirement.LEADER;
         }
         Target target = request.statement().target();
+        if (target == Target.NO_TABLES && session.state().hasDiagnostics() && hasLeaderConnection()) {
+            return Router.EngineRequirement.LAST_ENGINE; // On MariaDB, warnings outlast a statement without tables.
+        }
         if (target == Target.ANY || target == Target.NO_TABLES) {
             return Router.EngineRequirement.ANY_ENGINE;
         }

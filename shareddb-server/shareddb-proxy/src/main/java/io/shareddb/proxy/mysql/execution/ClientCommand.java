@@ -136,6 +136,12 @@ public final class ClientCommand implements Request {
         return text;
     }
 
+    /** Returns the SQL that this command executes, as a query or as a prepared statement. */
+    String executedText() {
+        PreparedStatement executed = prepared;
+        return executed != null && isExecute() ? executed.text() : text;
+    }
+
     public ClientCommand withText(String statementText) {
         text = statementText;
         return this;

@@ -7,14 +7,16 @@ import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.client.OneShotQueries;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.programs.StoredPrograms;
+import io.shareddb.proxy.mysql.sql.Statement;
 import io.shareddb.proxy.mysql.state.PreparedStatement;
 import io.shareddb.proxy.mysql.state.SessionState;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The path to this node's engine. A follower's read needs no step here. The leader rewrites DDL, predicts the effects
- * of stored programs and handles commit tokens, both for its own clients and for other nodes. Event loop only.
+ * The path to this node's engine. A follower checks the programs that a read uses. The leader rewrites DDL, predicts
+ * the effects of stored programs and handles commit tokens, also for the clients of other nodes. Event loop only.
  */
 final class EnginePath extends BackendPath {
     private final TransactionTokens tokens;
@@ -39,10 +41,49 @@ final class EnginePath extends BackendPath {
 
     @Override
     boolean beginStep(Execution execution, ClientCommand request, Backend backend, Execution.StepListener step) {
-        return backend.route().role() == ConnectionRole.WRITER
-                && (rewriteDdl(request, backend, step)
-                        || loadStoredPrograms(request, step)
-                        || tokens.prepare(request, backend, step));
+        if (backend.route().role() == ConnectionRole.READER) {
+            return session.cluster()
+                    .programs()
+                    .filter(programs -> checkPrograms(programs, execution, request, step))
+                    .isPresent();
+        }
+        return rewriteDdl(request, backend, step)
+                || loadStoredPrograms(request, step)
+                || tokens.prepare(request, backend, step);
+    }
+
+    /**
+     * Sends a read to the leader if it uses a view or a function that needs the leader, or if the definitions are
+     * unknown and a leader exists. Returns true if a step has begun.
+     */
+    private boolean checkPrograms(
+            StoredPrograms programs, Execution execution, ClientCommand request, Execution.StepListener step) {
+        if (request.isContinuation()
+                || request.statement().target() == Statement.Target.LAST
+                || (!request.readsRows() && request.executedText().indexOf('(') < 0)) {
+            return false;
+        }
+        boolean stale = programs.isStale();
+        CompletableFuture<Boolean> refresh = stale ? programs.refresh() : null;
+        if (refresh != null && !refresh.isDone()) {
+            var unused =
+                    refresh.thenRunAsync(step::stepCompleted, session.channel().eventLoop());
+            return true;
+        }
+        PreparedStatement prepared = request.prepared();
+        String database = prepared == null ? session.state().variables().database() : prepared.database();
+        if (programs.needsLeader(
+                request::executedText, database, session.state().backslashEscapes())) {
+            execution.markRefusedLocally();
+        } else if (stale
+                && programs.isStale()
+                && session.cluster().leaderEndpoint().isPresent()) {
+            execution.requireLeader();
+        } else {
+            return false;
+        }
+        step.stepCompleted();
+        return true;
     }
 
     private boolean rewriteDdl(ClientCommand request, Backend backend, Execution.StepListener step) {

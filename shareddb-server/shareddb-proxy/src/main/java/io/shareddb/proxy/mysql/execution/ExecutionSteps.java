@@ -3,9 +3,12 @@ package io.shareddb.proxy.mysql.execution;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.shareddb.engine.backup.RestoreFence;
+import io.shareddb.engine.mysql.flavor.StatementPolicy.Refusal;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.protocol.packet.OkPacket;
 import io.shareddb.protocol.packet.SqlException;
+import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.proxy.mysql.auth.Authentication;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
 import io.shareddb.proxy.mysql.backend.Backend;
@@ -15,6 +18,7 @@ import io.shareddb.proxy.mysql.backend.InternalQuery;
 import io.shareddb.proxy.mysql.client.AppliedWatermark;
 import io.shareddb.proxy.mysql.client.IdleReaper;
 import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.sql.SessionReferences;
 import io.shareddb.proxy.mysql.sql.Statement.Kind;
 import io.shareddb.proxy.mysql.state.SessionConnections;
 import io.shareddb.proxy.mysql.state.SessionSettings;
@@ -24,6 +28,7 @@ import io.shareddb.proxy.stats.ProxyCounter;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -177,7 +182,10 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
             BackendPath path = backend.route().local() ? enginePath : forwardingPath;
             if (!path.beginStep(execution, command, backend, this)) {
                 endSteps(execution);
-                path.send(execution, command, backend);
+                checkContext(execution, command, backend)
+                        .ifPresentOrElse(
+                                refusal -> active.fail(ProxyErrors.refused(refusal)),
+                                () -> path.send(execution, command, backend));
             }
         } else if (request instanceof Request.ProxyQuery query) {
             runQuery(execution, query, backend);
@@ -185,6 +193,31 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
             endSteps(execution);
             completeLogin(backend);
         }
+    }
+
+    /** Refuses a statement that asks for a fact about its session which {@code backend} does not have. */
+    private Optional<Refusal> checkContext(Execution execution, ClientCommand command, Backend backend) {
+        SessionState state = session.state();
+        ConnectionRole role = backend.route().role();
+        boolean knowsSelect = state.knowsLastSelect(role)
+                || (command.isRewritten() && !backend.route().local());
+        boolean knowsDatabase =
+                !execution.isDatabaseUnavailable() || !backend.database().isEmpty();
+        if (command.command() == CommandCode.STMT_PREPARE
+                || (knowsSelect && knowsDatabase && state.knowsLastStatement(role))) {
+            return Optional.empty();
+        }
+        Set<String> used = SessionReferences.contextFunctions(command.executedText(), state.backslashEscapes());
+        if (!knowsDatabase && (used.contains("DATABASE") || used.contains("SCHEMA"))) {
+            return Optional.of(new Refusal("DATABASE()", "the default database is gone; select another one with USE"));
+        }
+        return used.stream()
+                .filter(name -> name.equals("FOUND_ROWS")
+                        ? !knowsSelect
+                        : !state.knowsLastStatement(role) && name.matches("ROW_COUNT|DIAGNOSTICS"))
+                .findFirst()
+                .map(name -> new Refusal(
+                        name, "the previous statement ran on another engine connection; send both in one transaction"));
     }
 
     private void endSteps(Execution execution) {
@@ -211,9 +244,13 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
     private void completeLogin(Backend backend) {
         active.cancel();
         if (session.client().isLoggingIn()) {
-            session.state()
-                    .onResponse(backend.route().role(), backend.handshake().ok().status());
-            session.client().completeLogin(backend.handshake().ok());
+            OkPacket ok = backend.handshake().ok();
+            // The flags from the login of a pooled backend may be out of date.
+            session.client()
+                    .completeLogin(
+                            ok.status().sessionFlags().equals(session.state().lastStatus())
+                                    ? ok
+                                    : OkPacket.of(session.state().lastStatus()));
         }
     }
 
@@ -398,6 +435,14 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
         if (backend.route().role() == ConnectionRole.READER) {
             session.state().position().onReaderOpened();
         }
+        session.state().forgetResults(backend.route().role());
+        Execution execution = active.execution();
+        if (execution != null
+                && execution.request() instanceof Request.Login
+                && session.state().holdsLeaderConnection()
+                && session.cluster().leaderEndpoint().isPresent()) {
+            execution.requireLeader(); // Only the leader's engine sees all sessions of the account.
+        }
         stepCompleted();
     }
 
@@ -406,8 +451,7 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
         stepCompleted();
     }
 
-    @Override
-    public void setupRejected(ErrPacket error) {
+    private void setupRejected(ErrPacket error) {
         stepPending = false;
         Request request = active.current();
         if (request == null) {
@@ -433,7 +477,8 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
                 && connectFailures == 0) {
             pool.clear(); // Pooled backends count toward the account's limit.
         } else if (failure instanceof SqlException refused && !ProxyErrors.isNotLeader(refused.error())) {
-            loginRefused(role, refused.error());
+            boolean expired = ProxyErrors.isPasswordExpired(refused.error());
+            loginRefused(role, expired ? ProxyErrors.passwordExpired() : refused.error());
             return;
         }
         log.debug("session {}: no connection to {}: {}", session.id(), address, failure.toString());

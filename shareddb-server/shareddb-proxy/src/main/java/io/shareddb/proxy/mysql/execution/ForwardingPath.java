@@ -40,10 +40,11 @@ final class ForwardingPath extends BackendPath {
                 || request.command() != CommandCode.QUERY
                 || request.isRewritten()
                 || state.charset() != ClientCharset.PLAIN
-                || !SessionReferences.usesFoundRows(sql)) {
+                || !SessionReferences.usesFoundRows(sql)
+                || SessionReferences.withFoundRows(sql, state.backslashEscapes(), 0)
+                        .equals(sql)) {
             return false;
         }
-        state.recordSelect(ConnectionRole.WRITER);
         InternalQuery.run(reader, "SELECT BINARY FOUND_ROWS()").thenAccept(result -> {
             if (execution.isWaiting() && result.value().isPresent()) {
                 request.rewrite(
@@ -53,6 +54,7 @@ final class ForwardingPath extends BackendPath {
                                 state.backslashEscapes(),
                                 Long.parseLong(result.value().get())));
             }
+            state.forgetResults(ConnectionRole.READER); // The query has replaced the value.
             step.stepCompleted();
         });
         return true;

@@ -253,7 +253,10 @@ public abstract class ResponseListener implements ResponseStream.Listener {
         if (request.statement().hasOwnSettings()) {
             backend.expectSettingsRestore();
         }
-        session.state().hasDiagnostics(ok.warnings() > 0);
+        boolean keepsWarnings = request.statement().target() == Statement.Target.NO_TABLES;
+        session.state()
+                .hasDiagnostics(
+                        ok.warnings() > 0 || (keepsWarnings && session.state().hasDiagnostics()));
         rowsChanged += ok.affectedRows();
         fullScan |= ok.status().has(StatusFlag.NO_INDEX_USED) || ok.status().has(StatusFlag.NO_GOOD_INDEX_USED);
         trackInsertId(ok);

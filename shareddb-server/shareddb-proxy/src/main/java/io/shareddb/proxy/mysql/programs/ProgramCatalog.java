@@ -3,6 +3,10 @@ package io.shareddb.proxy.mysql.programs;
 import io.shareddb.engine.check.NameKey;
 import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.sql.UsedNames;
+import io.shareddb.proxy.mysql.sql.KnownFunctions;
+import io.shareddb.proxy.mysql.sql.Statement.Kind;
+import io.shareddb.proxy.mysql.sql.Statement.Target;
+import io.shareddb.proxy.mysql.sql.StatementClassifier;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -27,6 +31,7 @@ final class ProgramCatalog {
             + " FROM information_schema.views WHERE table_schema";
 
     private final Map<String, Map<Scope, SessionEffects>> byName = new HashMap<>();
+    private boolean affectsReads;
 
     /**
      * The scope of a program's effects. If {@code onWrite} is set, only statements that change rows have the effects.
@@ -45,7 +50,7 @@ final class ProgramCatalog {
         while (changed) {
             changed = catalog.read(connection, ROUTINES);
             changed |= catalog.read(connection, TRIGGERS);
-            changed |= !catalog.isEmpty() && catalog.read(connection, VIEWS);
+            changed |= catalog.read(connection, VIEWS);
         }
         return catalog;
     }
@@ -61,6 +66,14 @@ final class ProgramCatalog {
                     String name = NameKey.of(rows.getString(2));
                     String body = Objects.requireNonNullElse(rows.getString(3), "");
                     Set<String> names = isEmpty() ? Set.of() : UsedNames.allKeysIn(body);
+                    if (query.equals(VIEWS)
+                            ? !isPlainRead(body)
+                            : query.equals(ROUTINES) && KnownFunctions.contains(name.toUpperCase(Locale.ROOT))) {
+                        changed |= add(
+                                name,
+                                new Scope(database, false),
+                                SessionEffects.only(SessionEffects.Trait.NEEDS_LEADER));
+                    }
                     changed |= add(
                             name,
                             new Scope(database, rows.getBoolean(4)),
@@ -74,10 +87,16 @@ final class ProgramCatalog {
         return changed;
     }
 
+    private static boolean isPlainRead(String query) {
+        var statement = StatementClassifier.classify(query);
+        return statement.kind() == Kind.READ && statement.target().compareTo(Target.ANY) <= 0;
+    }
+
     private boolean add(String name, Scope scope, SessionEffects effects) {
         if (effects.isEmpty()) {
             return false;
         }
+        affectsReads |= effects.has(SessionEffects.Trait.NEEDS_LEADER);
         Map<Scope, SessionEffects> scopes = byName.computeIfAbsent(name, unused -> new HashMap<>(2));
         SessionEffects before = scopes.getOrDefault(scope, SessionEffects.NONE);
         return !before.equals(scopes.merge(scope, effects, SessionEffects::plus));
@@ -85,6 +104,11 @@ final class ProgramCatalog {
 
     boolean isEmpty() {
         return byName.isEmpty();
+    }
+
+    /** Returns whether any view, or any function with the name of a built-in one, needs the leader. */
+    boolean affectsReads() {
+        return affectsReads;
     }
 
     boolean isReferencedIn(String text) {

@@ -47,7 +47,7 @@ public final class ProgramState {
             Supplier<String> sql,
             String database,
             boolean backslashEscapes) {
-        boolean mayWait = !waitedForCatalog && mayRunPrograms(statement);
+        boolean mayWait = !waitedForCatalog && (mayRunPrograms(statement) || statement.kind() == Statement.Kind.READ);
         waitedForCatalog = false;
         expected = SessionEffects.NONE;
         if (untraceable || (!programs.isStale() && programs.catalog().isEmpty() && locks.isEmpty())) {
@@ -82,7 +82,7 @@ public final class ProgramState {
 
     /** Returns whether the current statement may change {@link #holdsState}. */
     public boolean mayChange() {
-        return !expected.isEmpty();
+        return expected.changesSession();
     }
 
     /**

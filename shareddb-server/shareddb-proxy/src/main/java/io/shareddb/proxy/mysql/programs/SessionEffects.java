@@ -1,5 +1,6 @@
 package io.shareddb.proxy.mysql.programs;
 
+import io.shareddb.proxy.mysql.sql.SystemVariableNames;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.Set;
@@ -24,7 +25,9 @@ record SessionEffects(Set<String> locks, Set<Trait> traits) {
     private static final Pattern UNREPORTED_ASSIGNMENT = Pattern.compile("(?i)" + VARIABLE + "\\s*+:="
             + "|\\bINTO\\s*+(?:[\\w$`]++\\s*+,\\s*+){0,200}+@"
             + "|\\b(?:CALL|DIAGNOSTICS)\\b[^;@]{0,1000}+@(?!@)");
-    private static final Pattern ASSIGNMENT = Pattern.compile("(?i)(?:\\bSET|,)\\s*+" + VARIABLE + "\\s*+=");
+    private static final Pattern ASSIGNMENT =
+            Pattern.compile("(?i)(?:\\bSET|,)\\s*+" + VARIABLE + "\\s*+=" + "|\\bSET\\s*+(?:@@|(?:SESSION|LOCAL|NAMES|"
+                    + String.join("|", SystemVariableNames.AFFECTING_RESULTS) + ")\\b)");
 
     /**
      * Matches a temporary table that the same body does not drop afterwards. Engines do not report temporary tables
@@ -43,9 +46,11 @@ record SessionEffects(Set<String> locks, Set<Trait> traits) {
          * with a computed name.
          */
         UNTRACEABLE,
-        /** The program assigns a user variable with {@code SET}, which the engine reports if the statement succeeds. */
+        /** The program assigns a variable with {@code SET}, which the engine reports if the statement succeeds. */
         SETS_VARIABLE,
-        RELEASES_LOCKS
+        RELEASES_LOCKS,
+        /** A statement that uses the program looks like a plain read, but only the leader can answer it. */
+        NEEDS_LEADER
     }
 
     SessionEffects {
@@ -92,6 +97,14 @@ record SessionEffects(Set<String> locks, Set<Trait> traits) {
 
     boolean isEmpty() {
         return locks.isEmpty() && traits.isEmpty();
+    }
+
+    boolean changesSession() {
+        return !locks.isEmpty() || traits.size() > (has(Trait.NEEDS_LEADER) ? 1 : 0);
+    }
+
+    boolean needsLeader() {
+        return has(Trait.NEEDS_LEADER) || has(Trait.UNTRACEABLE);
     }
 
     boolean has(Trait trait) {

@@ -2,11 +2,14 @@ package io.shareddb.proxy.mysql.programs;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.check.NameKey;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.sql.Quoting;
+import io.shareddb.engine.mysql.sql.UsedNames;
 import io.shareddb.log.io.FailureText;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -15,6 +18,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -24,8 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Caches the session effects of the local engine's stored programs. The programs are read only when a statement needs
- * them, and therefore only on the leader. Thread-safe. Queries run on dedicated threads, which terminate when idle.
+ * Caches the session effects of the local engine's stored programs. The leader needs them to track session state,
+ * and a follower to find the reads that it must not answer. The programs are read when a statement first needs them.
+ * Thread-safe. Queries run on dedicated threads, which terminate when idle.
  */
 public final class StoredPrograms {
     private static final Logger log = LoggerFactory.getLogger(StoredPrograms.class);
@@ -38,7 +43,11 @@ public final class StoredPrograms {
     private static final Pattern MAY_DROP_PROGRAMS_IMPLICITLY =
             Pattern.compile("(?is)\\b(DROP|REPLACE)\\b.{1,200}?\\b(TRIGGER|DATABASE|SCHEMA)\\b");
 
+    private static final Pattern MAY_CHANGE_READS = Pattern.compile("(?i)\\b(FUNCTION|VIEW)\\b");
+
     private final Supplier<Optional<DataSource>> engine;
+    private final BiPredicate<AdminSession, Long> awaitApplied;
+    private volatile long ddlSeq;
     private final ThreadPoolExecutor executor = new ThreadPoolExecutor(
             THREADS,
             THREADS,
@@ -55,8 +64,10 @@ public final class StoredPrograms {
      * Creates an empty cache.
      *
      * @param engine supplies connections with all privileges, or an empty value while the engine is not running
+     * @param awaitApplied waits briefly for the engine to apply a sequence number, and returns whether it has
      */
-    public StoredPrograms(Supplier<Optional<DataSource>> engine) {
+    public StoredPrograms(Supplier<Optional<DataSource>> engine, BiPredicate<AdminSession, Long> awaitApplied) {
+        this.awaitApplied = awaitApplied;
         this.engine = engine;
         executor.allowCoreThreadTimeOut(true);
     }
@@ -66,23 +77,36 @@ public final class StoredPrograms {
         version.incrementAndGet();
     }
 
-    /**
-     * Invalidates the catalog if the DDL statement {@code sql}, which the engine has executed, may affect it. Most DDL
-     * does not.
-     */
-    public void onDdlExecuted(String sql) {
-        if (MAY_CHANGE_PROGRAMS.matcher(sql).find()
-                && (isStale()
-                        || !SessionEffects.of(sql).isEmpty()
-                        || catalog.isReferencedIn(sql)
-                        || (!catalog.isEmpty()
-                                && MAY_DROP_PROGRAMS_IMPLICITLY.matcher(sql).find()))) {
+    /** Invalidates the catalog if the DDL statement {@code sql} of transaction {@code seq} may affect it. */
+    public void onDdlCommitted(long seq, String sql) {
+        if (!MAY_CHANGE_PROGRAMS.matcher(sql).find()) {
+            return; // This is the common case.
+        }
+        boolean affected = MAY_CHANGE_READS.matcher(sql).find()
+                || !SessionEffects.of(sql).isEmpty()
+                || catalog.isReferencedIn(sql)
+                || (!catalog.isEmpty()
+                        && MAY_DROP_PROGRAMS_IMPLICITLY.matcher(sql).find());
+        if (affected || isStale()) {
+            ddlSeq = affected || sql.toUpperCase(Locale.ROOT).contains("RENAME") ? seq : ddlSeq;
             invalidate();
         }
     }
 
-    boolean isStale() {
+    public boolean isStale() {
         return loadedVersion != version.get();
+    }
+
+    /**
+     * Returns whether a read in {@code database} uses a view or a function that only the leader can evaluate.
+     *
+     * @param sql supplies the statement, one character per byte
+     */
+    public boolean needsLeader(Supplier<String> sql, String database, boolean backslashEscapes) {
+        ProgramCatalog current = catalog;
+        return current.affectsReads()
+                && current.effects(UsedNames.of(sql.get(), backslashEscapes).keys(), NameKey.of(database), false)
+                        .needsLeader();
     }
 
     ProgramCatalog catalog() {
@@ -93,7 +117,7 @@ public final class StoredPrograms {
      * Reloads the catalog. Completes when the catalog is up to date or the wait times out. Never completes
      * exceptionally.
      */
-    synchronized CompletableFuture<Boolean> refresh() {
+    public synchronized CompletableFuture<Boolean> refresh() {
         CompletableFuture<Boolean> running = pendingLoad;
         if (running != null) {
             return running;
@@ -108,8 +132,10 @@ public final class StoredPrograms {
         try (AdminSession session = connect(LOAD_TIMEOUT)) {
             while (!finishLoadIfCurrent()) {
                 long targetVersion = version.get();
-                catalog = ProgramCatalog.read(session.connection());
-                loadedVersion = targetVersion;
+                if (awaitApplied.test(session, ddlSeq)) {
+                    catalog = ProgramCatalog.read(session.connection());
+                    loadedVersion = targetVersion;
+                }
             }
         } catch (SQLException | RuntimeException e) {
             log.warn("stored programs cannot be read: {}", FailureText.of(e));

@@ -5,8 +5,8 @@ import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.endpoint.OutputProgress;
 import io.shareddb.proxy.mysql.client.Session;
-import io.shareddb.proxy.mysql.cluster.SessionDefaults;
 import io.shareddb.proxy.mysql.execution.CommandExecutor;
+import io.shareddb.proxy.mysql.state.LoginDefaults;
 import io.shareddb.proxy.stats.ProxyCounter;
 import java.time.Duration;
 import java.util.Optional;
@@ -43,6 +43,7 @@ final class IdleTimeout {
 
     private final OutputProgress output = new OutputProgress();
     private Optional<Duration> globalTimeout = Optional.empty(); // The global value when the session started.
+
     private @Nullable Future<?> timer;
     private boolean timerScheduled; // True while a check of the session's own timeout is scheduled.
 
@@ -51,16 +52,12 @@ final class IdleTimeout {
         this.executor = executor;
     }
 
-    /** Initializes the timeout when the session starts or is reset. */
-    void reset(SessionDefaults defaults) {
-        boolean interactive = session.capabilities().has(Capability.INTERACTIVE);
-        globalTimeout =
-                (interactive ? defaults.interactiveTimeout() : defaults.waitTimeout()).filter(any -> !session.isPeer());
-        startTimerIfShort();
-    }
-
     /** Returns the session's {@code wait_timeout}, or empty if it has the engine's default value. */
     private Optional<Duration> waitTimeout() {
+        LoginDefaults defaults = session.state().loginDefaults();
+        if (defaults != null && !session.isPeer()) {
+            globalTimeout = defaults.idleTimeout(session.capabilities().has(Capability.INTERACTIVE));
+        }
         Optional<Duration> sessionTimeout = session.state().variables().waitTimeout();
         return sessionTimeout.isPresent() ? sessionTimeout : globalTimeout;
     }
@@ -74,7 +71,7 @@ final class IdleTimeout {
         startTimerIfShort();
     }
 
-    private void startTimerIfShort() {
+    void startTimerIfShort() {
         if (!timerScheduled && waitTimeout().filter(IdleTimeout::isShort).isPresent()) {
             timerScheduled = true;
             scheduleCheck(waitTimeout().orElseThrow());

@@ -10,22 +10,22 @@ import io.shareddb.proxy.mysql.auth.Authentication;
 import io.shareddb.proxy.mysql.auth.ClientCapabilities;
 import io.shareddb.proxy.mysql.auth.PeerCredentials;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
-import io.shareddb.proxy.mysql.backend.BackendPool;
 import io.shareddb.proxy.mysql.client.AppliedWatermark;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.client.SessionRegistry;
-import io.shareddb.proxy.mysql.cluster.SessionDefaults;
 import io.shareddb.proxy.mysql.execution.CommandExecutor;
 import io.shareddb.proxy.mysql.execution.Request;
 import io.shareddb.proxy.mysql.sql.Statement;
 import io.shareddb.proxy.mysql.sql.Statement.Kind;
 import io.shareddb.proxy.mysql.sql.Statement.Target;
+import io.shareddb.proxy.mysql.state.LoginDefaults;
 import io.shareddb.proxy.mysql.state.SessionState;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import io.shareddb.proxy.stats.ProxyCounter;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -38,23 +38,23 @@ public final class SessionStarter {
     private final Session session;
     private final Authentication auth;
     private final SessionRegistry sessions;
-    private final BackendPool pool;
+
     private final AppliedWatermark watermark;
     private final CommandExecutor executor;
     private final IdleTimeout idleTimeout;
+    private Optional<LoginDefaults> formerDefaults = Optional.empty();
 
     SessionStarter(
             Session session,
             Authentication auth,
             SessionRegistry sessions,
-            BackendPool pool,
             AppliedWatermark watermark,
             CommandExecutor executor,
             IdleTimeout idleTimeout) {
         this.session = session;
         this.auth = auth;
         this.sessions = sessions;
-        this.pool = pool;
+
         this.watermark = watermark;
         this.executor = executor;
         this.idleTimeout = idleTimeout;
@@ -113,20 +113,20 @@ public final class SessionStarter {
                     .variables()
                     .add(List.of("collation_connection"), "SET collation_connection = " + collation, false);
         }
-        boolean loginVerified = principal.account().identity().isEmpty() || pool.hasValidRecentLogin(principal);
-        if (!session.isPeer() && database == null && loginVerified && isEngineAvailable()) {
+        if (!session.isPeer()
+                && database == null
+                && principal.account().identity().isEmpty()
+                && isEngineAvailable()) {
             return CompletableFuture.completedFuture(OkPacket.of(session.state().lastStatus()));
         }
         CompletionStage<OkPacket> opened = session.client().beginLogin();
         Statement statement = Statement.of(Kind.READ, session.isPeer() ? Target.LEADER : Target.ANY);
+        opened.thenRun(idleTimeout::startTimerIfShort);
         executor.start(new Request.Login(statement));
         return opened;
     }
 
-    /**
-     * Returns whether a backend could be opened now. If so, and the login needs nothing else from the engine, the first
-     * statement opens the backend.
-     */
+    /** Returns whether a backend could be opened now. If so, the cluster's own account opens it on first use. */
     private boolean isEngineAvailable() {
         var view = session.cluster().role();
         return session.engine().current().isPresent() && (view.writable() || view.readable());
@@ -151,11 +151,10 @@ public final class SessionStarter {
 
     private void resetState(String database) {
         executor.reset();
+        formerDefaults = Optional.ofNullable(session.state().loginDefaults()).or(() -> formerDefaults);
         session.resetState();
         SessionState state = session.state();
-        SessionDefaults defaults = session.cluster().sessionDefaults();
-        state.applyDefaults(defaults);
-        idleTimeout.reset(defaults);
+        formerDefaults.ifPresent(state::assumeDefaults);
         session.login().ifPresent(login -> state.charset(ClientCharset.ofCollation(login.collation())));
         state.position().advanceMinSeq(Math.max(session.cluster().history().committedSeq(), watermark.seenSeq()));
         state.variables().database(database);

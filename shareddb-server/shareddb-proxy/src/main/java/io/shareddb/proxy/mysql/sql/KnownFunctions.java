@@ -7,7 +7,7 @@ import java.util.Set;
  * The words that may precede a parenthesis in a read without causing side effects: keywords, types and built-in
  * functions. A statement with any other such word is routed to the leader, which is slower but correct.
  */
-final class KnownFunctions {
+public final class KnownFunctions {
     private static final Set<String> NAMES =
             Set.copyOf(Arrays.asList(("SELECT FROM WHERE AND OR NOT XOR IN ON USING EXISTS ANY ALL SOME "
                             + "UNION EXCEPT INTERSECT MINUS JOIN STRAIGHT_JOIN VALUES VALUE OVER PARTITION BY"
@@ -95,7 +95,7 @@ final class KnownFunctions {
     private KnownFunctions() {}
 
     /** Returns whether {@code word}, which must be in upper case, is known to have no side effects. */
-    static boolean contains(String word) {
+    public static boolean contains(String word) {
         return NAMES.contains(word);
     }
 }

@@ -2,7 +2,9 @@ package io.shareddb.proxy.mysql.sql;
 
 import io.shareddb.engine.mysql.sql.HintScanner;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -60,7 +62,34 @@ public final class SessionReferences {
     private static final HintScanner HINTS =
             new HintScanner(List.of("connection_id", "processlist", "kill", "is_used_lock"));
 
+    private static final List<String> CONTEXT_FUNCTIONS =
+            List.of("row_count", "found_rows", "diagnostics", "database", "schema");
+    private static final HintScanner CONTEXT_HINTS = new HintScanner(CONTEXT_FUNCTIONS);
+
     private SessionReferences() {}
+
+    /**
+     * Returns the functions, in upper case, with which the first statement of {@code sql} asks for its default
+     * database or about an earlier statement. {@code GET DIAGNOSTICS} counts as such a function.
+     */
+    public static Set<String> contextFunctions(String sql, boolean backslashEscapes) {
+        if (!CONTEXT_HINTS.occursIn(sql)) {
+            return Set.of();
+        }
+        List<Token> tokens = Tokenizer.tokenize(sql, backslashEscapes).list();
+        boolean definition = !tokens.isEmpty()
+                && isDdlKeyword(tokens.get(0))
+                && tokens.stream().limit(5).noneMatch(token -> token.isWord("TABLE"));
+        Set<String> used = new HashSet<>();
+        for (int i = 0; !definition && i < tokens.size() && !tokens.get(i).isSymbol(";"); i++) {
+            String name = tokens.get(i).text();
+            if (CONTEXT_FUNCTIONS.contains(name.toLowerCase(Locale.ROOT))
+                    && (tokens.get(0).isWord("GET") || isCall(tokens, i, name))) {
+                used.add(name);
+            }
+        }
+        return used;
+    }
 
     /**
      * Returns whether {@code sql} may contain a session reference. If it does not, callers can skip the other methods.

@@ -1,10 +1,18 @@
 package io.shareddb.proxy.mysql.sql;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** Interprets the scope prefix in the name of a system variable. Stateless. */
-final class SystemVariableNames {
+/** Interprets the names of system variables. Stateless. */
+public final class SystemVariableNames {
+    /** The session variables of all engines that affect the result of a statement. */
+    public static final List<String> AFFECTING_RESULTS = List.of(("autocommit sql_mode time_zone collation_connection"
+                    + " collation_server div_precision_increment default_week_format lc_time_names group_concat_max_len"
+                    + " max_sort_length sql_select_limit sql_safe_updates sql_auto_is_null foreign_key_checks"
+                    + " unique_checks auto_increment_increment auto_increment_offset completion_type")
+            .split(" "));
+
     private static final Set<String> GLOBAL_SCOPES = Set.of("GLOBAL", "PERSIST", "PERSIST_ONLY");
 
     private SystemVariableNames() {}

@@ -4,7 +4,6 @@ import io.shareddb.engine.mysql.sql.ClientCharset;
 import io.shareddb.protocol.capability.ServerStatus;
 import io.shareddb.protocol.capability.StatusFlag;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
-import io.shareddb.proxy.mysql.cluster.SessionDefaults;
 import io.shareddb.proxy.mysql.programs.ProgramState;
 import io.shareddb.proxy.mysql.sql.SessionPin;
 import io.shareddb.proxy.mysql.sql.SessionPin.Reason;
@@ -33,19 +32,36 @@ public final class SessionState {
     private boolean insertIdUnknown;
     private BinlogSettings binlog = BinlogSettings.NONE;
     private @Nullable ConnectionRole lastRole;
-    private boolean selectedLocally;
+    private @Nullable ConnectionRole selectRole;
+    private boolean lastStatementLost;
+    private boolean lastSelectLost;
+    private @Nullable LoginDefaults loginDefaults;
 
-    /**
-     * Applies the engine's defaults. Drivers escape strings according to the status flags, starting with the login
-     * response.
-     */
-    public void applyDefaults(SessionDefaults defaults) {
-        if (!defaults.backslashEscapes()) {
+    /** Keeps the escape mode of {@code former} after a reset, because drivers escape strings by the status flags. */
+    public void assumeDefaults(LoginDefaults former) {
+        if (former.value("sql_mode").contains("NO_BACKSLASH_ESCAPES")) {
             transaction.disableBackslashEscapes();
         }
-        if (defaults.autoIsNull()) {
+    }
+
+    /** Returns the defaults of the session's first backend, or null if it has had none. */
+    public @Nullable LoginDefaults loginDefaults() {
+        return loginDefaults;
+    }
+
+    /** Adopts the defaults and the status flags of the session's first backend. */
+    public void adoptDefaults(LoginDefaults defaults, ServerStatus status) {
+        loginDefaults = defaults;
+        ServerStatus flags = defaults.autocommit() ? status : status.without(StatusFlag.AUTOCOMMIT);
+        transaction.onResponse(ConnectionRole.WRITER, flags.without(StatusFlag.IN_TRANSACTION));
+        if (defaults.value("sql_auto_is_null").matches("1|ON")) {
             variables.addValue("sql_auto_is_null", Optional.of("1"), true);
         }
+    }
+
+    /** Returns whether the session must occupy one of its account's limited connections on the leader. */
+    public boolean holdsLeaderConnection() {
+        return loginDefaults != null && loginDefaults.limitsConnections();
     }
 
     public SessionSettings variables() {
@@ -132,7 +148,7 @@ public final class SessionState {
      * no locks in the meantime.
      */
     public boolean isClean() {
-        return !isPinned() && !hiddenState;
+        return !isPinned() && !hiddenState && !holdsLeaderConnection();
     }
 
     /** Records that the engine may hold session state that the proxy cannot detect. */
@@ -272,6 +288,23 @@ public final class SessionState {
 
     public void lastRole(ConnectionRole role) {
         lastRole = role;
+        lastStatementLost = false;
+    }
+
+    /** Records that the backend with {@code role} is new, or has otherwise lost the results of earlier statements. */
+    public void forgetResults(ConnectionRole role) {
+        lastStatementLost |= role == lastRole;
+        lastSelectLost |= role == selectRole;
+    }
+
+    /** Returns whether the backend with {@code role} has the {@code ROW_COUNT()} and the diagnostics of the session. */
+    public boolean knowsLastStatement(ConnectionRole role) {
+        return lastRole == null || (role == lastRole && !lastStatementLost);
+    }
+
+    /** Returns whether the backend with {@code role} has the {@code FOUND_ROWS()} of the session. */
+    public boolean knowsLastSelect(ConnectionRole role) {
+        return selectRole == null || (role == selectRole && !lastSelectLost);
     }
 
     /**
@@ -279,11 +312,12 @@ public final class SessionState {
      * {@code FOUND_ROWS()}.
      */
     public boolean selectedLocally() {
-        return selectedLocally;
+        return selectRole == ConnectionRole.READER && !lastSelectLost;
     }
 
     public void recordSelect(ConnectionRole role) {
-        selectedLocally = role == ConnectionRole.READER;
+        selectRole = role;
+        lastSelectLost = false;
     }
 
     public BinlogSettings binlog() {

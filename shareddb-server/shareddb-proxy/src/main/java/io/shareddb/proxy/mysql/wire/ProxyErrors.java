@@ -72,6 +72,11 @@ public final class ProxyErrors {
                         + "; create the account with a host pattern that includes that address");
     }
 
+    /** Returns the error for a session whose name and address have come to match another account. */
+    public static ErrPacket otherAccount(String found, String expected) {
+        return new ErrPacket(1045, "28000", "Access denied: the login matches " + found + " instead of " + expected);
+    }
+
     /** Returns whether the engine allows the account only to change its password. */
     public static boolean isPasswordExpired(ErrPacket error) {
         return error.number() == 1820;
@@ -341,9 +346,9 @@ public final class ProxyErrors {
         return error.number() == 1049 || error.number() == 1044;
     }
 
-    /** Returns whether the account was dropped or locked, or has a different password. */
+    /** Returns whether the account was dropped or locked, or has a different or expired password. */
     public static boolean isLoginRefused(ErrPacket error) {
-        return error.number() == 1045 || error.number() == 3118 || error.number() == 4151;
+        return error.number() == 1045 || error.number() == 3118 || error.number() == 4151 || error.number() == 1862;
     }
 
     /** Returns whether the account has reached its connection limit. */

@@ -1,0 +1,201 @@
+package io.shareddb.server.proxy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.shareddb.engine.Credentials;
+import io.shareddb.engine.mysql.EngineUnderTest;
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestDatabase;
+import io.shareddb.junit.TestNode;
+import io.shareddb.testing.Tags;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Tests that a session on a follower behaves like one connection, although it reads locally and opens its connection to
+ * the leader later.
+ */
+@OnEmbeddedCluster
+class SplitSessionIT {
+    private static final Credentials APP = new Credentials("split", "a password");
+
+    private final boolean mySql = EngineUnderTest.isMySql();
+    private final List<Connection> connections = new ArrayList<>();
+    private final List<String> cleanup = new ArrayList<>(List.of("DROP USER IF EXISTS split"));
+    private final TestCluster cluster;
+    private final String database;
+    private final Connection admin;
+
+    SplitSessionIT(TestCluster cluster, TestDatabase database) throws SQLException {
+        this.cluster = cluster;
+        this.database = database.name();
+        admin = connect(ProxyEngine.CLIENT, "");
+        given("CREATE TABLE t (id INT PRIMARY KEY, v VARCHAR(99))", "CREATE USER split IDENTIFIED BY 'a password'");
+    }
+
+    @AfterEach
+    void cleanUp() throws SQLException {
+        for (Connection connection : connections.subList(1, connections.size())) {
+            connection.close();
+        }
+        given(cleanup.toArray(String[]::new));
+        admin.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            time_zone                | '+08:00'      | UNIX_TIMESTAMP('2024-05-01 12:00:00')
+            sql_mode                 | 'PIPES_AS_CONCAT' | `1 || 2`
+            div_precision_increment  | 1             | 1 / 3
+            autocommit               | 0             | @@autocommit + 0
+            transaction_isolation    | 'READ-COMMITTED' | @@transaction_isolation
+            """)
+    void sessionKeepsTheGlobalVariablesOfItsLogin(String variable, String value, String expression) throws Exception {
+        Connection session = connect(ProxyEngine.CLIENT, "");
+        String expected = run(session, "SELECT CONCAT(" + expression + ")");
+        setGlobal(variable, value);
+        assertThat(run(session, "INSERT INTO t (id, v) VALUES (1, CONCAT(" + expression + "))"))
+                .isEmpty();
+        assertThat(run(admin, "SELECT v FROM t")).isEqualTo(expected);
+    }
+
+    @Test
+    void sessionThatStartsWithoutAutocommitKeepsItsSnapshotUntilItCommits() throws Exception {
+        setGlobal("autocommit", "0");
+        // The option keeps Connector/J from turning autocommit on.
+        Connection session = connect(ProxyEngine.CLIENT, "&useLocalSessionState=true");
+        assertThat(run(session, "SELECT CONCAT(COUNT(*), @@autocommit + 0) FROM t"))
+                .isEqualTo("00");
+        given("INSERT INTO t (id) VALUES (1)");
+        assertThat(run(session, "SELECT COUNT(*) FROM t")).isEqualTo("0");
+        assertThat(run(session, "COMMIT")).isEmpty();
+        assertThat(run(session, "SELECT COUNT(*) FROM t")).isEqualTo("1");
+    }
+
+    @Test
+    void sessionKeepsTheRoleOfItsLogin() throws Exception {
+        cleanup.add("DROP ROLE split_writer");
+        given(
+                "CREATE ROLE split_writer",
+                "GRANT ALL ON " + database + ".* TO split_writer",
+                "GRANT split_writer TO split",
+                "GRANT SELECT ON " + database + ".* TO split");
+        Connection reader = connect(APP, "");
+        given("SET DEFAULT ROLE split_writer " + (mySql ? "TO" : "FOR") + " split");
+        Connection writer = connect(APP, "");
+        assertThat(run(reader, "INSERT INTO t (id) VALUES (1)")).isEqualTo("error 1142");
+        given("SET DEFAULT ROLE NONE " + (mySql ? "TO" : "FOR") + " split");
+        assertThat(run(writer, "INSERT INTO t (id) VALUES (2)")).isEmpty();
+    }
+
+    @Test
+    void connectionLimitOfAnAccountRefusesTheLoginAndNotALaterWrite() throws Exception {
+        given("GRANT ALL ON " + database + ".* TO split", "ALTER USER split WITH MAX_USER_CONNECTIONS 2");
+        List<Connection> admitted = List.of(connect(APP, ""), connect(APP, ""));
+        for (TestNode node : cluster.nodes()) {
+            assertThatThrownBy(() ->
+                            TestProxy.connectTo(node.clientPort(), "", APP, "").close())
+                    .isInstanceOfSatisfying(SQLException.class, e -> assertThat(e.getErrorCode())
+                            .isEqualTo(1226));
+        }
+        for (Connection session : admitted) {
+            assertThat(run(session, "REPLACE INTO t (id) VALUES (1)")).isEmpty();
+        }
+    }
+
+    @Test
+    @Tag(Tags.MARIADB)
+    void sessionNeverContinuesAsAnotherAccount() throws Exception {
+        cleanup.add("DROP USER split@'127.0.0.1'");
+        given("GRANT ALL ON " + database + ".* TO split");
+        Connection session = connect(APP, "");
+        given(
+                "CREATE USER split@'127.0.0.1' IDENTIFIED BY 'a password'",
+                "GRANT ALL ON " + database + ".* TO split@'127.0.0.1'");
+        assertThat(run(session, "INSERT INTO t (id) VALUES (1)")).isEqualTo("error 1045");
+    }
+
+    @Test
+    void functionWithTheNameOfAnotherEnginesBuiltInRunsOnTheLeader() throws Exception {
+        String name = mySql ? "nvl" : "uuid_to_bin";
+        given("CREATE FUNCTION " + name + "(i INT) RETURNS INT DETERMINISTIC RETURN GET_LOCK('split', 0)");
+        assertThat(run(connect(ProxyEngine.CLIENT, ""), "SELECT " + name + "(1)"))
+                .isEqualTo("1");
+        assertThat(run(admin, "SELECT IS_FREE_LOCK('split')")).isEqualTo("0");
+    }
+
+    @Test
+    void viewThatDependsOnTheSessionRunsOnTheLeader() throws Exception {
+        given(
+                "CREATE TABLE counter (id INT AUTO_INCREMENT PRIMARY KEY) AUTO_INCREMENT = 7",
+                "CREATE VIEW inner_view AS SELECT LAST_INSERT_ID() AS id",
+                "CREATE VIEW outer_view AS SELECT id FROM inner_view",
+                "INSERT INTO counter VALUES ()");
+        assertThat(run(admin, "SELECT id FROM outer_view")).isEqualTo("7");
+    }
+
+    @Test
+    void readSeesTheVariablesThatARoutineSetBeforeItFailed() throws Exception {
+        given("CREATE PROCEDURE p() BEGIN SET time_zone = '+05:00'; SIGNAL SQLSTATE '45000'; END");
+        Connection session = connect(ProxyEngine.CLIENT, "");
+        assertThat(run(session, "CALL p()")).isEqualTo("error 1644");
+        assertThat(run(session, "SELECT @@time_zone")).isEqualTo("+05:00");
+    }
+
+    @Test
+    @Tag(Tags.MARIADB)
+    void warningsOfAWriteOutlastStatementsWithoutTables() {
+        given("INSERT IGNORE INTO t (id) VALUES ('1x')", "SELECT 1", "SELECT 2");
+        assertThat(run(admin, "SHOW WARNINGS")).isEqualTo("Warning");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        INSERT INTO t (id) VALUES (ROW_COUNT())    | SELECT id FROM t | -1
+        CREATE TABLE u AS SELECT FOUND_ROWS() AS n | SELECT n FROM u  | 0
+        GET DIAGNOSTICS @n = ROW_COUNT             | SELECT @n        | -1
+        """)
+    void questionAboutALocalReadIsRefusedOrAnsweredCorrectly(String question, String query, String answer) {
+        given("SELECT id FROM t"); // A follower that lags sends this read to the leader.
+        String outcome = run(admin, question);
+        assertThat(outcome.isEmpty() ? run(admin, query) : outcome).isIn("error 1290", answer);
+    }
+
+    private Connection connect(Credentials account, String options) throws SQLException {
+        Connection connection = TestProxy.connectTo(cluster.follower().clientPort(), database, account, options);
+        connections.add(connection);
+        return connection;
+    }
+
+    private void setGlobal(String variable, String value) {
+        String former = run(admin, "SELECT @@GLOBAL." + variable);
+        cleanup.add("SET GLOBAL " + variable + " = " + (former.matches("\\d+") ? former : "'" + former + "'"));
+        given("SET GLOBAL " + variable + " = " + value);
+    }
+
+    private void given(String... statements) {
+        for (String sql : statements) {
+            assertThat(run(admin, sql)).as(sql).doesNotStartWith("error");
+        }
+    }
+
+    /** Returns the first value of the result, an empty string if there is none, or the error number. */
+    private static String run(Connection connection, String sql) {
+        try (Statement statement = connection.createStatement()) {
+            ResultSet rows = statement.execute(sql) ? statement.getResultSet() : null;
+            return rows != null && rows.next() ? String.valueOf(rows.getString(1)) : "";
+        } catch (SQLException e) {
+            return "error " + e.getErrorCode();
+        }
+    }
+}

@@ -1,0 +1,105 @@
+package io.shareddb.proxy.mysql.state;
+
+import io.shareddb.engine.mysql.sql.Quoting;
+import io.shareddb.proxy.mysql.sql.SystemVariableNames;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The account, roles and variables that an engine gave a new connection. A single server fixes them at the login. The
+ * proxy therefore keeps those of a session's first connection, and restores them on every later one. Immutable.
+ *
+ * @param values the values of {@link #FACTS}, and then those of {@code variables}
+ */
+public record LoginDefaults(List<String> variables, List<String> values) {
+    private static final List<String> FACTS = List.of(
+            "CURRENT_USER()",
+            "IFNULL(CURRENT_ROLE(), 'NONE')",
+            "@@max_user_connections",
+            "IFNULL(LENGTH(@@init_connect), 0)",
+            "@@GLOBAL.wait_timeout",
+            "@@GLOBAL.interactive_timeout");
+    private static final String RECENT =
+            "transaction_read_only transaction_isolation block_encryption_mode explicit_defaults_for_timestamp";
+    private static final String MARIADB_ONLY =
+            " max_statement_time old_mode default_regex_flags check_constraint_checks";
+    private static final List<String> MYSQL = withCommon(RECENT + " max_execution_time");
+    private static final List<String> MARIADB = withCommon(RECENT + MARIADB_ONLY);
+    private static final List<String> OLD_MARIADB = withCommon("tx_read_only tx_isolation" + MARIADB_ONLY);
+    private static final Pattern OLD_VERSION = Pattern.compile("(5[.]5[.]5-)?(10|11[.][01])[.].*MariaDB.*");
+    private static final Pattern NUMBER = Pattern.compile("[\\d.]+");
+
+    private static List<String> withCommon(String names) {
+        return Stream.concat(Stream.of(names.split(" ")), SystemVariableNames.AFFECTING_RESULTS.stream())
+                .toList();
+    }
+
+    private static List<String> variablesOf(String version) {
+        return OLD_VERSION.matcher(version).matches() ? OLD_MARIADB : version.contains("MariaDB") ? MARIADB : MYSQL;
+    }
+
+    /** Returns the variable that makes a session read-only on an engine of {@code version}. */
+    public static String readOnlyVariable(String version) {
+        return variablesOf(version).get(0);
+    }
+
+    /** Returns the query for an engine of {@code version}, whose single value {@link #parse} accepts. */
+    public static String query(String version) {
+        return "SELECT CONCAT_WS(CHAR(0), " + String.join(", ", FACTS) + ", @@"
+                + String.join(", @@", variablesOf(version)) + ") LIMIT 1";
+    }
+
+    /** Parses the result of {@link #query}. Most sessions have the same values, so they share the strings. */
+    public static LoginDefaults parse(String version, String result) {
+        return new LoginDefaults(
+                variablesOf(version),
+                Stream.of(result.split("\0", -1)).map(String::intern).toList());
+    }
+
+    /** Returns the account in the format of {@code CURRENT_USER()}. */
+    public String account() {
+        return values.get(0);
+    }
+
+    boolean limitsConnections() {
+        return !values.get(2).equals("0");
+    }
+
+    public boolean autocommit() {
+        return value("autocommit").matches("1|ON");
+    }
+
+    public boolean runsInitConnect() {
+        return !values.get(3).equals("0");
+    }
+
+    /** Returns the global idle timeout for a kind of client, or empty if it has the engines' default of 8 hours. */
+    public Optional<Duration> idleTimeout(boolean interactive) {
+        String seconds = values.get(interactive ? 5 : 4);
+        return seconds.equals("28800") ? Optional.empty() : Optional.of(Duration.ofSeconds(Long.parseLong(seconds)));
+    }
+
+    String value(String variable) {
+        return values.get(FACTS.size() + variables.indexOf(variable));
+    }
+
+    /** Returns the statement that activates these roles on a connection that started with {@code other}. */
+    public Optional<String> restoreRoles(LoginDefaults other) {
+        String roles = values.get(1); // MySQL quotes the names itself.
+        return Optional.of("SET ROLE "
+                        + (variables.equals(MYSQL) || roles.equals("NONE") ? roles : Quoting.identifier(roles)))
+                .filter(sql -> !roles.equals(other.values.get(1)));
+    }
+
+    /** Returns the statements that set these variables on a connection that started with {@code other}. */
+    public List<String> restoreVariables(LoginDefaults other) {
+        return variables.stream()
+                .filter(name -> !value(name).equals(other.value(name)))
+                .map(name -> "SET SESSION " + name + " = "
+                        + (NUMBER.matcher(value(name)).matches() ? value(name) : "'" + value(name) + "'"))
+                .toList();
+    }
+}
