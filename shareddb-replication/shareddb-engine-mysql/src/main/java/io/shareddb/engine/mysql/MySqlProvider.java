@@ -107,8 +107,8 @@ public final class MySqlProvider implements EngineProvider {
     }
 
     @Override
-    public Optional<ChangeDecoder> newChangeDecoder() {
-        return Optional.of(new BinlogDecoder());
+    public Optional<ChangeDecoder> newChangeDecoder(Optional<EngineProcess> engine) {
+        return Optional.of(new BinlogDecoder(engine.map(MySqlProcess::of)));
     }
 
     @Override

@@ -145,8 +145,10 @@ public interface EngineProvider {
     /**
      * Creates the decoder for one node's log. Without a decoder, a node has no transaction history, change stream or
      * commit tokens.
+     *
+     * @param engine the node's engine; empty on a witness
      */
-    default Optional<ChangeDecoder> newChangeDecoder() {
+    default Optional<ChangeDecoder> newChangeDecoder(Optional<EngineProcess> engine) {
         return Optional.empty();
     }
 

@@ -283,6 +283,22 @@ class ExactValuesIT {
                 "'Genève'",
                 "ENUM('Ö') CHARSET hp8",
                 "1"));
+        if (!EngineUnderTest.isMySql()) {
+            values.putAll(Map.of("UUID", "'f47ac10b-58cc-1372-a567-0e02b2c30000'", "INET4", "'10.1.2.0'"));
+            List<String> addresses = List.of(
+                    "::",
+                    "::1",
+                    "1::",
+                    "1:0:2:3:4:5:6:7",
+                    "1:0:0:2:0:0:0:3",
+                    "10:0:0:20:0:0:30:40",
+                    "::ffff:1.2.3.4",
+                    "::1.2.3.4",
+                    "::ffff:0:0",
+                    "::ffff:1",
+                    "::1:2:3");
+            addresses.forEach(address -> values.put("INET6 COMMENT '" + address + "'", "'" + address + "'"));
+        }
         List<String> types = List.copyOf(values.keySet());
         List<String> names =
                 IntStream.range(0, types.size()).mapToObj(i -> "c" + i).toList();
@@ -300,6 +316,23 @@ class ExactValuesIT {
             assertThat(db.column("SELECT CONVERT(" + name + " USING utf8mb4) FROM t"))
                     .containsExactly(row.path(name).asText());
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"", ", s TIMESTAMP(6) AS ROW START, e TIMESTAMP(6) AS ROW END, PERIOD FOR SYSTEM_TIME (s, e)"})
+    @Tag(Tags.MARIADB)
+    void changeStreamOmitsTheHistoryOfASystemVersionedTable(String period) throws Exception {
+        db.execute(
+                "CREATE TABLE t (id INT PRIMARY KEY, n INT" + period + ") WITH SYSTEM VERSIONING",
+                "INSERT INTO t (id, n) VALUES (1, 1)");
+        String from = db.awaitSeq();
+        db.execute("UPDATE t SET n = 2", "DELETE FROM t", "DELETE HISTORY FROM t");
+        List<JsonNode> changes = changesFrom(from);
+        assertThat(changes)
+                .extracting(change -> change.path("type").asText())
+                .containsExactly("insert", "update", "delete");
+        assertThat(changes.get(0).path("after")).hasSize(period.isEmpty() ? 2 : 4);
     }
 
     @Test

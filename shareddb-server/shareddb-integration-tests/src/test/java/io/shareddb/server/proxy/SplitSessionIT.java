@@ -10,6 +10,7 @@ import io.shareddb.junit.TestDatabase;
 import io.shareddb.junit.TestNode;
 import io.shareddb.testing.Tags;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -169,6 +170,16 @@ class SplitSessionIT {
         given("SELECT id FROM t"); // A follower that lags sends this read to the leader.
         String outcome = run(admin, question);
         assertThat(outcome.isEmpty() ? run(admin, query) : outcome).isIn("error 1290", answer);
+    }
+
+    @Test
+    void preparedStatementIsNeverParsedAgainWithAnotherMeaning() throws Exception {
+        Connection session = connect(ProxyEngine.CLIENT, "&useServerPrepStmts=true");
+        try (PreparedStatement select = session.prepareStatement("SELECT 1 || 2")) {
+            assertThat(run(session, "SET sql_mode = 'PIPES_AS_CONCAT'")).isEmpty();
+            assertThat(run(session, "BEGIN")).isEmpty();
+            assertThatThrownBy(select::executeQuery).hasMessageContaining("re-prepared");
+        }
     }
 
     private Connection connect(Credentials account, String options) throws SQLException {

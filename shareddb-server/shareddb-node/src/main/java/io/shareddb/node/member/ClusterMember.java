@@ -269,7 +269,7 @@ public final class ClusterMember implements AutoCloseable {
                 status = new RoleStatus(nodeRole, dependencies, staleReadPolicy)::status;
             }
         }
-        nodeHistory = openHistory(config, layout, provider.newChangeDecoder());
+        nodeHistory = openHistory(config, layout, provider.newChangeDecoder(engine));
         role.addListener(leaderlessTimer);
         leadership.role = role;
         membershipManager.beforeRemoval(role::releaseMember);

@@ -1,35 +1,30 @@
 package io.shareddb.engine.mysql.changes;
 
+import io.shareddb.engine.EngineException;
 import io.shareddb.engine.history.changes.ChangeStream;
+import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.mysql.sql.LoggedSql;
 import io.shareddb.log.archive.TransactionRecord;
 import io.shareddb.protocol.binlog.Checksum;
 import io.shareddb.protocol.binlog.EventType;
-import io.shareddb.protocol.binlog.row.ColumnTypeName;
 import io.shareddb.protocol.binlog.row.RowColumn;
-import io.shareddb.protocol.binlog.row.RowValue;
 import io.shareddb.protocol.binlog.row.RowsEvent;
 import io.shareddb.protocol.binlog.row.TableMapEvent;
 import io.shareddb.protocol.wire.MalformedPacketException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes binlog events for one reader of the change stream. Not thread-safe. */
@@ -37,10 +32,6 @@ public final class BinlogChangeStream implements ChangeStream {
 
     private static final int LARGE_EVENT_BYTES = 256 << 10;
     private static final int PERMIT_TIMEOUT_SECONDS = 60;
-
-    /** Matches the logged columns that no {@code SELECT} shows. */
-    private static final Pattern HIDDEN_COLUMN =
-            Pattern.compile("DB_ROW_HASH_\\d+|!hidden!.*|" + ClientDdl.STAGED_NAME);
 
     /**
      * The maximum total number of columns in the schema cache. Above it, the cache is cleared and schemas are sent
@@ -50,17 +41,21 @@ public final class BinlogChangeStream implements ChangeStream {
 
     private final TableFilter filter;
     private final Semaphore largeEventPermit;
-    private final Map<Table, TableMapEvent> schemas = new HashMap<>();
+    private final Optional<MySqlProcess> engine;
+    private final Map<Table, VisibleTable> schemas = new HashMap<>();
+    private final Set<Table> announced = new HashSet<>();
     private int cachedColumns;
 
     /**
      * Creates a stream of the changes to {@code tables}.
      *
+     * @param engine this node's engine; empty on a witness
      * @param largeEventPermit limits the concurrent decoding of large events. All readers of a node share it, because
      *     they reach a large row at the same moment.
      * @throws IllegalArgumentException if {@code tables} is not a valid list of tables
      */
-    public BinlogChangeStream(String tables, Semaphore largeEventPermit) {
+    public BinlogChangeStream(String tables, Optional<MySqlProcess> engine, Semaphore largeEventPermit) {
+        this.engine = engine;
         this.filter = TableFilter.parse(tables);
         this.largeEventPermit = largeEventPermit;
     }
@@ -84,7 +79,7 @@ public final class BinlogChangeStream implements ChangeStream {
             } else if (event.hasRows()) {
                 TableMapEvent table = tables.get(event.tableId());
                 if (table != null && filter.matches(table) && !rolledBack.contains(event)) {
-                    decodeRows(event, table, listener);
+                    decodeRows(event, describe(table, transaction), listener);
                 }
                 if (event.endsStatement()) {
                     tables.clear();
@@ -111,8 +106,9 @@ public final class BinlogChangeStream implements ChangeStream {
         }
     }
 
-    private void decodeRows(EventCursor event, TableMapEvent table, Listener listener)
+    private void decodeRows(EventCursor event, VisibleTable visible, Listener listener)
             throws IOException, InterruptedException {
+        TableMapEvent table = visible.logged();
         Table name = new Table(table.database(), table.table());
         if (event.isTooLargeToDecode()) {
             listener.onOmitted(name, "rows of " + event.length() + " bytes (limit: 4 MB)");
@@ -126,10 +122,7 @@ public final class BinlogChangeStream implements ChangeStream {
         try {
             RowsEvent.read(event.readFully(), Checksum.CRC32, table, change -> {
                 try {
-                    if (!changesOnlyHiddenColumns(table, change)) {
-                        sendSchemaIfChanged(name, table, listener);
-                        listener.onRow(name, image(table, change.before()), image(table, change.after()));
-                    }
+                    sendRow(name, visible, change, listener);
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);
                 }
@@ -145,56 +138,41 @@ public final class BinlogChangeStream implements ChangeStream {
         }
     }
 
-    private void sendSchemaIfChanged(Table name, TableMapEvent table, Listener listener) throws IOException {
-        TableMapEvent cached = schemas.put(name, table);
+    private VisibleTable describe(TableMapEvent table, TransactionRecord transaction) throws IOException {
+        Table name = new Table(table.database(), table.table());
+        VisibleTable cached = schemas.get(name);
         if (cached != null
-                && cached.columns().equals(table.columns())
-                && cached.key().equals(table.key())) {
-            return;
+                && cached.logged().columns().equals(table.columns())
+                && cached.logged().key().equals(table.key())) {
+            return cached;
         }
-        List<Column> columns = new ArrayList<>();
-        for (RowColumn column : table.columns()) {
-            columns.add(new Column(RowValues.columnName(table, columns.size()), ColumnTypeName.of(column)));
-        }
-        listener.onSchema(
-                name,
-                columns.stream().filter(column -> !isHidden(column.name())).toList(),
-                table.key().stream().map(column -> columns.get(column).name()).toList());
-        cachedColumns += columns.size();
+        cachedColumns += table.columns().size();
         if (cachedColumns > MAX_CACHED_COLUMNS) {
             schemas.clear();
+            announced.clear();
             cachedColumns = 0;
         }
-    }
-
-    private static boolean isHidden(String column) {
-        return HIDDEN_COLUMN.matcher(column).matches();
-    }
-
-    private static boolean changesOnlyHiddenColumns(TableMapEvent table, RowsEvent.Change change) {
-        List<@Nullable Object> before = change.before();
-        List<@Nullable Object> after = change.after();
-        return before != null
-                && after != null
-                && !before.equals(after)
-                && IntStream.range(0, before.size())
-                        .allMatch(i -> Objects.equals(before.get(i), after.get(i))
-                                || isHidden(table.columns().get(i).name()));
-    }
-
-    private static @Nullable Map<String, @Nullable Object> image(
-            TableMapEvent table, @Nullable List<@Nullable Object> values) {
-        if (values == null) {
-            return null;
+        try {
+            VisibleTable visible = VisibleTable.of(table, engine, transaction.gtid());
+            schemas.put(name, visible);
+            announced.remove(name);
+            return visible;
+        } catch (EngineException e) {
+            throw new IOException("cannot read the definition of " + table.name() + ": " + e.getMessage(), e);
         }
-        Map<String, @Nullable Object> image = new LinkedHashMap<>();
-        for (int i = 0; i < values.size(); i++) {
-            if (values.get(i) != RowValue.ABSENT
-                    && !isHidden(table.columns().get(i).name())) {
-                image.put(RowValues.columnName(table, i), RowValues.convert(values.get(i)));
-            }
+    }
+
+    private void sendRow(Table name, VisibleTable table, RowsEvent.Change change, Listener listener)
+            throws IOException {
+        Map<String, @Nullable Object> before = table.image(change.before());
+        Map<String, @Nullable Object> after = table.image(change.after());
+        if ((before == null && after == null) || table.changesNothingVisible(change)) {
+            return;
         }
-        return image;
+        if (announced.add(name)) {
+            listener.onSchema(name, List.copyOf(table.columns().values()), table.key());
+        }
+        listener.onRow(name, before, after);
     }
 
     /** Selects the tables whose changes a reader receives. Tables of system databases never match. Immutable. */

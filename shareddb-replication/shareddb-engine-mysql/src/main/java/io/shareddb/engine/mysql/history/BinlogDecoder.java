@@ -7,10 +7,12 @@ import io.shareddb.engine.history.changes.RowChange;
 import io.shareddb.engine.history.changes.TransactionOverview;
 import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.changes.BinlogChangeStream;
+import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.log.archive.TransactionRecord;
 import io.shareddb.protocol.binlog.row.TableMapEvent;
 import io.shareddb.protocol.wire.MalformedPacketException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -18,6 +20,12 @@ import java.util.function.Predicate;
 /** Decodes the transactions of MariaDB and MySQL. A node needs one instance. Thread-safe. */
 public final class BinlogDecoder implements ChangeDecoder {
     private final Semaphore largeEventPermit = new Semaphore(1, true);
+    private final Optional<MySqlProcess> engine;
+
+    /** @param engine this node's engine, which describes the tables of the change stream; empty on a witness */
+    public BinlogDecoder(Optional<MySqlProcess> engine) {
+        this.engine = engine;
+    }
 
     @Override
     public TransactionOverview overview(TransactionRecord transaction, long maxBytes) {
@@ -90,6 +98,6 @@ public final class BinlogDecoder implements ChangeDecoder {
 
     @Override
     public ChangeStream openStream(String tables) {
-        return new BinlogChangeStream(tables, largeEventPermit);
+        return new BinlogChangeStream(tables, engine, largeEventPermit);
     }
 }

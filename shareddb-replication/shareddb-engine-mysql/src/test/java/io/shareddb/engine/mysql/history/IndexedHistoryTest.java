@@ -51,7 +51,7 @@ class IndexedHistoryTest {
     @TempDir
     Path directory;
 
-    private final BinlogDecoder decoder = new BinlogDecoder();
+    private final BinlogDecoder decoder = new BinlogDecoder(Optional.empty());
     private ArchiveFixture fixture;
     private long seq;
     private long batches;

@@ -7,7 +7,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /**
- * Decodes the transactions that one engine family has written to the log. A decoder needs no running engine, so
+ * Decodes the transactions that one engine family has written to the log. A decoder needs no engine, so
  * witnesses have one too. Thread-safe; methods that take a transaction perform blocking file I/O.
  *
  * <p>Tables are named {@code database.table}. A key is the text of the primary key's values, joined with commas.

@@ -427,6 +427,7 @@ public abstract class ResponseListener implements ResponseStream.Listener {
         PreparedStatement added =
                 session.state().prepared().add(statement, request.body(), database, parameters, attributes);
         added.hint(request.hint());
+        added.parserSettings(session.state().variables().parserSettings());
         added.cleanup(request.cleanup());
         added.template(request.text());
         session.state().prepared().recount(added);

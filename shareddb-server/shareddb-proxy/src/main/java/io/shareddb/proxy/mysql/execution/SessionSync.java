@@ -58,6 +58,12 @@ final class SessionSync {
             return true;
         }
         PreparedStatement prepared = request.prepared();
+        if (prepared != null
+                && backend.serverStatement(prepared.id()) == null
+                && !prepared.keepsMeaning(settings.parserSettings())) {
+            listener.stepFailed(ProxyErrors.mustPrepareAgain());
+            return true;
+        }
         return prepared != null && startNextStep(backend, execution, prepared);
     }
 

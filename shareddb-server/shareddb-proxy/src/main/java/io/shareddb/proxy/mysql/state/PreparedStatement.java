@@ -37,6 +37,7 @@ public final class PreparedStatement {
     private static final int ID_OFFSET = Packets.HEADER_BYTES + 1;
     private static final Pattern LOCK_BY_PARAMETER =
             Pattern.compile("(?i)\\s*(SELECT|DO)\\s+(GET|RELEASE)_LOCK\\s*[(]\\s*[?]\\s*[,)]");
+    private static final Pattern DEPENDS_ON_PARSER = Pattern.compile("[\"\\\\\\x80-\\xff]|[|][|]|''");
     private static final Pattern PLAIN_VALUE = Pattern.compile("[\\w .:/@#=+-]{1,192}");
 
     private final long id;
@@ -45,6 +46,7 @@ public final class PreparedStatement {
     private byte @Nullable [] sql;
     private String template = "";
     private List<String> cleanup = List.of();
+    private List<String> parserSettings = List.of();
     private final String database;
     private final int parameterCount;
     private final boolean queryAttributes;
@@ -123,6 +125,17 @@ public final class PreparedStatement {
 
     public void cleanup(List<String> statements) {
         cleanup = statements;
+    }
+
+    /** Records the {@linkplain SessionSettings#parserSettings settings} under which the client prepared the text. */
+    public void parserSettings(List<String> settings) {
+        parserSettings = settings;
+    }
+
+    /** Returns whether the text keeps its meaning if a backend parses it under {@code settings}. */
+    public boolean keepsMeaning(List<String> settings) {
+        return parserSettings.equals(settings)
+                || !DEPENDS_ON_PARSER.matcher(text()).find();
     }
 
     /** Replaces the text that backends prepare from now on. The text has one character per byte. */

@@ -26,6 +26,8 @@ public final class SessionSettings {
     private static final long NAME_BYTES = 48;
     private static final int MAX_ENTRIES = 2 * NEARLY_FULL_ENTRIES;
     private static final Set<String> ACCESS_MODE_VARIABLES = Set.of("tx_read_only", "transaction_read_only");
+    private static final Set<String> PARSER_SETTINGS = Set.of(
+            "sql_mode", "character_set_client", "character_set_connection", Statement.Effect.SETS_CHARSET.name());
     private static final Pattern VARIABLE_NAME = Pattern.compile("[a-z0-9_]+");
 
     private static final Pattern WAIT_TIMEOUT =
@@ -143,6 +145,14 @@ public final class SessionSettings {
     /** Returns whether settings were dropped, so that the session cannot be restored on another connection. */
     boolean overflowed() {
         return overflowed;
+    }
+
+    /** Returns the statements that have changed how the engine parses SQL. */
+    public List<String> parserSettings() {
+        return entries.stream()
+                .filter(entry -> entry.names().stream().anyMatch(PARSER_SETTINGS::contains))
+                .map(Entry::sql)
+                .toList();
     }
 
     public long version() {

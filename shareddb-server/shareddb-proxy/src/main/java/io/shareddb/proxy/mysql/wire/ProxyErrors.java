@@ -301,6 +301,14 @@ public final class ProxyErrors {
                         + " values as parameters of a server-side prepared statement, or give the node more memory");
     }
 
+    public static ErrPacket mustPrepareAgain() {
+        return new ErrPacket(
+                1615,
+                "HY000",
+                "Prepared statement needs to be re-prepared: it moves to another engine connection, and the"
+                        + " session's sql_mode or character set has changed since it was prepared");
+    }
+
     public static ErrPacket noDatabase() {
         return new ErrPacket(1046, "3D000", "No database selected");
     }
