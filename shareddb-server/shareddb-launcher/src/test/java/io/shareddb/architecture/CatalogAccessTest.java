@@ -30,8 +30,6 @@ class CatalogAccessTest {
             "MySqlSnapshotSource.java",
             // Streams the bodies of all programs, which may not fit into memory.
             "ProgramCatalog.java",
-            // Changes the privileges of two built-in functions.
-            "DataSetup.java",
             // Compare engines after a test, and must not share a bug with the code under test.
             "MySqlContent.java",
             "PostgresContent.java");

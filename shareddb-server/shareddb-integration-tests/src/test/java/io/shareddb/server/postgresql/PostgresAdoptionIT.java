@@ -55,6 +55,11 @@ class PostgresAdoptionIT {
             cluster.follower().execute("INSERT INTO t VALUES ('new')");
             assertEverywhere(cluster, "SELECT v FROM t ORDER BY v", "adopted", "new");
             assertEverywhere(cluster, "SHOW synchronous_commit", "on");
+            cluster.follower().execute("CREATE DATABASE more");
+            try (Connection more = cluster.follower().connect("more")) {
+                Sql.execute(more, "CREATE EXTENSION pg_stat_statements", "TABLE pg_stat_statements");
+                assertThat(Sql.value(more, "SELECT host(inet_client_addr())")).startsWith("127.");
+            }
 
             for (String role : List.of("pg_execute_server_program", PostgresServer.METADATA_ROLE)) {
                 try (Connection engine = cluster.leader().connectEngine("postgres")) {

@@ -37,6 +37,6 @@ public record PostgresBackups(EngineConfig config, Programs programs, Supplier<E
 
     @Override
     public ScratchProgram scratchProgram(EngineKind kind) {
-        return parent -> new ScratchServer(programs, ServerSettings.of(config, programs.version()), parent);
+        return parent -> new ScratchServer(programs, ServerSettings.of(config), parent);
     }
 }

@@ -66,10 +66,12 @@ public record StoredCode(String name, boolean onlyWhenWritten, String code) {
             UNION ALL SELECT quote_ident(proname), false,
                     CASE WHEN lanname IN ('sql', 'plpgsql') AND octet_length(prosrc) < 100000
                         AND concat(proconfig) NOT LIKE '%synchronous_commit%' THEN prosrc
+                    WHEN prosrc ~* 'synchronous_commit|pg_(cancel|terminate)_backend'
+                        THEN 'SELECT set_config(), pg_cancel_backend()'
                     WHEN prosrc ~* 'set_config|set +(session +)?[a-z_]+[.]' THEN 'SELECT set_config()'
                     ELSE 'EXECUTE body' END
                 FROM pg_proc p JOIN pg_language l ON l.oid = prolang
-                WHERE p.oid >= 16384 AND lanname NOT IN ('c', 'internal')
+                WHERE p.oid >= 16384 AND lanname NOT IN ('c', 'internal') AND proname <> 'shareddb_client'
             """;
 
     /** Passes all stored code of {@code database} to {@code consumer}, using a new connection. Blocks. */

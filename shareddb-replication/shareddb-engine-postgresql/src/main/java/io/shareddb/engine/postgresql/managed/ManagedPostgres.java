@@ -12,6 +12,7 @@ import io.shareddb.engine.RelayAddress;
 import io.shareddb.engine.managed.EngineFiles;
 import io.shareddb.engine.managed.EngineResources;
 import io.shareddb.engine.managed.LastGoodOptions;
+import io.shareddb.engine.postgresql.process.AllowedExtensions;
 import io.shareddb.engine.postgresql.process.DataSetup;
 import io.shareddb.engine.postgresql.process.Postmaster;
 import io.shareddb.engine.postgresql.process.Programs;
@@ -79,7 +80,7 @@ public final class ManagedPostgres implements EngineProcess, DataDirectory, Post
     /** Creates an engine, which can start after {@link #attach}. */
     public ManagedPostgres(Programs programs, EngineConfig config, EngineInstallation.Resources resources) {
         this.home = new ServerHome(programs, resources.directory());
-        ServerSettings configured = ServerSettings.of(config, programs.version());
+        ServerSettings configured = ServerSettings.of(config);
         this.settings = configured.withPort(resources.port());
         this.setup = new DataSetup(home, configured, resources.account());
         this.socket = home.socket(resources.port());
@@ -102,7 +103,11 @@ public final class ManagedPostgres implements EngineProcess, DataDirectory, Post
             Postmaster.killOrphans(home.data());
             Postmaster.killOrphans(staging.path());
             dataIdentity = newDataIdentity();
-            PostgresEngine started = new PostgresEngine(home, settings, Objects.requireNonNull(context));
+            EngineReplication.Context attached = Objects.requireNonNull(context);
+            AllowedExtensions extensions = AllowedExtensions.prepare(
+                    home.programs(), settings, attached.config().cache());
+            PostgresEngine started = new PostgresEngine(
+                    new ServerHome(extensions.programs(), home.directory()), extensions.settings(), attached);
             engine = started;
             try {
                 staging.finishInstall();

@@ -3,6 +3,7 @@ package io.shareddb.engine.postgresql.process;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.managed.EngineLog;
+import io.shareddb.engine.postgresql.server.Accounts;
 import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.postgresql.server.Sql;
 import io.shareddb.engine.postgresql.wal.ControlFile;
@@ -35,14 +36,17 @@ public record DataSetup(ServerHome home, ServerSettings settings, Credentials ac
     private static final Duration STOP_TIMEOUT = Duration.ofMinutes(5);
 
     /**
-     * These functions end a commit's wait for the quorum. The new privileges are recorded as the initial ones, so that
-     * {@code pg_dump} does not carry them into other databases.
+     * Makes two built-in functions return the address that the proxy passes at login. They keep their OIDs, so stored
+     * expressions and dumps do not change. The planner inlines each body once, and the call within the body then
+     * reaches the original code. Resetting a setting yields its value at login, which {@code SET} cannot forge.
      */
-    private static final String REVOKE_SIGNALS = """
-            REVOKE EXECUTE ON FUNCTION pg_cancel_backend, pg_terminate_backend FROM PUBLIC;
-            INSERT INTO pg_init_privs SELECT oid, tableoid, 0, 'i', proacl FROM pg_proc p
-            WHERE oid IN ('pg_cancel_backend'::regproc, 'pg_terminate_backend'::regproc)
-              AND NOT EXISTS (SELECT FROM pg_init_privs WHERE objoid = p.oid AND classoid = p.tableoid)""";
+    private static final String CLIENT_ADDRESS = """
+            CREATE OR REPLACE FUNCTION pg_catalog.shareddb_client(text) RETURNS text LANGUAGE sql STABLE
+                AS $$SELECT pg_catalog.set_config(pg_catalog.concat('shareddb.client_', $1), NULL, true)$$;
+            CREATE OR REPLACE FUNCTION pg_catalog.inet_client_addr() RETURNS inet LANGUAGE sql STABLE
+                RETURN coalesce(nullif(shareddb_client('address'), '')::inet, inet_client_addr());
+            CREATE OR REPLACE FUNCTION pg_catalog.inet_client_port() RETURNS integer LANGUAGE sql STABLE
+                RETURN coalesce(nullif(shareddb_client('port'), '')::integer, inet_client_port())""";
 
     /**
      * In PostgreSQL 15, {@code CREATEROLE} lets an account grant itself any role that is not a superuser. These roles
@@ -168,7 +172,7 @@ public record DataSetup(ServerHome home, ServerSettings settings, Credentials ac
                                     + " otherwise drop it, because its publisher retains WAL for it",
                             name);
                 }
-                revokeSignals(server, connection);
+                reportClientAddresses(server, connection);
                 createAccount(connection);
                 createInternalObjects(connection);
                 if (home.programs().version().major() == 15) {
@@ -187,12 +191,12 @@ public record DataSetup(ServerHome home, ServerSettings settings, Credentials ac
                 data.resolve(MARKER_FILE), "Shared DB manages this directory. Do not start a server on it.\n");
     }
 
-    private static void revokeSignals(Postmaster server, Connection connection) throws SQLException {
+    private static void reportClientAddresses(Postmaster server, Connection connection) throws SQLException {
         Sql.execute(connection, "ALTER DATABASE template0 ALLOW_CONNECTIONS true");
         for (String database :
                 Sql.column(connection, "SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2")) {
             try (Connection other = server.connect(database)) {
-                Sql.execute(other, REVOKE_SIGNALS);
+                Sql.execute(other, CLIENT_ADDRESS);
             }
         }
         Sql.execute(connection, "ALTER DATABASE template0 ALLOW_CONNECTIONS false");
@@ -201,7 +205,7 @@ public record DataSetup(ServerHome home, ServerSettings settings, Credentials ac
     /** Creates the clients' account. An existing account keeps its privileges, and its password if that uses SCRAM. */
     private void createAccount(Connection connection) throws SQLException {
         String user = Sql.quote(account.user());
-        createRole(connection, account.user(), PostgresServer.ACCOUNT_OPTIONS);
+        Accounts.createIfMissing(connection, account.user());
         if (Sql.column(
                         connection,
                         "SELECT 1 FROM pg_authid WHERE rolname = ? AND rolpassword LIKE 'SCRAM-%'",
@@ -211,11 +215,16 @@ public record DataSetup(ServerHome home, ServerSettings settings, Credentials ac
                     .unwrap(PGConnection.class)
                     .alterUserPassword(account.user(), account.password().toCharArray(), "scram-sha-256");
         }
-        if (ownerOf(connection, "postgres").contains(PostgresServer.OPERATOR_ROLE)) {
-            Sql.execute(connection, "ALTER DATABASE postgres OWNER TO " + user);
+        for (String database : List.of("postgres", "template1")) {
+            if (ownerOf(connection, database).contains(PostgresServer.OPERATOR_ROLE)) {
+                Sql.execute(connection, "ALTER DATABASE " + database + " OWNER TO " + user);
+            }
         }
         createRole(connection, PostgresServer.CLUSTER_ROLE, "IN ROLE " + user);
         Sql.execute(connection, "ALTER ROLE " + PostgresServer.CLUSTER_ROLE + " SET role = " + user);
+        Accounts.inheritCreatedRoles(connection, PostgresServer.CLUSTER_ROLE);
+        // A custom setting can be the default of a role or a database only with this privilege.
+        Sql.execute(connection, "GRANT SET ON PARAMETER shareddb.consistency TO PUBLIC");
     }
 
     private static void createInternalObjects(Connection connection) throws SQLException {

@@ -108,13 +108,13 @@ public record Programs(Path directory, EngineVersion version) {
     }
 
     /**
-     * Runs a program to its end.
+     * Runs a program to its end, and returns the start of its output.
      *
      * @param input a short text for the standard input
      * @throws IOException if the program fails; the message contains its output
      */
-    public void run(String program, List<String> arguments, String input) throws IOException {
-        run(program, command(program, arguments), input);
+    public String run(String program, List<String> arguments, String input) throws IOException {
+        return run(program, command(program, arguments), input);
     }
 
     private static String run(String name, ProcessBuilder command, String input) throws IOException {

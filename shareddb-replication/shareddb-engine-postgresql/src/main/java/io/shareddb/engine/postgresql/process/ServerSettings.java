@@ -1,6 +1,5 @@
 package io.shareddb.engine.postgresql.process;
 
-import io.shareddb.engine.EngineVersion;
 import io.shareddb.engine.managed.ServerOption;
 import io.shareddb.engine.spi.EngineConfig;
 import java.util.HashMap;
@@ -32,6 +31,7 @@ public record ServerSettings(Map<String, String> values) {
             Map.entry("max_connections", "300"),
             Map.entry("superuser_reserved_connections", "12"),
             Map.entry("max_prepared_transactions", "100"),
+            Map.entry(AllowedExtensions.SETTING, AllowedExtensions.STATISTICS),
             Map.entry("timezone", "UTC"),
             Map.entry("log_timezone", "UTC"),
             Map.entry("default_text_search_config", "pg_catalog.english"),
@@ -73,12 +73,9 @@ public record ServerSettings(Map<String, String> values) {
     }
 
     /** Returns the configured settings for a server without a TCP port. */
-    public static ServerSettings of(EngineConfig config, EngineVersion version) {
+    public static ServerSettings of(EngineConfig config) {
         Map<String, String> values = new HashMap<>(DEFAULTS);
         values.put("shared_buffers", config.memoryMegabytes() + "MB");
-        if (version.major() >= 16) { // The clients' account can then make its new roles the owners of objects.
-            values.put("createrole_self_grant", "set,inherit");
-        }
         for (String option : config.options()) {
             int equals = option.indexOf('=');
             values.put(

@@ -24,9 +24,6 @@ public interface PostgresServer {
     /** The database with the cluster's tokens, secrets and audit log. Clients cannot connect to it or drop it. */
     String METADATA_DATABASE = "shareddb";
 
-    /** The options of {@code CREATE ROLE} for the clients' account {@code DB_USER}. */
-    String ACCOUNT_OPTIONS = "CREATEDB CREATEROLE IN ROLE pg_monitor, pg_signal_backend, pg_checkpoint";
-
     /** Returns the server of a process that the PostgreSQL family has created. */
     static PostgresServer of(EngineProcess process) {
         return (PostgresServer) process;

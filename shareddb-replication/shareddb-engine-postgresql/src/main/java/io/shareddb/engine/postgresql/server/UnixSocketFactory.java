@@ -27,7 +27,8 @@ public final class UnixSocketFactory extends SocketFactory {
         source.setApplicationName("shareddb");
         // The owner of a database could otherwise make a superuser call its functions.
         source.setOptions("-c search_path=pg_catalog -c statement_timeout=0 -c idle_session_timeout=0"
-                + " -c default_transaction_read_only=off -c default_transaction_isolation=read\\ committed");
+                + " -c synchronous_commit=on -c default_transaction_read_only=off"
+                + " -c default_transaction_isolation=read\\ committed");
         return source;
     }
 

@@ -1,6 +1,7 @@
 package io.shareddb.proxy.postgresql.admin;
 
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.postgresql.server.Accounts;
 import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.sql.Jdbc;
 import java.sql.Connection;
@@ -25,13 +26,8 @@ public final class RolePasswords {
             // The statement contains only the verifier, so the engine's log cannot reveal the password.
             String login = " LOGIN VALID UNTIL 'infinity' PASSWORD '"
                     + PasswordUtil.encodeScramSha256(password.toCharArray()) + "'";
-            boolean created = Jdbc.query(connection, row -> true, "SELECT FROM pg_roles WHERE rolname = ?", user)
-                    .isEmpty();
-            Jdbc.execute(
-                    connection,
-                    created
-                            ? "CREATE ROLE " + role + login + " " + PostgresServer.ACCOUNT_OPTIONS
-                            : "ALTER ROLE " + role + login);
+            boolean created = Accounts.createIfMissing(connection, user);
+            Jdbc.execute(connection, "ALTER ROLE " + role + login);
             return created;
         } catch (SQLException e) {
             throw new EngineException("the engine did not confirm the change: " + e.getMessage(), e);

@@ -1,0 +1,32 @@
+package io.shareddb.engine.postgresql.server;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+
+/** Creates administrators such as {@code DB_USER}. They are no superusers, who could bypass the quorum. Stateless. */
+public final class Accounts {
+    private static final String CREATE = """
+            CREATE ROLE %1$s LOGIN CREATEDB CREATEROLE;
+            GRANT pg_monitor, pg_signal_backend, pg_checkpoint TO %1$s WITH ADMIN OPTION;
+            GRANT SET ON PARAMETER session_replication_role TO %1$s WITH GRANT OPTION""";
+
+    private Accounts() {}
+
+    /** Creates an administrator without a password, and returns false if the role exists already. */
+    public static boolean createIfMissing(Connection superuser, String name) throws SQLException {
+        if (!Sql.column(superuser, "SELECT 1 FROM pg_roles WHERE rolname = ?", name)
+                .isEmpty()) {
+            return false;
+        }
+        Sql.execute(superuser, CREATE.formatted(Sql.quote(name)));
+        inheritCreatedRoles(superuser, name);
+        return true;
+    }
+
+    /** Lets a role act for the roles that it creates, as a superuser can. Loading a dump with owners requires this. */
+    public static void inheritCreatedRoles(Connection superuser, String name) throws SQLException {
+        if (superuser.getMetaData().getDatabaseMajorVersion() >= 16) {
+            Sql.execute(superuser, "ALTER ROLE " + Sql.quote(name) + " SET createrole_self_grant = 'set,inherit'");
+        }
+    }
+}
