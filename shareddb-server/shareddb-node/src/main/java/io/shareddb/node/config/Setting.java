@@ -239,7 +239,10 @@ public enum Setting {
             "8h",
             "The idle time after which the node disconnects an interactive MySQL client, such as mariadb."),
     SLOW_READER_TIMEOUT(
-            Group.LIMITS, "1m", "The time after which the node disconnects a client that does not read its result."),
+            Group.LIMITS,
+            "1m",
+            "The time after which the node disconnects a MySQL client that does not read its result, as"
+                    + " net_write_timeout does. Other clients that pause are disconnected only when memory is short."),
     ENGINE_IDLE_TIMEOUT(Group.LIMITS, "10s", "The time for which an idle session keeps its connection to the engine."),
     FLOW_CONTROL_LAG(
             Group.LIMITS,

@@ -6,7 +6,6 @@ import io.shareddb.engine.mongodb.wire.MalformedMessageException;
 import io.shareddb.engine.mongodb.wire.Message;
 import io.shareddb.proxy.core.SessionMemory;
 import io.shareddb.proxy.endpoint.ManagedSession;
-import io.shareddb.proxy.endpoint.OutputProgress;
 import io.shareddb.proxy.endpoint.Pump;
 import io.shareddb.proxy.mongodb.auth.Identity;
 import io.shareddb.proxy.mongodb.auth.Login;
@@ -61,7 +60,6 @@ public final class Session implements ManagedSession {
     private final RequestReader reader;
     private final Forwarder forwarder;
     private final CommandRecorder recorder;
-    private final OutputProgress output = new OutputProgress();
     private volatile @Nullable Exchange exchange;
     private @Nullable Command lastCommand;
     private long idleSinceNanos = System.nanoTime();
@@ -280,10 +278,7 @@ public final class Session implements ManagedSession {
     public void checkIdle(long nowNanos, boolean underPressure) {
         boolean stalled = client.receivedBytes() - checkedBytes < Link.SMALL_MESSAGE_BYTES;
         checkedBytes = client.receivedBytes();
-        if (output.stuckNanos(client.channel(), nowNanos)
-                > node.config().timeouts().slowReader().toNanos()) {
-            cut(ProxyCounter.SLOW_READERS_CUT);
-        } else if (exchange != null) {
+        if (exchange != null) {
             pump.run();
         } else if (memory.blocksOthersLongerThan(stalled ? STALLED_SENDER_TIMEOUT : SLOW_SENDER_TIMEOUT, nowNanos)
                 || (!isPeer() && nowNanos - idleSinceNanos > idleTimeout().toNanos())) {
