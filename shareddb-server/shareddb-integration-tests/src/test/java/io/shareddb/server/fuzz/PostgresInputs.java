@@ -81,7 +81,7 @@ final class PostgresInputs {
     static void parseSql(ByteBuf in) {
         byte[] bytes = ByteBufUtil.getBytes(in);
         String text = in.toString(UTF_8);
-        var syntax = new Classifier.Syntax(bytes.length % 2 == 0, bytes.length % 3 == 0);
+        var syntax = new Classifier.Syntax(bytes.length % 2 == 0, bytes.length % 3 == 0, false);
         SqlStatement statement = Classifier.classify(bytes, 0, bytes.length, syntax);
         CatalogEffects catalog = new CatalogEffects.Builder()
                 .add(new StoredCode(text, false, text))

@@ -2,6 +2,7 @@ package io.shareddb.server.postgresql;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.junit.TestCluster;
@@ -22,12 +23,14 @@ import org.junit.jupiter.api.io.TempDir;
 @OnPostgresCluster
 class PostgresClientsIT {
     private final String url;
+    private final String password;
     private final Path directory;
 
     PostgresClientsIT(TestCluster cluster, TestDatabase database, @TempDir Path directory) {
         TestNode node = cluster.follower();
         this.url = "postgresql://%s:%s@%s:%d/%s"
                 .formatted(database.user(), database.password(), node.host(), node.clientPort(), database.name());
+        this.password = database.password(); // pg_dumpall does not pass on the password of a URL.
         this.directory = directory;
     }
 
@@ -39,7 +42,10 @@ class PostgresClientsIT {
 
     private String tool(String program, String... arguments) throws Exception {
         String path = PostgresPrograms.find(PostgresPrograms.EMBEDDED, program).toString();
-        return run("", Stream.concat(Stream.of(path), Stream.of(arguments)).toList());
+        return run(
+                "",
+                Stream.concat(Stream.of("env", "PGPASSWORD=" + password, path), Stream.of(arguments))
+                        .toList());
     }
 
     @Test
@@ -65,6 +71,23 @@ class PostgresClientsIT {
         tool("psql", "-Xc", "TRUNCATE pgbench_accounts", url);
         tool("pg_restore", "--clean", "--jobs=2", "--dbname", url, dump);
         assertThat(tool("psql", "-Xc", summary, url)).isEqualTo(before);
+    }
+
+    @Test
+    void toolsVisitAllDatabases() throws Exception {
+        tool("vacuumdb", "--all", "--analyze-only", "--maintenance-db", url);
+        tool("reindexdb", "--all", "--maintenance-db", url);
+        tool("psql", "-Xc", "CREATE USER dumped", url);
+        String dump = tool("pg_dumpall", "--no-role-passwords", "--dbname", url);
+        assertThat(dump).doesNotContain("DATABASE shareddb ", "inet_client");
+
+        tool("psql", "-Xc", "DROP USER dumped", url);
+        run(
+                dump.lines().filter(line -> line.matches("\\w+ ROLE dumped.*")).collect(joining("\n")),
+                List.of(PostgresPrograms.find(PostgresPrograms.EMBEDDED, "psql").toString(), "-X", url));
+        assertThat(tool("psql", "-XAtc", "SELECT rolcanlogin FROM pg_roles WHERE rolname = 'dumped'", url))
+                .isEqualTo("t");
+        tool("psql", "-Xc", "DROP USER dumped", url);
     }
 
     @Test

@@ -9,20 +9,24 @@ import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Processes;
 import io.shareddb.server.endtoend.RowWriters;
+import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.Future;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** Tests switchovers and the wait for a quorum, on a cluster that holds no unplanned election. */
 @OnPostgresCluster
 class PostgresLeadershipIT {
     private final TestCluster cluster;
+    private final TestDatabase database;
     private final Notes notes;
 
     PostgresLeadershipIT(TestCluster cluster, TestDatabase database) throws SQLException {
         this.cluster = cluster;
+        this.database = database;
         this.notes = Notes.create(cluster, database.name());
     }
 
@@ -66,6 +70,57 @@ class PostgresLeadershipIT {
         } finally {
             followers.forEach(Processes::resume);
         }
+    }
+
+    @Test
+    void signalsAndAsynchronousCodeShowNoCommitWithoutAQuorum() throws Exception {
+        TestNode leader = cluster.leader();
+        notes.execute(
+                leader,
+                "CREATE VIEW stop AS SELECT pg_terminate_backend(pid) FROM pg_stat_activity"
+                        + " WHERE wait_event = 'SyncRep' AND query LIKE 'INSERT%'",
+                "CREATE PROCEDURE hurry() LANGUAGE plpgsql AS $$ BEGIN SET LOCAL synchronous_commit = off; "
+                        + Notes.insert("unconfirmed") + "; END $$");
+        for (String exposure : List.of("TABLE stop", "CALL hurry()")) {
+            assertHiddenUntilConfirmed(leader, exposure);
+            notes.execute(leader, "DELETE FROM notes");
+        }
+    }
+
+    private void assertHiddenUntilConfirmed(TestNode leader, String exposure) throws Exception {
+        List<Long> followers = cluster.nodes().stream()
+                .filter(node -> node != leader)
+                .map(TestNode::operatorPid)
+                .toList();
+        try (Connection writer = leader.connect(notes.database());
+                Connection engine = leader.connectEngine(notes.database());
+                WireClient exposer = WireClient.open(leader, database);
+                WireClient reader = WireClient.open(leader, database)) {
+            reader.succeed("SELECT 1");
+            followers.forEach(Processes::suspend);
+            try {
+                if (exposure.equals("TABLE stop")) {
+                    var unused = notes.addUnacknowledged(leader, writer, "unconfirmed");
+                }
+                exposer.send(exposure);
+                Poll.until("the engine shows the commit", Notes.TIMEOUT, () -> !Notes.read(engine)
+                        .isEmpty());
+                reader.send("SELECT note AS held FROM notes");
+                Poll.until("the proxy holds the row", Notes.TIMEOUT, () -> isHeld(leader, reader));
+                assertThat(reader.hasInput()).as("the reader has a response").isFalse();
+            } finally {
+                followers.forEach(Processes::resume);
+            }
+            assertThat(reader.responses()).contains("[unconfirmed]");
+        }
+    }
+
+    /** Returns true once the reader's response waits for the log, or has arrived. */
+    private static boolean isHeld(TestNode leader, WireClient reader) throws IOException {
+        return reader.hasInput()
+                || Pattern.compile("\\{(?=[^{}]*AS held)(?=[^{}]*waiting for replication)", Pattern.CASE_INSENSITIVE)
+                        .matcher(leader.send("GET", "/v1/sessions", "").body())
+                        .find();
     }
 
     @Test

@@ -107,7 +107,7 @@ class PostgresProxyIT {
 
     @Test
     void refusedTextThatBeginsATransactionLeavesItAborted() throws IOException {
-        String refused = "BEGIN; SET LOCAL synchronous_commit = off";
+        String refused = "BEGIN; SELECT pg_promote()";
         for (String sql : List.of(refused, "SET work_mem = 4096; " + refused, refused + "; END WORK AND CHAIN")) {
             assertThat(client.query(sql)).as(sql).containsExactly("ERROR 42501", "ready E");
             assertThat(client.query("INSERT INTO t VALUES (1)")).containsExactly("ERROR 25P02", "ready E");
@@ -118,7 +118,7 @@ class PostgresProxyIT {
 
     @Test
     void refusalLeavesAnAbortedTransactionWhereverTheBeginIs() throws IOException {
-        String refused = "SET synchronous_commit = off";
+        String refused = "SELECT pg_promote()";
         String padding = " ".repeat(15 << 20);
         assertAborted(client.query("BEGIN; " + refused + "; CREATE PROCEDURE p() BEGIN ATOMIC SELECT 1; END"));
         assertAborted(client.query("SELECT 1;" + padding + "BEGIN"));
@@ -189,7 +189,7 @@ class PostgresProxyIT {
         for (TestNode node : List.of(follower, cluster.leader())) {
             try (WireClient idle = WireClient.open(node, database);
                     WireClient busy = WireClient.open(node, database);
-                    Connection connection = cluster.leader().connectSuperuser("postgres");
+                    Connection connection = node.connect("postgres");
                     Statement statement = connection.createStatement()) {
                 busy.send("SELECT pg_sleep(100)");
                 Poll.until("the statement runs", TIMEOUT, () -> isSleeping(cluster.leader()));
@@ -203,8 +203,8 @@ class PostgresProxyIT {
 
     @Test
     void refusalAbortsTheTransaction() throws IOException {
-        client.succeed("SET synchronous_commit = on", "BEGIN");
-        assertThat(client.query("SET LOCAL synchronous_commit = off")).containsExactly("ERROR 42501", "ready E");
+        client.succeed("BEGIN");
+        assertThat(client.query("SELECT pg_promote()")).containsExactly("ERROR 42501", "ready E");
         assertThat(client.query("COMMIT")).containsExactly("ROLLBACK", "ready I");
         client.parse("", "INSERT INTO t VALUES (1)").run("");
         assertThat(client.parse("", "DROP ROLE shareddb_cluster").run("").sync())
@@ -360,7 +360,7 @@ class PostgresProxyIT {
         assertThat(logInWith("database", "shareddb")).endsWith("FATAL 42501");
         assertThat(logInWith("database", "missing")).endsWith("FATAL 3D000");
         assertThat(logInWith("replication", "database")).endsWith("FATAL 42501");
-        assertThat(logInWith("options", "--Synchronous-Commit=OFF")).endsWith("FATAL 42501");
+        assertThat(logInWith("options", "--Synchronous-Commit=OFF")).endsWith("ready I");
         assertThat(logInWith("options", "-c user=shareddb_operator")).endsWith("FATAL 42601");
         assertThat(logInWith("shareddb_role", "shareddb_operator")).contains("is_superuser=off");
     }

@@ -79,6 +79,11 @@ final class WireClient implements AutoCloseable {
         return key.processId();
     }
 
+    /** Returns whether a response has arrived that the client has not read yet. */
+    boolean hasInput() throws IOException {
+        return in.available() > 0;
+    }
+
     /** Logs in with SCRAM, and returns the responses to the proof. */
     List<String> logIn(Map<String, String> parameters, String password) throws IOException {
         new StartupPacket.StartupMessage(parameters).write(out);

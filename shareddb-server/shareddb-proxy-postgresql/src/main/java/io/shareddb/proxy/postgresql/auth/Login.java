@@ -137,7 +137,7 @@ public record Login(String user, String database, Map<String, String> settings, 
     /** Returns the parameters with which the proxy logs in to its engine. */
     public Map<String, String> forEngine() {
         Map<String, String> parameters = new LinkedHashMap<>(settings);
-        parameters.putIfAbsent(Refusals.SYNCHRONOUS_COMMIT, "on"); // Overrides the defaults of roles and databases.
+        parameters.put(Refusals.SYNCHRONOUS_COMMIT, "on"); // Also overrides the defaults of roles and databases.
         // SHOW fails for a custom setting without a value. The node's level can change while the session lasts.
         parameters.putIfAbsent(Refusals.CONSISTENCY, "default");
         parameters.put("user", user);

@@ -157,6 +157,7 @@ final class Attempt {
     }
 
     private Outcome onReady(TransactionStatus status) {
+        guard.onAnswered();
         backend.status(status);
         if (sender.onAnswered().type() == FrontendMessages.QUERY) {
             changes.onClosed("");

@@ -31,6 +31,7 @@ final class Backend {
     private final long id;
     private TransactionStatus status = TransactionStatus.IDLE;
     private Commits commits = Commits.UNCHECKED;
+    private long confirmedBytes;
     private boolean restored;
     private boolean hasObsoleteUnnamed;
     private @Nullable Query query;
@@ -50,7 +51,7 @@ final class Backend {
         RELIABLE,
         /** The session suppresses the warning of an abandoned wait. */
         UNRELIABLE,
-        /** The session may not wait at all. */
+        /** The check has failed, so the session may not wait at all. */
         ASYNCHRONOUS
     }
 
@@ -127,6 +128,15 @@ final class Backend {
 
     void commits(Commits checked) {
         commits = checked;
+    }
+
+    /** Returns whether the next message arrived before a successful confirmation began. */
+    boolean isNextConfirmed() {
+        return link().consumedBytes() < confirmedBytes;
+    }
+
+    void onConfirmed(long receivedBytes) {
+        confirmedBytes = receivedBytes;
     }
 
     boolean hasName(String name) {

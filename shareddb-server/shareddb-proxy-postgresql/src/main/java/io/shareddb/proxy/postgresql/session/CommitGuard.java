@@ -1,34 +1,48 @@
 package io.shareddb.proxy.postgresql.session;
 
-import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.postgresql.wire.BackendMessages;
+import io.shareddb.proxy.postgresql.node.CommitHazards;
 import io.shareddb.proxy.postgresql.sql.Effect;
 import io.shareddb.proxy.postgresql.sql.Effects;
-import io.shareddb.proxy.postgresql.sql.Refusals;
 import io.shareddb.proxy.stats.ProxyCounter;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 
 /**
  * Decides whether the responses of one attempt may reveal a commit. The leader's engine normally answers only after the
  * quorum has the commit. Where it may not have waited, the guard holds the response until the log has confirmed all
- * commits. Event loop only.
+ * commits. If other sessions may see such a commit, the guard opens a hazard, which holds their responses too. Event
+ * loop only.
  */
+@SuppressWarnings("FutureReturnValueIgnored") // The exit of a process cannot fail.
 final class CommitGuard {
     /** The function in the engine that warns of an abandoned wait for the quorum. */
     static final String WAIT_ROUTINE = "SyncRepWaitForLSN";
 
     private static final Duration CONFIRM_TIMEOUT = Duration.ofMinutes(1);
 
+    /** The time in which a signaled process that has passed its last check for signals writes its commit record. */
+    private static final Executor AFTER_SIGNALS = CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS, Runnable::run);
+
+    /** Undoes an asynchronous mode that code has set for the session. */
+    private static final String CHECK_SETTINGS = """
+            SELECT pg_catalog.current_setting('client_min_messages'),
+                CASE WHEN pg_catalog.current_setting('synchronous_commit') IN ('off', 'local')
+                    THEN pg_catalog.set_config('synchronous_commit', 'on', false) END""";
+
     private final Session session;
     private final Backend backend;
     private final boolean startedAsynchronous;
+    private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
     private boolean inBlock;
     private boolean mayCommit;
     private boolean readOutsideBlock;
     private boolean interrupted;
-    private long confirmedBytes;
+    private boolean exposes;
     private long waitNanos;
 
     CommitGuard(Session session, Backend backend) {
@@ -38,13 +52,13 @@ final class CommitGuard {
         this.inBlock = session.state().inTransaction();
     }
 
-    /** Asks an idle primary whether its session waits for the quorum, and would warn of an abandoned wait. */
+    /** Makes an idle session wait for the quorum, and asks whether it would warn of an abandoned wait. */
     static void checkSettings(Backend primary) {
-        primary.query("SHOW synchronous_commit; SHOW client_min_messages", result -> {
-            if (result.isEmpty() || Refusals.isAsynchronous(result.get().get(0).get(0))) {
+        primary.query(CHECK_SETTINGS, result -> {
+            if (result.isEmpty()) {
                 primary.commits(Backend.Commits.ASYNCHRONOUS);
             } else {
-                boolean silent = result.get().get(1).get(0).equals("error");
+                boolean silent = result.get().get(0).get(0).equals("error");
                 primary.commits(silent ? Backend.Commits.UNRELIABLE : Backend.Commits.RELIABLE);
             }
         });
@@ -60,11 +74,37 @@ final class CommitGuard {
         if (effects.has(Effect.EVADES_QUORUM)) {
             backend.commits(Backend.Commits.UNCHECKED);
         }
+        if (!exposes
+                && backend.kind() == Backend.Kind.PRIMARY
+                && session.state().transactionEffects().has(Effect.EXPOSES_COMMITS)) {
+            exposes = true;
+            session.node().hazards().openUntil(ended.thenRunAsync(() -> {}, AFTER_SIGNALS));
+        }
     }
 
-    /** Records that a signal may have ended a commit's wait. */
+    /** Records that a signal may end, or has ended, the wait of this attempt's commit. */
     void onInterrupt() {
+        if (!interrupted && backend.kind() == Backend.Kind.PRIMARY) {
+            session.node().hazards().openUntil(ended);
+        }
         interrupted = true;
+    }
+
+    boolean wasInterrupted() {
+        return interrupted;
+    }
+
+    /** Ends the hazards of this attempt after its last response. */
+    void onAnswered() {
+        ended.complete(true);
+    }
+
+    /** Ends the hazards of this attempt once the engine's process has exited, because it may still be executing. */
+    void onAbandoned() {
+        if ((exposes || interrupted) && backend.kind() == Backend.Kind.PRIMARY) {
+            ProcessHandle.of(backend.key().processId())
+                    .ifPresentOrElse(process -> process.onExit().thenRun(this::onAnswered), this::onAnswered);
+        }
     }
 
     boolean mayCommit() {
@@ -80,33 +120,38 @@ final class CommitGuard {
         return waitNanos;
     }
 
-    /**
-     * Returns whether the next message may go to the client. Otherwise the session's pump waits for a confirmation,
-     * which covers all input so far. If that fails, the guard closes the backend, so the outcome is unknown.
-     */
+    /** Returns whether the next message may go to the client. Otherwise the session's pump waits. */
     boolean admits(byte type) {
-        boolean suspect = interrupted
-                || (mayCommit && backend.commits() != Backend.Commits.RELIABLE)
+        boolean suspect = (mayCommit && backend.commits() != Backend.Commits.RELIABLE)
                 || (readOutsideBlock && startedAsynchronous);
-        if (!suspect
-                || backend.kind() != Backend.Kind.PRIMARY
-                || !revealsOutcome(type)
-                || backend.link().consumedBytes() < confirmedBytes) {
+        return admits(session, backend, suspect && revealsOutcome(type), nanos -> waitNanos += nanos);
+    }
+
+    /** Returns whether a notification may go to an idle client. Otherwise the session's pump waits. */
+    static boolean admitsNotification(Session session, Backend backend) {
+        return admits(session, backend, false, nanos -> {});
+    }
+
+    /** A confirmation covers all input so far. If it fails, the guard closes the backend, so the outcome is unknown. */
+    private static boolean admits(Session session, Backend backend, boolean suspect, LongConsumer onWaited) {
+        CommitHazards hazards = session.node().hazards();
+        if ((!suspect && hazards.isSafe()) || backend.kind() != Backend.Kind.PRIMARY || backend.isNextConfirmed()) {
             return true;
+        }
+        if (session.pump().isWaiting()) {
+            return false;
         }
         long receivedBytes = backend.link().receivedBytes();
         long startNanos = System.nanoTime();
-        CompletionStage<Boolean> confirmation = session.node()
-                .engine()
-                .server()
-                .filter(server -> !backend.isStale(session.node().host().role()))
-                .map(PostgresServer::confirmCommits)
-                .orElseGet(() -> CompletableFuture.completedFuture(false));
+        CompletionStage<Boolean> confirmation =
+                backend.isStale(session.node().host().role())
+                        ? CompletableFuture.completedFuture(false)
+                        : hazards.confirm();
         session.count(ProxyCounter.HELD_COMMITS);
         session.pump().await(confirmation, CONFIRM_TIMEOUT, confirmed -> {
-            waitNanos += System.nanoTime() - startNanos;
+            onWaited.accept(System.nanoTime() - startNanos);
             if (confirmed.orElse(false)) {
-                confirmedBytes = receivedBytes;
+                backend.onConfirmed(receivedBytes);
             } else {
                 backend.link().close();
             }

@@ -273,10 +273,13 @@ final class Execution {
         ErrorResponse farewell = lost.farewell();
         boolean executed = !ProxyErrors.NOT_LEADER.equals(farewell);
         // A backend that ends without a word may have crashed because of this batch.
-        boolean suspect = farewell == null && lost.effects().has(Effect.READS);
+        boolean suspect = farewell == null
+                && !lost.guard().wasInterrupted()
+                && lost.effects().has(Effect.READS);
         if (suspect) {
             recordCrash(lost);
         }
+        lost.guard().onAbandoned();
         lost.finish();
         session.detach();
         if (farewell != null && session.isEndedBy(lost.backend(), farewell)) {

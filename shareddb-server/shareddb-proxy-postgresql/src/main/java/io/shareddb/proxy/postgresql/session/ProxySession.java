@@ -9,7 +9,6 @@ import io.shareddb.engine.postgresql.wire.TransactionStatus;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.endpoint.ManagedSession;
-import io.shareddb.proxy.endpoint.OutputProgress;
 import io.shareddb.proxy.endpoint.Pump;
 import io.shareddb.proxy.postgresql.link.FatalException;
 import io.shareddb.proxy.postgresql.link.Frame;
@@ -45,7 +44,6 @@ public final class ProxySession {
     private final Session session;
     private final SessionState state;
     private final RequestReader reader;
-    private final OutputProgress output = new OutputProgress();
     private Batch nextBatch;
     private @Nullable Dispatch opening; // Opens a backend without a request: for the login, or to reconnect.
     private volatile @Nullable Execution execution;
@@ -181,7 +179,7 @@ public final class ProxySession {
         Link link = backend.link();
         for (Frame frame = link.peek(); frame != null; frame = link.peek()) {
             if (frame.type() == BackendMessages.NOTIFICATION_RESPONSE
-                    && !session.client().hasRoom()) {
+                    && !(session.client().hasRoom() && CommitGuard.admitsNotification(session, backend))) {
                 return;
             }
             link.consume(frame);
@@ -302,9 +300,7 @@ public final class ProxySession {
      */
     public void checkIdle(long nowNanos) {
         ProxyConfig.Timeouts timeouts = session.timeouts();
-        if (output.stuckNanos(session.client().channel(), nowNanos)
-                        > timeouts.slowReader().toNanos()
-                || (reader.isBuffering() && session.memory().blocksOthersLongerThan(timeouts.slowReader(), nowNanos))) {
+        if (reader.isBuffering() && session.memory().blocksOthersLongerThan(timeouts.slowReader(), nowNanos)) {
             cutSlowReader();
         } else if (execution == null
                 && !session.isPeer()
@@ -383,6 +379,7 @@ public final class ProxySession {
         if (current != null) {
             current.dispatch().stop();
         }
+        Optional.ofNullable(running()).ifPresent(attempt -> attempt.guard().onAbandoned());
         execution = null;
         stopOpening();
         session.detach();

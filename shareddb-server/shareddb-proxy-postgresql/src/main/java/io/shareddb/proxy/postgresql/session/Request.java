@@ -11,6 +11,7 @@ import io.shareddb.engine.postgresql.wire.MalformedMessageException;
 import io.shareddb.proxy.postgresql.sql.Classifier;
 import io.shareddb.proxy.postgresql.sql.Effect;
 import io.shareddb.proxy.postgresql.sql.Effects;
+import io.shareddb.proxy.postgresql.sql.Rewrites;
 import io.shareddb.proxy.postgresql.sql.SqlStatement;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +57,10 @@ public record Request(
                 int start = body.readerIndex();
                 sql = Classifier.classify(
                         bytes, start, start + Fields.stringBytes(body).readableBytes(), syntax);
+                byte[] rewritten = Rewrites.apply(sql, bytes, start, syntax);
+                if (rewritten != bytes) {
+                    return read(type, rewritten.length, rewritten, syntax);
+                }
             }
             case FrontendMessages.BIND -> {
                 portal = name(body);

@@ -35,6 +35,7 @@ final class Builtins {
                 Effects.of(Effect.RELEASES_STATE),
                 "pg_advisory_unlock pg_advisory_unlock_all pg_advisory_unlock_shared");
         put.accept(Effects.of(Effect.HIDES_STATE), "setseed dblink_connect dblink_connect_u");
+        put.accept(Effects.of(Effect.EXPOSES_COMMITS), "pg_cancel_backend pg_terminate_backend");
         put.accept(Effects.OPAQUE, "crosstab query_to_xml query_to_xml_and_xmlschema set_limit ts_rewrite ts_stat");
         return special;
     }

@@ -52,21 +52,23 @@ public final class Classifier {
     }
 
     /**
-     * The settings of a session that determine where a string ends.
+     * The settings of a session that determine how the proxy reads its statements.
      *
      * @param backslashEscapes whether {@code standard_conforming_strings} is off
      * @param asciiSafe false if the client's encoding, such as SJIS, uses ASCII bytes within multibyte characters
+     * @param superuser whether the session's role is a superuser
      */
-    public record Syntax(boolean backslashEscapes, boolean asciiSafe) {
-        public static final Syntax STANDARD = new Syntax(false, true);
+    public record Syntax(boolean backslashEscapes, boolean asciiSafe, boolean superuser) {
+        public static final Syntax STANDARD = new Syntax(false, true, false);
 
         private static final Set<String> UNSAFE = Builtins.words("BIG5 GB18030 GBK JOHAB SHIFT_JIS_2004 SJIS UHC");
 
         /** Returns the syntax after the engine has reported a setting. */
         public Syntax after(String name, String value) {
             return switch (name) {
-                case "standard_conforming_strings" -> new Syntax(value.equals("off"), asciiSafe);
-                case "client_encoding" -> new Syntax(backslashEscapes, !UNSAFE.contains(value));
+                case "standard_conforming_strings" -> new Syntax(value.equals("off"), asciiSafe, superuser);
+                case "client_encoding" -> new Syntax(backslashEscapes, !UNSAFE.contains(value), superuser);
+                case "is_superuser" -> new Syntax(backslashEscapes, asciiSafe, value.equals("on"));
                 default -> this;
             };
         }
@@ -243,6 +245,11 @@ public final class Classifier {
         findings.add(name.isObscure() ? Effects.UNIDENTIFIED : Builtins.effectsOf(name.text()));
         if (name.text().equals("pg_settings") && !previous.is("from") && !previous.is("join")) {
             findings.add(Effects.OPAQUE); // An update of this view calls set_config.
+        }
+        // Code may assemble an assignment from strings. DROP DATABASE ... WITH (FORCE) terminates sessions.
+        if ((nesting > 0 && name.text().equals(Refusals.SYNCHRONOUS_COMMIT))
+                || (context == Context.DEFINITION && name.is("force") && previous.is("("))) {
+            findings.add(Effect.EXPOSES_COMMITS);
         }
         switch (context) {
             case QUERY, COPY -> onQueryWord(name);

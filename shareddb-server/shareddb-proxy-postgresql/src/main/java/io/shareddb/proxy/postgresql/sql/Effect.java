@@ -45,5 +45,7 @@ public enum Effect {
     /** The text may open a transaction block, at any position, without ending it. */
     LEAVES_BLOCK_OPEN,
     /** The statement may restore the consistency level with which the session started. */
-    RESETS_CONSISTENCY
+    RESETS_CONSISTENCY,
+    /** The statement may let other sessions see a commit that lacks its quorum, by a signal or a setting. */
+    EXPOSES_COMMITS
 }

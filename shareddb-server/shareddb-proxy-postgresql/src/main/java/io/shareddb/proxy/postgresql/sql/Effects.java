@@ -13,7 +13,7 @@ public record Effects(int bits) {
     public static final Effects UNIDENTIFIED = OPAQUE.with(of(Effect.HIDES_STATE, Effect.RELEASES_STATE));
 
     /** The effects that a routine, a view or a cursor passes on to the statements that use it. */
-    public static final Effects INHERITED = UNIDENTIFIED.with(of(Effect.LOCKS));
+    public static final Effects INHERITED = UNIDENTIFIED.with(of(Effect.LOCKS, Effect.EXPOSES_COMMITS));
 
     public static Effects of(Effect... effects) {
         int bits = 0;

@@ -3,7 +3,6 @@ package io.shareddb.proxy.postgresql.sql;
 import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.postgresql.wire.ErrorResponse;
 import io.shareddb.proxy.config.Consistency;
-import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +14,6 @@ public final class Refusals {
     /** The setting that makes a commit wait for the quorum. */
     public static final String SYNCHRONOUS_COMMIT = "synchronous_commit";
 
-    private static final Set<String> ASYNCHRONOUS = Builtins.words("off local false no 0");
     private static final Set<String> ROLE_OBJECTS = Builtins.words("role user group");
     private static final Set<String> SERVER_ROLES =
             Builtins.words("pg_execute_server_program pg_read_server_files pg_write_server_files");
@@ -31,16 +29,8 @@ public final class Refusals {
         return role.startsWith("shareddb_");
     }
 
-    /** Returns whether commits skip the quorum with this value of {@value #SYNCHRONOUS_COMMIT}. */
-    public static boolean isAsynchronous(String value) {
-        return ASYNCHRONOUS.contains(value.toLowerCase(Locale.ROOT));
-    }
-
     /** Checks an assignment to the setting {@code name}, which is in lower case. Returns null if it is allowed. */
     public static @Nullable ErrorResponse ofSetting(String name, String value) {
-        if (name.equals(SYNCHRONOUS_COMMIT) && isAsynchronous(value)) {
-            return refuse(name + " = " + value, "a commit would be visible before a quorum has it");
-        }
         if (name.equals(CONSISTENCY)
                 && !value.isEmpty()
                 && !value.equals("default")

@@ -21,6 +21,8 @@ final class SettingRules {
     private static final Set<String> SENSITIVE =
             Builtins.words("synchronous_commit client_min_messages client_encoding names standard_conforming_strings");
 
+    private static final Set<String> SYNCHRONOUS = Builtins.words("on remote_write remote_apply default");
+
     private SettingRules() {}
 
     /** Classifies the rest of a {@code SET} statement. */
@@ -85,6 +87,9 @@ final class SettingRules {
         findings.refuse(Refusals.ofSetting(name, value.text()));
         if (!known || SENSITIVE.contains(name)) {
             findings.add(Effect.EVADES_QUORUM);
+        }
+        if (name.equals(Refusals.SYNCHRONOUS_COMMIT) && !SYNCHRONOUS.contains(value.text())) {
+            findings.add(Effect.EXPOSES_COMMITS);
         }
         if (name.startsWith("shareddb.")) {
             findings.add(Effect.CONFIGURES_PROXY);

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.engine.postgresql.catalog.StoredCode;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -44,6 +45,10 @@ class ClassifierTest {
             BEGIN; INSERT INTO t VALUES (1); END             | COMMITS
             PREPARE TRANSACTION 'a'                          | COMMITS
             COPY t (a) FROM stdin                            | COPIES_IN
+            SELECT pg_catalog.pg_cancel_backend(1)           | EXPOSES_COMMITS
+            DROP DATABASE a WITH (FORCE)                     | EXPOSES_COMMITS
+            SELECT set_config('synchronous_commit', $1, $2)  | EXPOSES_COMMITS
+            DO $$ BEGIN SET synchronous_commit = 0; END $$   | EXPOSES_COMMITS
             """)
     void effectIsFound(String sql, Effect effect) {
         assertThat(classify(sql).has(effect)).isTrue();
@@ -52,11 +57,6 @@ class ClassifierTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "SELECT 1; set SESSION \"Synchronous_Commit\" TO 'Local'",
-                "SELECT pg_catalog.set_config('synchronous_commit', 'off', true)",
-                "ALTER ROLE a IN DATABASE b SET synchronous_commit = 0",
-                "ALTER DATABASE b SET synchronous_commit = off",
-                "CREATE FUNCTION f() RETURNS void AS $$ BEGIN SET LOCAL synchronous_commit = off; END $$",
                 "DO $$ BEGIN EXECUTE 'GRANT pg_execute_server_program TO a'; END $$",
                 "CREATE USER a IN ROLE pg_read_server_files",
                 "GRANT U&\"shareddb\\005fmetadata\" TO a",
@@ -79,6 +79,20 @@ class ClassifierTest {
             })
     void similarStatementIsAllowed(String sql) {
         assertThat(classify(sql).refusal()).isNull();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            BEGIN; set LOCAL "Synchronous_Commit" TO 'Local'    | BEGIN; set LOCAL "Synchronous_Commit" TO 'on'
+            SELECT set_config('synchronous_commit', '0', true)  | SELECT set_config('synchronous_commit', 'on', true)
+            SELECT pg_cancel_backend(1); UPDATE t SET synchronous_commit = 0           |
+            DO $$ BEGIN NULL; SET synchronous_commit = off; END $$                     |
+            CREATE VIEW v AS SELECT set_config('synchronous_commit', 'off', true)      |
+            SELECT pg_cancel_backend(1), '; SET synchronous_commit = off'              |
+            """)
+    void onlyPlainAssignmentsAreRewritten(String sql, @Nullable String expected) {
+        byte[] body = Rewrites.apply(classify(sql), (sql + "\0").getBytes(UTF_8), 0, Classifier.Syntax.STANDARD);
+        assertThat(new String(body, UTF_8)).isEqualTo((expected == null ? sql : expected) + "\0");
     }
 
     @Test

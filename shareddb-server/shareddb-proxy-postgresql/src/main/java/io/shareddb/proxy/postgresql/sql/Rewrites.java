@@ -1,0 +1,65 @@
+package io.shareddb.proxy.postgresql.sql;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.shareddb.engine.postgresql.server.PostgresServer;
+import java.util.Arrays;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The only changes that the proxy makes to SQL text. None of them touches data or a stored definition. Stateless. */
+public final class Rewrites {
+    private static final Pattern ASYNCHRONOUS = Pattern.compile("(?i)(?:(?<set>set\\s+(?:local\\s+|session\\s+)?"
+            + "\"?synchronous_commit\"?\\s*(?:=|to\\b)\\s*'?)|set_config\\s*\\(\\s*'synchronous_commit'\\s*,\\s*')"
+            + "(?<value>off|local|false|no|0)\\b");
+
+    /** The query with which tools such as {@code vacuumdb} and {@code pg_dumpall} list the databases to visit. */
+    private static final Pattern DATABASES = Pattern.compile(
+            "(?i)\\A(SELECT datname FROM (?:pg_catalog\\.)?pg_database(?: d)? WHERE )(?=datallowconn\\b)");
+
+    /** A role in the output of {@code pg_dumpall}. Only a superuser may mention three of these attributes. */
+    private static final Pattern DUMPED_ROLE = Pattern.compile("\\A(ALTER ROLE (?:\\w+|\"[^\"]+\") WITH) NOSUPERUSER"
+            + "( \\w*INHERIT \\w*CREATEROLE \\w*CREATEDB \\w*LOGIN) NOREPLICATION NOBYPASSRLS");
+
+    private Rewrites() {}
+
+    /** Returns {@code body} with the text of {@code sql} from {@code start} on rewritten, or else the same array. */
+    public static byte[] apply(SqlStatement sql, byte[] body, int start, Classifier.Syntax syntax) {
+        boolean dumpedRole =
+                !syntax.superuser() && DUMPED_ROLE.matcher(sql.text()).lookingAt();
+        boolean mayBeAsynchronous = sql.has(Effect.EXPOSES_COMMITS) && !sql.has(Effect.DEFINES) && syntax.asciiSafe();
+        if (!dumpedRole && !mayBeAsynchronous && !DATABASES.matcher(sql.text()).lookingAt()) {
+            return body;
+        }
+        String all = new String(body, ISO_8859_1);
+        int end = all.indexOf(0, start);
+        String text = all.substring(start, end);
+        if (dumpedRole) {
+            text = DUMPED_ROLE.matcher(text).replaceFirst("$1$2");
+        } else if (mayBeAsynchronous) {
+            text = keepSynchronous(text, syntax);
+        } else {
+            text = DATABASES.matcher(text).replaceFirst("$1datname <> '" + PostgresServer.METADATA_DATABASE + "' AND ");
+        }
+        byte[] changed = (all.substring(0, start) + text + all.substring(end)).getBytes(ISO_8859_1);
+        return Arrays.equals(changed, body) ? body : changed;
+    }
+
+    /** Makes each plain assignment to {@code synchronous_commit} assign {@code on}, which is cheaper than a hazard. */
+    private static String keepSynchronous(String text, Classifier.Syntax syntax) {
+        Lexer lexer = new Lexer(text.getBytes(ISO_8859_1), 0, text.length(), syntax.backslashEscapes());
+        Matcher match = ASYNCHRONOUS.matcher(text);
+        StringBuilder changed = new StringBuilder();
+        int copied = 0;
+        Token previous = Token.END;
+        for (Token token = lexer.next(); !token.isEnd(); previous = token, token = lexer.next()) {
+            if (token.kind() == Token.Kind.WORD
+                    && match.region(token.start(), text.length()).lookingAt()
+                    && (match.group("set") == null || previous.isEnd() || previous.is(";"))) {
+                changed.append(text, copied, match.start("value")).append("on");
+                copied = match.end();
+            }
+        }
+        return changed.append(text, copied, text.length()).toString();
+    }
+}
