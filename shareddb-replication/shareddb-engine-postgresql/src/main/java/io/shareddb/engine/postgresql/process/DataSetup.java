@@ -223,6 +223,7 @@ public record DataSetup(ServerHome home, ServerSettings settings, Credentials ac
         createRole(connection, PostgresServer.CLUSTER_ROLE, "IN ROLE " + user);
         Sql.execute(connection, "ALTER ROLE " + PostgresServer.CLUSTER_ROLE + " SET role = " + user);
         Accounts.inheritCreatedRoles(connection, PostgresServer.CLUSTER_ROLE);
+        Sql.execute(connection, "GRANT SET ON PARAMETER session_replication_role TO " + user + " WITH GRANT OPTION");
         // A custom setting can be the default of a role or a database only with this privilege.
         Sql.execute(connection, "GRANT SET ON PARAMETER shareddb.consistency TO PUBLIC");
     }

@@ -7,8 +7,7 @@ import java.sql.SQLException;
 public final class Accounts {
     private static final String CREATE = """
             CREATE ROLE %1$s LOGIN CREATEDB CREATEROLE;
-            GRANT pg_monitor, pg_signal_backend, pg_checkpoint TO %1$s WITH ADMIN OPTION;
-            GRANT SET ON PARAMETER session_replication_role TO %1$s WITH GRANT OPTION""";
+            GRANT pg_monitor, pg_signal_backend, pg_checkpoint TO %1$s WITH ADMIN OPTION""";
 
     private Accounts() {}
 
