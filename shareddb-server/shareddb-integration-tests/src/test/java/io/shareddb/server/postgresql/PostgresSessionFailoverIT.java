@@ -64,7 +64,7 @@ class PostgresSessionFailoverIT {
         cluster.switchover();
         WireClient notifier = open(cluster.leader());
         String listeners = "SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND state = 'idle'"
-                + " AND query ~ 'LISTEN|SHOW'";
+                + " AND query ~ 'LISTEN|client_min_messages'";
         Poll.until("the idle sessions reconnect", TIMEOUT, () -> notifier.query(listeners)
                 .contains("[3]"));
         for (WireClient client : sessions) {
