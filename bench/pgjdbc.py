@@ -20,10 +20,7 @@ VERSION = "42.7.8"
 SUITE = CHECKOUT / "target" / f"pgjdbc-{VERSION}"
 
 # Patterns of test names, and the differences in docs/reference/postgresql.md that make those tests fail.
-DIFFERENCES = {
-    "CopyTest.lockReleaseOnCancelFailure*": "pg_terminate_backend is refused",
-    "IsValidTest.testIsValidRemoteClose*": "pg_terminate_backend is refused",
-}
+DIFFERENCES = {}
 
 
 def fetch_suite():

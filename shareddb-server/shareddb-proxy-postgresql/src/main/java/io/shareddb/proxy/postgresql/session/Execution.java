@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Takes one batch from the wait for its backend to its {@code ReadyForQuery}, in one or more attempts. Event loop only. */
+/** Takes one batch to its {@code ReadyForQuery}, in one or more attempts. Event loop only. */
 final class Execution {
     private static final String REPORT_ORIGIN = "shareddb.report_origin";
 

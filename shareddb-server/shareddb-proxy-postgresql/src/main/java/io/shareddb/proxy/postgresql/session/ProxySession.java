@@ -293,8 +293,8 @@ public final class ProxySession {
     }
 
     /**
-     * Applies the timeouts, and reconnects an idle session. A connection counts against the limits of its role, and keeps
-     * its database from being dropped or renamed.
+     * Applies the timeouts, and reconnects an idle session. A connection counts against the limits of its role, and
+     * keeps its database from being dropped or renamed.
      *
      * @throws FatalException if the session has been idle for too long
      */
