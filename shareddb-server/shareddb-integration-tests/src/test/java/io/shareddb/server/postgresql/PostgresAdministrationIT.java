@@ -50,6 +50,11 @@ class PostgresAdministrationIT {
     }
 
     @Test
+    void administratorCanGrantTheRolesForAllData() throws IOException {
+        client.succeed("BEGIN", "CREATE ROLE auditor IN ROLE pg_read_all_data, pg_maintain", "ROLLBACK");
+    }
+
+    @Test
     void clientCannotForgeItsAddress() throws IOException {
         client.succeed(
                 "CREATE TABLE audit (origin inet DEFAULT inet_client_addr(), port int DEFAULT inet_client_port())",

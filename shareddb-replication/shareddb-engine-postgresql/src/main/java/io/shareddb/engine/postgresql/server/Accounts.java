@@ -9,6 +9,11 @@ public final class Accounts {
             CREATE ROLE %1$s LOGIN CREATEDB CREATEROLE;
             GRANT pg_monitor, pg_signal_backend, pg_checkpoint TO %1$s WITH ADMIN OPTION""";
 
+    /** Since version 16, {@code CREATEROLE} alone does not let a role grant these. The role itself gains no access. */
+    private static final String DELEGATE = """
+            GRANT pg_read_all_data, pg_write_all_data, pg_read_all_stats, pg_read_all_settings%s
+            TO %s WITH ADMIN TRUE, INHERIT FALSE, SET FALSE""";
+
     private Accounts() {}
 
     /** Creates an administrator without a password, and returns false if the role exists already. */
@@ -18,6 +23,10 @@ public final class Accounts {
             return false;
         }
         Sql.execute(superuser, CREATE.formatted(Sql.quote(name)));
+        int major = superuser.getMetaData().getDatabaseMajorVersion();
+        if (major >= 16) {
+            Sql.execute(superuser, DELEGATE.formatted(major >= 17 ? ", pg_maintain" : "", Sql.quote(name)));
+        }
         inheritCreatedRoles(superuser, name);
         return true;
     }
