@@ -24,8 +24,8 @@ public final class ProxyErrors {
                     + "temporary tables, advisory locks or LISTEN; any open transaction was rolled back");
     public static final ErrorResponse IDENTITY_CHANGED = ErrorResponse.error(
             "57P01",
-            "the session cannot continue on another engine, because its role, its database or their default settings"
-                    + " have changed since the login; connect again");
+            "the session's role, its database or their default settings have changed, so the session cannot use this"
+                    + " engine; connect again");
     public static final ErrorResponse LOCAL_LOCK = ErrorResponse.error(
             "25006", "a read-only session cannot take advisory locks, because other nodes would not respect them");
     public static final ErrorResponse SHUTDOWN =

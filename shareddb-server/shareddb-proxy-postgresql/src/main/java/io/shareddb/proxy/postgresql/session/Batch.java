@@ -152,7 +152,7 @@ final class Batch {
 
     /** Returns whether a gathered request starts a statement, instead of fetching more rows of an earlier one. */
     boolean startsStatement() {
-        return gathered.stream().anyMatch(r -> r.type() == FrontendMessages.BIND || r.type() == FrontendMessages.QUERY);
+        return hasSimpleRequest || gathered.stream().anyMatch(request -> request.type() == FrontendMessages.BIND);
     }
 
     /** Returns whether any request so far has or binds a text that may leave a transaction block open. */

@@ -175,7 +175,10 @@ final class Dispatch implements Router.RoutingContext {
 
     /** Returns whether an idle backend has the session's state. Otherwise starts the next query towards that. */
     private boolean synchronize(Backend backend) {
-        if (!session.isGreeted()) {
+        // A standby that lags behind the login may still have an earlier role of the same name.
+        if (!session.isGreeted()
+                && (backend.kind() != Backend.Kind.STANDBY
+                        || node.progress().isApplied(session.principal().minSeq()))) {
             backend.onRestored();
         } else if (!backend.isRestored()) {
             backend.query(

@@ -72,13 +72,15 @@ final class ReadGate {
             return session.principal().isReadOnly(); // A standby must have the role and the database of a login.
         }
         Backend backend = session.backend();
+        boolean usesData = batch.has(Effect.READS) || batch.has(Effect.CALLS);
         if (session.state().inTransaction()) { // On a primary, the check at the start covers the whole transaction.
-            return backend != null
-                    && backend.kind() == Backend.Kind.STANDBY
-                    && batch.has(Effect.READS)
-                    && batch.startsStatement();
+            return backend != null && backend.kind() == Backend.Kind.STANDBY && usesData && batch.startsStatement();
         }
-        return !batch.has(Effect.WRITES) && (batch.has(Effect.READS) || batch.has(Effect.BEGINS));
+        // An apparent write such as EXECUTE or CALL may only read, and then has no commit that proves it recent.
+        boolean commits = batch.has(Effect.WRITES)
+                && !batch.has(Effect.RUNS_DEFERRED)
+                && !session.principal().isReadOnly();
+        return !commits && (usesData || batch.has(Effect.BEGINS));
     }
 
     private Consistency levelAssignedBy(Batch batch) {
