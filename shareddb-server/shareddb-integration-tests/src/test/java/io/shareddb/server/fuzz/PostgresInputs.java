@@ -84,7 +84,7 @@ final class PostgresInputs {
         var syntax = new Classifier.Syntax(bytes.length % 2 == 0, bytes.length % 3 == 0, false);
         SqlStatement statement = Classifier.classify(bytes, 0, bytes.length, syntax);
         CatalogEffects catalog = new CatalogEffects.Builder()
-                .add(new StoredCode(text, false, text))
+                .add(new StoredCode(text, StoredCode.Use.CALL, text))
                 .build();
         Object unused = List.of(catalog.of(statement), Digest.of(text, syntax.backslashEscapes()));
         // The proxy puts these names into a query of its own.

@@ -80,8 +80,10 @@ class PostgresLeadershipIT {
                 "CREATE VIEW stop AS SELECT pg_terminate_backend(pid) FROM pg_stat_activity"
                         + " WHERE wait_event = 'SyncRep' AND query LIKE 'INSERT%'",
                 "CREATE PROCEDURE hurry() LANGUAGE plpgsql AS $$ BEGIN SET LOCAL synchronous_commit = off; "
-                        + Notes.insert("unconfirmed") + "; END $$");
-        for (String exposure : List.of("TABLE stop", "CALL hurry()")) {
+                        + Notes.insert("unconfirmed") + "; END $$",
+                "CREATE VIEW hasty AS SELECT set_config('synchronous_commit', 'off', true)");
+        String throughView = "INSERT INTO notes (note) SELECT 'unconfirmed' FROM hasty";
+        for (String exposure : List.of(throughView, "TABLE stop", "CALL hurry()")) {
             assertHiddenUntilConfirmed(leader, exposure);
             notes.execute(leader, "DELETE FROM notes");
         }

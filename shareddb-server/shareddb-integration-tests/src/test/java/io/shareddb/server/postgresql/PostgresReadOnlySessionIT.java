@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestDatabase;
 import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.Poll;
+import io.shareddb.junit.internal.Processes;
 import java.io.IOException;
+import java.sql.Connection;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -47,9 +51,10 @@ class PostgresReadOnlySessionIT {
 
     @Test
     void readsSeeTheWritesThatTheirLevelPromisesAlsoInATransaction() throws IOException {
+        reader.succeed("PREPARE latest AS SELECT max(n) FROM t");
         for (int n = 1; n <= 60; n++) {
             (n <= 20 ? sameNode : otherNode).succeed("INSERT INTO t VALUES (" + n + ")");
-            assertReads("SELECT max(n) FROM t", n);
+            assertReads(n % 2 == 0 ? "SELECT max(n) FROM t" : "EXECUTE latest", n);
             if (n % 20 == 0) {
                 reader.succeed(n == 20 ? "SET shareddb.consistency = strong" : n == 40 ? "BEGIN" : "COMMIT");
             }
@@ -83,10 +88,39 @@ class PostgresReadOnlySessionIT {
     }
 
     @Test
-    void writesAndAdvisoryLocksAreRefused() throws IOException {
-        sameNode.succeed("CREATE VIEW locking AS SELECT pg_try_advisory_xact_lock(7)");
+    void newRoleDoesNotLogInAsItsPredecessorOnALaggingStandby() throws Exception {
+        String create = "CREATE USER twin PASSWORD '" + database.password() + "'";
+        sameNode.succeed(create);
+        assertReads("SELECT count(*) FROM pg_roles WHERE rolname = 'twin'", 1);
+        long replay;
+        try (Connection connection = follower.connectSuperuser("postgres");
+                Statement statement = connection.createStatement()) {
+            replay = Long.parseLong(
+                    Engines.column(statement, "SELECT pid FROM pg_stat_activity WHERE backend_type = 'startup'")
+                            .get(0));
+        }
+        Processes.suspend(replay);
+        try (WireClient twin = new WireClient(follower.clientPort())) {
+            otherNode.succeed("DROP USER twin", create);
+            String options = "--default_transaction_read_only=on --shareddb.consistency=eventual";
+            assertThat(twin.logIn(
+                            Map.of("user", "twin", "database", "postgres", "options", options), database.password()))
+                    .endsWith("FATAL 57P01");
+        } finally {
+            Processes.resume(replay);
+        }
+        otherNode.succeed("DROP USER twin");
+    }
 
-        for (String sql : List.of("INSERT INTO t VALUES (1)", "SELECT pg_advisory_lock(7)", "TABLE locking")) {
+    @Test
+    void writesAndAdvisoryLocksAreRefused() throws IOException {
+        sameNode.succeed(
+                "CREATE FUNCTION n() RETURNS boolean LANGUAGE sql AS 'SELECT pg_try_advisory_xact_lock(7)'",
+                "CREATE VIEW locking AS SELECT n()");
+        assertReads("SELECT count(n) FROM t", 0);
+
+        for (String sql :
+                List.of("INSERT INTO t VALUES (1)", "SELECT pg_advisory_lock(7)", "SELECT n()", "TABLE locking")) {
             assertThat(reader.query(sql)).as(sql).containsExactly("ERROR 25006", "ready I");
         }
     }

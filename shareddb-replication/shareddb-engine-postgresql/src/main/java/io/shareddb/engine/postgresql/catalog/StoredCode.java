@@ -14,10 +14,9 @@ import org.postgresql.ds.PGSimpleDataSource;
  * {@code SELECT} of the function or the relation that they refer to. Reading the code takes no lock on any user object.
  *
  * @param name the object's name as an SQL identifier, without its schema
- * @param onlyWhenWritten whether only a change of the relation runs the code, as for a trigger
  * @param code text in SQL or PL/pgSQL; dynamic SQL stands for a body that is very long or in another language
  */
-public record StoredCode(String name, boolean onlyWhenWritten, String code) {
+public record StoredCode(String name, Use use, String code) {
     /** The name for the code of operators, casts and domains, which any statement may run without naming them. */
     public static final String ANY_STATEMENT = "shareddb_any";
 
@@ -25,45 +24,50 @@ public record StoredCode(String name, boolean onlyWhenWritten, String code) {
     private static final int TIMEOUT_SECONDS = 5;
 
     // Objects with an OID below 16384 are built in. pg_depend omits references to them, so the parse trees are
-    // searched. The command types 2 to 5 are UPDATE, INSERT, DELETE and MERGE.
+    // searched. The command types 2 to 5 are UPDATE, INSERT, DELETE and MERGE. The list of numbers is the constant
+    // 'synchronous_commit', which can expose a commit as a signal can.
     private static final String QUERY = """
-            WITH tree(name, written, nodes) AS (
-                SELECT relname, ev_type <> '1', ev_action::text
+            WITH tree(name, use, nodes) AS (
+                SELECT relname, CASE ev_type WHEN '1' THEN 'READ' ELSE 'WRITE' END, ev_action::text
                     FROM pg_rewrite r JOIN pg_class c ON c.oid = ev_class WHERE r.oid >= 16384 AND relkind <> 'm'
-                UNION ALL SELECT relname, false, concat(polqual, polwithcheck)
+                UNION ALL SELECT relname, 'READ', concat(polqual, polwithcheck)
                     FROM pg_policy JOIN pg_class c ON c.oid = polrelid
-                UNION ALL SELECT relname, true, adbin::text FROM pg_attrdef JOIN pg_class c ON c.oid = adrelid
-                UNION ALL SELECT relname, true, ':funcid ' || tgfoid
+                UNION ALL SELECT relname, 'WRITE', adbin::text FROM pg_attrdef JOIN pg_class c ON c.oid = adrelid
+                UNION ALL SELECT relname, 'WRITE', ':funcid ' || tgfoid
                     FROM pg_trigger JOIN pg_class c ON c.oid = tgrelid WHERE NOT tgisinternal
-                UNION ALL SELECT relname, true, ':relid ' || inhrelid
+                UNION ALL SELECT relname, 'WRITE', ':relid ' || inhrelid
                     FROM pg_inherits JOIN pg_class c ON c.oid = inhparent WHERE relkind IN ('r', 'p')
-                UNION ALL SELECT relname, true, ':relid ' || conrelid
+                UNION ALL SELECT relname, 'WRITE', ':relid ' || conrelid
                     FROM pg_constraint JOIN pg_class c ON c.oid = confrelid
                     WHERE confdeltype NOT IN ('a', 'r') OR confupdtype NOT IN ('a', 'r')
-                UNION ALL SELECT relname, true, conbin::text
+                UNION ALL SELECT relname, 'WRITE', conbin::text
                     FROM pg_constraint JOIN pg_class c ON c.oid = conrelid WHERE contype = 'c'
-                UNION ALL SELECT 'shareddb_any', false, conbin::text FROM pg_constraint WHERE contypid >= 16384
-                UNION ALL SELECT 'shareddb_any', false, ':funcid ' || oprcode::oid FROM pg_operator WHERE oid >= 16384
-                UNION ALL SELECT 'shareddb_any', false, ':funcid ' || castfunc FROM pg_cast WHERE oid >= 16384
-                UNION ALL SELECT verb, true, ':funcid ' || evtfoid
+                UNION ALL SELECT 'shareddb_any', 'WRITE', typdefaultbin::text FROM pg_type WHERE oid >= 16384
+                    AND typdefaultbin IS NOT NULL
+                UNION ALL SELECT 'shareddb_any', 'CALL', conbin::text FROM pg_constraint WHERE contypid >= 16384
+                UNION ALL SELECT 'shareddb_any', 'CALL', ':funcid ' || oprcode::oid FROM pg_operator WHERE oid >= 16384
+                UNION ALL SELECT 'shareddb_any', 'CALL', ':funcid ' || castfunc FROM pg_cast WHERE oid >= 16384
+                UNION ALL SELECT verb, 'WRITE', ':funcid ' || evtfoid
                     FROM pg_event_trigger, unnest('{create,alter,drop,grant,revoke,comment}'::name[]) AS verb
-                UNION ALL SELECT proname, false, format(':funcid %s :funcid %s', aggtransfn::oid, aggfinalfn::oid)
+                UNION ALL SELECT proname, 'CALL', format(':funcid %s :funcid %s', aggtransfn::oid, aggfinalfn::oid)
                     FROM pg_aggregate JOIN pg_proc ON oid = aggfnoid WHERE oid >= 16384
-                UNION ALL SELECT proname, false, CASE WHEN prosqlbody::text ~ ':commandType [2-5]'
+                UNION ALL SELECT proname, 'CALL', CASE WHEN prosqlbody::text ~ ':commandType [2-5]'
                         THEN replace(prosqlbody::text, ':relid ', ':written ') ELSE prosqlbody::text END
                     FROM pg_proc WHERE oid >= 16384 AND prosqlbody IS NOT NULL
             ), reference AS (
-                SELECT DISTINCT name, written, found[1] AS kind, found[2]::oid AS target
+                SELECT DISTINCT name, use, found[1] AS kind, found[2]::oid AS target
                 FROM tree, regexp_matches(nodes, '(funcid|:relid|:written) ([0-9]+)', 'g') AS found
             )
-            SELECT quote_ident(name), written, format('SELECT %I()', proname)
+            SELECT quote_ident(name), use, format('SELECT %I()', proname)
                 FROM reference JOIN pg_proc ON oid = target WHERE kind = 'funcid' AND (oid >= 16384 OR provolatile = 'v'
                     OR proparallel <> 's')
-            UNION ALL SELECT quote_ident(name), written, format('SELECT FROM %I', relname)
+            UNION ALL SELECT quote_ident(name), use, format('SELECT FROM %I', relname)
                 FROM reference JOIN pg_class ON oid = target WHERE kind = ':relid'
-            UNION ALL SELECT quote_ident(name), written, format('DELETE FROM %I', relname)
+            UNION ALL SELECT quote_ident(name), use, format('DELETE FROM %I', relname)
                 FROM reference JOIN pg_class ON oid = target WHERE kind = ':written'
-            UNION ALL SELECT quote_ident(proname), false,
+            UNION ALL SELECT quote_ident(name), use, 'SELECT pg_cancel_backend()' FROM tree
+                WHERE nodes ~ '115 121 110 99 104 114 111 110 111 117 115 95 99 111 109 109 105 116'
+            UNION ALL SELECT quote_ident(proname), 'CALL',
                     CASE WHEN lanname IN ('sql', 'plpgsql') AND octet_length(prosrc) < 100000
                         AND concat(proconfig) NOT LIKE '%synchronous_commit%' THEN prosrc
                     WHEN prosrc ~* 'synchronous_commit|pg_(cancel|terminate)_backend'
@@ -73,6 +77,16 @@ public record StoredCode(String name, boolean onlyWhenWritten, String code) {
                 FROM pg_proc p JOIN pg_language l ON l.oid = prolang
                 WHERE p.oid >= 16384 AND lanname NOT IN ('c', 'internal') AND proname <> 'shareddb_client'
             """;
+
+    /** The occasion on which the code runs. */
+    public enum Use {
+        /** A statement calls the routine. */
+        CALL,
+        /** A statement uses the relation in any way. */
+        READ,
+        /** A statement changes the relation. */
+        WRITE
+    }
 
     /** Passes all stored code of {@code database} to {@code consumer}, using a new connection. Blocks. */
     public static void read(PostgresServer server, String database, Consumer<StoredCode> consumer) throws SQLException {
@@ -85,7 +99,8 @@ public record StoredCode(String name, boolean onlyWhenWritten, String code) {
             statement.setFetchSize(FETCH_ROWS);
             try (ResultSet rows = statement.executeQuery(QUERY)) {
                 while (rows.next()) {
-                    consumer.accept(new StoredCode(rows.getString(1), rows.getBoolean(2), rows.getString(3)));
+                    consumer.accept(
+                            new StoredCode(rows.getString(1), Use.valueOf(rows.getString(2)), rows.getString(3)));
                 }
             }
         }

@@ -36,7 +36,7 @@ final class CommitGuard {
 
     private final Session session;
     private final Backend backend;
-    private final boolean startedAsynchronous;
+    private final Backend.Commits atStart;
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
     private boolean inBlock;
     private boolean mayCommit;
@@ -48,7 +48,7 @@ final class CommitGuard {
     CommitGuard(Session session, Backend backend) {
         this.session = session;
         this.backend = backend;
-        this.startedAsynchronous = backend.commits() == Backend.Commits.ASYNCHRONOUS;
+        this.atStart = backend.commits();
         this.inBlock = session.state().inTransaction();
     }
 
@@ -74,9 +74,11 @@ final class CommitGuard {
         if (effects.has(Effect.EVADES_QUORUM)) {
             backend.commits(Backend.Commits.UNCHECKED);
         }
+        // A timeout can end the wait of a commit within a procedure, and this session would not warn of that.
+        boolean silent = atStart != Backend.Commits.RELIABLE && commits && effects.has(Effect.EVADES_QUORUM);
         if (!exposes
                 && backend.kind() == Backend.Kind.PRIMARY
-                && session.state().transactionEffects().has(Effect.EXPOSES_COMMITS)) {
+                && (silent || session.state().transactionEffects().has(Effect.EXPOSES_COMMITS))) {
             exposes = true;
             session.node().hazards().openUntil(ended.thenRunAsync(() -> {}, AFTER_SIGNALS));
         }
@@ -123,7 +125,7 @@ final class CommitGuard {
     /** Returns whether the next message may go to the client. Otherwise the session's pump waits. */
     boolean admits(byte type) {
         boolean suspect = (mayCommit && backend.commits() != Backend.Commits.RELIABLE)
-                || (readOutsideBlock && startedAsynchronous);
+                || (readOutsideBlock && atStart == Backend.Commits.ASYNCHRONOUS);
         return admits(session, backend, suspect && revealsOutcome(type), nanos -> waitNanos += nanos);
     }
 

@@ -52,7 +52,7 @@ public final class CatalogEffects {
 
         Effects lookUp(Names names) {
             if (byName.isEmpty() || !names.isComplete()) {
-                return union;
+                return union.without(Effect.LOCKS); // A mere suspicion must not refuse a read.
             }
             Effects effects = get(ANY_STATEMENT);
             for (int i = 0; i < names.count(); i++) {
@@ -87,9 +87,13 @@ public final class CatalogEffects {
         private final List<Definition> definitions = new ArrayList<>();
         private long bytes;
 
-        private record Definition(int name, boolean onlyWhenWritten, Effects effects, Names names) {
-            Effects resolve(Table table) {
-                return effects.with(table.lookUp(names)).within(PASSED_ON);
+        private record Definition(int name, StoredCode.Use use, Effects effects, Names names) {
+            /** Returns whether {@code target} has changed. A column with the name of a routine takes no lock. */
+            boolean addTo(Table target, Table used) {
+                Effects all = effects.with(used.lookUp(names)).within(PASSED_ON);
+                boolean locksIfCalled = use == StoredCode.Use.CALL && all.has(Effect.LOCKS);
+                boolean changed = target.add(name, locksIfCalled ? all.without(Effect.LOCKS) : all);
+                return (locksIfCalled && target.add(Names.ofCall(name), all)) || changed;
             }
         }
 
@@ -106,7 +110,7 @@ public final class CatalogEffects {
             bytes += 4L * ENTRY_BYTES + 2L * Integer.BYTES * body.names().count();
             if (bytes <= MAX_BYTES) {
                 int hash = Lexer.of(stored.name(), false).next().nameHash();
-                definitions.add(new Definition(hash, stored.onlyWhenWritten(), effects, body.names()));
+                definitions.add(new Definition(hash, stored.use(), effects, body.names()));
             }
             return this;
         }
@@ -117,10 +121,10 @@ public final class CatalogEffects {
             for (int round = 0; round < MAX_ROUNDS && bytes <= MAX_BYTES; round++) {
                 boolean changed = false;
                 for (Definition definition : definitions) {
-                    changed |= whenWritten.add(definition.name(), definition.resolve(whenWritten));
-                    if (!definition.onlyWhenWritten()) {
+                    changed |= definition.addTo(whenWritten, whenWritten);
+                    if (definition.use() != StoredCode.Use.WRITE) {
                         Table used = definition.effects().has(Effect.WRITES) ? whenWritten : whenRead;
-                        changed |= whenRead.add(definition.name(), definition.resolve(used));
+                        changed |= definition.addTo(whenRead, used);
                     }
                 }
                 if (!changed) {

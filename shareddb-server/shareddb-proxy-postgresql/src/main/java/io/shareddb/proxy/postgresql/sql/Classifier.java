@@ -120,6 +120,7 @@ public final class Classifier {
             } else if (token.kind() == Token.Kind.STRING) {
                 onString(token);
             } else if (token.is("(") && previous.isName()) {
+                findings.addCall(previous);
                 onCall(previous.text());
             }
             beforePrevious = previous;
@@ -327,10 +328,19 @@ public final class Classifier {
     }
 
     private void onString(Token string) {
+        // SettingRules reads only a plain first argument of set_config, and no cast or update of pg_settings.
+        if (string.text().equals(Refusals.SYNCHRONOUS_COMMIT)
+                && findings.has(Effect.EVADES_QUORUM)
+                && !beforePrevious.is("current_setting")
+                && !(beforePrevious.is("set_config") && lexer.fork().next().is(","))) {
+            findings.add(Effect.EXPOSES_COMMITS);
+        }
         boolean runsNow = context == Context.BLOCK || executesStrings;
         if (nesting < MAX_NESTING && (runsNow || context == Context.ROUTINE)) {
             Classifier code = new Classifier(lexer.inside(string), findings, nesting + 1);
-            findings.keeping(runsNow ? Effects.INHERITED.with(DEFINITION) : Effects.NONE, code::scanBody);
+            // The catalog lacks a new routine until its transaction commits.
+            findings.keeping(
+                    runsNow ? Effects.INHERITED.with(DEFINITION) : Effects.of(Effect.EXPOSES_COMMITS), code::scanBody);
         }
     }
 }

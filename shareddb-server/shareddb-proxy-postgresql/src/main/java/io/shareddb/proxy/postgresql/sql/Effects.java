@@ -10,10 +10,11 @@ public record Effects(int bits) {
     public static final Effects OPAQUE = of(Effect.CALLS, Effect.CHANGES_STATE, Effect.EVADES_QUORUM);
 
     /** The effects of an object that the proxy cannot identify. */
-    public static final Effects UNIDENTIFIED = OPAQUE.with(of(Effect.HIDES_STATE, Effect.RELEASES_STATE));
+    public static final Effects UNIDENTIFIED =
+            OPAQUE.with(of(Effect.HIDES_STATE, Effect.RELEASES_STATE, Effect.EXPOSES_COMMITS));
 
     /** The effects that a routine, a view or a cursor passes on to the statements that use it. */
-    public static final Effects INHERITED = UNIDENTIFIED.with(of(Effect.LOCKS, Effect.EXPOSES_COMMITS));
+    public static final Effects INHERITED = UNIDENTIFIED.with(of(Effect.LOCKS));
 
     public static Effects of(Effect... effects) {
         int bits = 0;
@@ -34,6 +35,10 @@ public record Effects(int bits) {
     /** Returns the effects that are also in {@code other}. */
     public Effects within(Effects other) {
         return new Effects(bits & other.bits);
+    }
+
+    Effects without(Effect effect) {
+        return new Effects(bits & ~bit(effect));
     }
 
     @SuppressWarnings("EnumOrdinal") // The order is fixed.

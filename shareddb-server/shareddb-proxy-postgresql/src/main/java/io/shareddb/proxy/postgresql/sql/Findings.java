@@ -35,6 +35,14 @@ final class Findings {
         names.add(name.nameHash());
     }
 
+    void addCall(Token function) {
+        names.add(Names.ofCall(function.nameHash()));
+    }
+
+    boolean has(Effect effect) {
+        return effects.has(effect);
+    }
+
     void addCustomSetting(String name) {
         addTo(customSettings, name);
     }

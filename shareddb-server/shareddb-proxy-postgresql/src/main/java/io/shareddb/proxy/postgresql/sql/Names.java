@@ -14,6 +14,11 @@ public final class Names {
 
     Names() {}
 
+    /** Returns the additional hash of a name that precedes a parenthesis. */
+    static int ofCall(int hash) {
+        return ~hash;
+    }
+
     void add(int hash) {
         if (!isComplete()) {
             return;

@@ -52,13 +52,16 @@ public final class Rewrites {
         StringBuilder changed = new StringBuilder();
         int copied = 0;
         Token previous = Token.END;
+        boolean inOtherSchema = false;
         for (Token token = lexer.next(); !token.isEnd(); previous = token, token = lexer.next()) {
             if (token.kind() == Token.Kind.WORD
+                    && !inOtherSchema
                     && match.region(token.start(), text.length()).lookingAt()
                     && (match.group("set") == null || previous.isEnd() || previous.is(";"))) {
                 changed.append(text, copied, match.start("value")).append("on");
                 copied = match.end();
             }
+            inOtherSchema = token.is(".") && !previous.text().equals("pg_catalog");
         }
         return changed.append(text, copied, text.length()).toString();
     }

@@ -36,6 +36,9 @@ class ClassifierTest {
             SELECT 1 INTO t                                  | WRITES
             SELECT "nextval" /* */ ('s')                     | CALLS
             SELECT pg_try_advisory_xact_lock(1)              | LOCKS
+            SELECT set_config('synchronous_commit'::text, 'off', true)             | EXPOSES_COMMITS
+            UPDATE pg_settings SET setting = 'off' WHERE name = 'synchronous_commit' | EXPOSES_COMMITS
+            CREATE FUNCTION f() RETURNS void AS 'SET LOCAL synchronous_commit = off' | EXPOSES_COMMITS
             SELECT pg_advisory_lock(1)                       | CHANGES_STATE
             DECLARE c CURSOR WITH HOLD FOR SELECT 1          | CHANGES_STATE
             SELECT set_config($1, $2, false)                 | HIDES_STATE
@@ -98,9 +101,9 @@ class ClassifierTest {
     @Test
     void triggerPassesItsEffectsToWritesOnly() {
         CatalogEffects catalog = new CatalogEffects.Builder()
-                .add(new StoredCode("add_row", false, "INSERT INTO \"Tä b\" VALUES (1)"))
-                .add(new StoredCode("\"Tä b\"", true, "SELECT note()"))
-                .add(new StoredCode("note", false, "BEGIN SET app.a = 1; END"))
+                .add(new StoredCode("add_row", StoredCode.Use.CALL, "INSERT INTO \"Tä b\" VALUES (1)"))
+                .add(new StoredCode("\"Tä b\"", StoredCode.Use.WRITE, "SELECT note()"))
+                .add(new StoredCode("note", StoredCode.Use.CALL, "BEGIN SET app.a = 1; END"))
                 .build();
         assertThat(catalog.of(classify("SELECT add_row()")).has(Effect.HIDES_STATE))
                 .isTrue();
@@ -124,7 +127,7 @@ class ClassifierTest {
     @Test
     void routineThatWritesIsFoundEvenWithTheNameOfABuiltIn() {
         CatalogEffects catalog = new CatalogEffects.Builder()
-                .add(new StoredCode("log", false, "INSERT INTO t VALUES (1)"))
+                .add(new StoredCode("log", StoredCode.Use.CALL, "INSERT INTO t VALUES (1)"))
                 .build();
 
         assertThat(catalog.of(classify("SELECT log('a')")).has(Effect.CALLS)).isTrue();
