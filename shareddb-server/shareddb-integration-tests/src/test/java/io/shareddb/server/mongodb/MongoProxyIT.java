@@ -207,9 +207,9 @@ class MongoProxyIT {
                         .find()
                         .batchSize(1)
                         .cursor();
-                MongoCursor<Document> remote = items.find().batchSize(1).cursor();
-                MongoCursor<Document> abandoned =
-                        items.find().batchSize(1).comment("abandoned").cursor()) {
+                MongoCursor<Document> remote = items.find().batchSize(1).cursor()) {
+            MongoCursor<Document> abandoned =
+                    items.find().batchSize(1).comment("abandoned").cursor();
             CompletableFuture<Document> report = CompletableFuture.supplyAsync(
                     () -> items.find(Filters.where("sleep(5000) || true"))
                             .comment("report")
