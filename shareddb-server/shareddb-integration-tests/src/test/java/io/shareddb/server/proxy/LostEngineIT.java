@@ -100,8 +100,17 @@ class LostEngineIT {
     }
 
     private static void awaitExecuting(ProxyEngine engine, int count) {
+        await(engine, "command IN ('Query', 'Execute')", count);
+    }
+
+    /** Waits for the last statement of each session. The earlier ones, and the proxy's own, may be repeated. */
+    private static void awaitSleeping(ProxyEngine engine, int count) {
+        await(engine, "state = 'User sleep'", count);
+    }
+
+    private static void await(ProxyEngine engine, String condition, int count) {
         TestProxy.eventually(() -> engine.queryValue("SELECT COUNT(*) FROM information_schema.processlist"
-                        + " WHERE user = '" + ProxyEngine.CLIENT.user() + "' AND command IN ('Query', 'Execute')")
+                        + " WHERE user = '" + ProxyEngine.CLIENT.user() + "' AND " + condition)
                 .equals(Integer.toString(count)));
     }
 
@@ -125,7 +134,7 @@ class LostEngineIT {
         List<RunningStatement> running = new ArrayList<>();
         running.add(startStatement(follower, "a read", executing("SELECT SLEEP(60)")));
         running.add(startStatement(follower, "a prepared read", LostEngineIT::executePreparedSleep));
-        awaitExecuting(followerEngine, running.size());
+        awaitSleeping(followerEngine, running.size());
         followerEngine.kill();
         for (RunningStatement statementInFlight : running) {
             assertConnectionLost(statementInFlight);
@@ -144,7 +153,7 @@ class LostEngineIT {
         RunningStatement transaction = startStatement(
                 follower, "a transaction", executing("BEGIN", "INSERT INTO t (a) VALUES (1)", "SELECT SLEEP(60)"));
         RunningStatement write = startStatement(follower, "a write", executing("INSERT INTO t (a) VALUES (SLEEP(60))"));
-        awaitExecuting(leaderEngine, lost.size() + 2);
+        awaitSleeping(leaderEngine, lost.size() + 2);
         leaderEngine.kill();
         leader.cluster.loseLeader(false);
         follower.cluster.becomeLeader(2);
@@ -202,7 +211,7 @@ class LostEngineIT {
                     return e.getMessage();
                 }
             });
-            awaitExecuting(leaderEngine, 1);
+            awaitSleeping(leaderEngine, 1);
             String id = leaderEngine.queryValue(
                     "SELECT id FROM information_schema.processlist WHERE user = '" + ProxyEngine.CLIENT.user() + "'");
             leader.cluster.becomeLeader(2);

@@ -119,11 +119,14 @@ class SplitSessionIT {
     void sessionNeverContinuesAsAnotherAccount() throws Exception {
         cleanup.add("DROP USER split@'127.0.0.1'");
         given("GRANT ALL ON " + database + ".* TO split");
+        cluster.awaitApplied();
         Connection session = connect(APP, "");
         given(
                 "CREATE USER split@'127.0.0.1' IDENTIFIED BY 'a password'",
                 "GRANT ALL ON " + database + ".* TO split@'127.0.0.1'");
-        assertThat(run(session, "INSERT INTO t (id) VALUES (1)")).isEqualTo("error 1045");
+        // A follower that lags opens the leader's connection at the login, which then keeps its account.
+        assertThat(run(session, "INSERT INTO t VALUES (1, CURRENT_USER()) RETURNING v"))
+                .isIn("error 1045", "split@%");
     }
 
     @Test
@@ -178,7 +181,12 @@ class SplitSessionIT {
         try (PreparedStatement select = session.prepareStatement("SELECT 1 || 2")) {
             assertThat(run(session, "SET sql_mode = 'PIPES_AS_CONCAT'")).isEmpty();
             assertThat(run(session, "BEGIN")).isEmpty();
-            assertThatThrownBy(select::executeQuery).hasMessageContaining("re-prepared");
+            // A follower that lags prepares the statement on the leader, which then keeps its meaning.
+            try (ResultSet rows = select.executeQuery()) {
+                assertThat(rows.next() ? rows.getString(1) : "").isEqualTo("1");
+            } catch (SQLException e) {
+                assertThat(e.getMessage()).contains("re-prepared");
+            }
         }
     }
 
