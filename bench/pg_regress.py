@@ -23,6 +23,7 @@ RESULTS = CHECKOUT / "target" / "regress"
 DIFFERENCES = {
     "create_role": "the roles that can access a node's files are refused",
     "object_address": "CREATE SUBSCRIPTION is refused",
+    "sequence": "an error differs, because an internal role owns the catalog",
     "subscription": "CREATE SUBSCRIPTION is refused",
     "tablespace": "CREATE TABLESPACE is refused",
 }
@@ -55,6 +56,7 @@ def run_suite(name, port, programs, suite):
     (output / "results").mkdir(parents=True)
     (output / "results").chmod(0o777)  # Some tests make the server write files.
     sql(port, "CREATE DATABASE regression")
+    sql(port, "ALTER DATABASE regression SET compute_query_id = regress")  # Plans omit pg_stat_statements's IDs.
     say(f"running the suite; see {output}")
     driver = pathlib.Path(run(programs / "pg_config", "--pgxs").strip()).parents[1] / "test/regress/pg_regress"
     subprocess.run([driver, "--use-existing", "--max-connections=1", f"--bindir={programs}", f"--host={HOST}",
