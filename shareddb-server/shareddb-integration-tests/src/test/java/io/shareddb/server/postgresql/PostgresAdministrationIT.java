@@ -50,6 +50,23 @@ class PostgresAdministrationIT {
     }
 
     @Test
+    void pausedReaderOutlastsTheTimeoutForSlowReaders() throws IOException {
+        assertThat(cluster.follower()
+                        .send("PATCH", "/v1/settings", "{\"SLOW_READER_TIMEOUT\":\"1s\"}")
+                        .statusCode())
+                .isEqualTo(200);
+        try (WireClient other = WireClient.open(cluster.follower(), database)) {
+            client.send("SELECT repeat('x', 1000000) FROM generate_series(1, 40)");
+            other.succeed("SELECT pg_sleep(4)");
+            assertThat(client.responses())
+                    .filteredOn(row -> row.startsWith("[x"))
+                    .hasSize(40);
+        } finally {
+            cluster.follower().send("PATCH", "/v1/settings", "{\"SLOW_READER_TIMEOUT\":null}");
+        }
+    }
+
+    @Test
     void administratorCanGrantTheRolesForAllData() throws IOException {
         client.succeed("BEGIN", "CREATE ROLE auditor IN ROLE pg_read_all_data, pg_maintain", "ROLLBACK");
     }
