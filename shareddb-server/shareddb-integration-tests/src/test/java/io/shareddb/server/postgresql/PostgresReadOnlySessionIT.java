@@ -142,6 +142,22 @@ class PostgresReadOnlySessionIT {
     }
 
     @Test
+    void pausedReaderDoesNotBlockTheReplay() throws IOException {
+        sameNode.succeed("INSERT INTO t VALUES (1)");
+        try (WireClient paused = WireClient.openReadOnly(follower, database)) {
+            paused.send("SELECT repeat('x', 1000) FROM t, generate_series(1, 200000)");
+            String waiting = "SELECT wait_event FROM pg_stat_activity WHERE pid = " + paused.processId();
+            Poll.until("the engine waits for the client", TIMEOUT, () -> reader.query(waiting)
+                    .contains("[ClientWrite]"));
+
+            sameNode.succeed("ALTER TABLE t ADD added int DEFAULT 7");
+
+            assertReads("SELECT added FROM t", 7);
+            assertThat(paused.responses()).containsAnyOf("ERROR 40001", "closed");
+        }
+    }
+
+    @Test
     void snapshotThatExceedsTheBoundOnBloatIsCanceled() throws IOException {
         sameNode.succeed("INSERT INTO t SELECT generate_series(1, 1000)", "CREATE TABLE filler (n int)");
         reader.succeed("BEGIN ISOLATION LEVEL REPEATABLE READ", "SELECT count(*) FROM t");

@@ -260,9 +260,10 @@ final class PostgresEngine implements Engine {
         });
     }
 
-    /** Bounds the engine's use of the disk. Runs with each poll of the state. */
+    /** Bounds the delay of the replay and the engine's use of the disk. Runs whenever the role polls the engine. */
     private void maintain() {
         try {
+            server().ifPresent(running -> running.unblockReplay(committed.end()));
             EngineLog.rotateOpen(home.log());
             dropUnusedSlot();
         } catch (IOException | EngineException e) {
@@ -299,7 +300,11 @@ final class PostgresEngine implements Engine {
     @Override
     public boolean awaitApplied(EnginePosition position, Duration timeout) {
         try {
-            return running().relay().progress().await(WalPosition.of(position), timeout);
+            boolean applied = running().relay().progress().await(WalPosition.of(position), timeout);
+            if (!applied) {
+                maintain(); // A promotion does not poll the state.
+            }
+            return applied;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new EngineException("interrupted while waiting for the engine", e);

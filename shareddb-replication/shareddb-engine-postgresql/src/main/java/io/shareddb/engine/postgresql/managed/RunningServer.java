@@ -23,6 +23,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /**
@@ -35,8 +37,19 @@ final class RunningServer {
 
     static final String HIGHER_LIMITS = "the engine must restart, because the leader's engine has higher limits";
 
+    private static final Logger log = LoggerFactory.getLogger(RunningServer.class);
     private static final int POOL_SIZE = 6;
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(3);
+    /** The time in which the engine can resolve a conflict by itself, after {@code max_standby_streaming_delay}. */
+    private static final Duration CONFLICT_GRACE = Duration.ofSeconds(2);
+
+    // The engine names the sessions that block a lock, but not those that block a vacuum or DROP DATABASE.
+    private static final String END_PAUSED_READER = """
+            SELECT pg_terminate_backend(pid) FROM (SELECT reader.pid FROM pg_stat_activity reader, pg_stat_activity replay
+                WHERE reader.backend_type = 'client backend' AND reader.wait_event = 'ClientWrite'
+                    AND replay.backend_type = 'startup' AND pg_last_wal_receive_lsn() > pg_last_wal_replay_lsn()
+                    AND current_setting('max_standby_streaming_delay')::interval BETWEEN '0' AND ? * interval '1 ms'
+                ORDER BY reader.pid = ANY (pg_blocking_pids(replay.pid)) DESC, reader.xact_start LIMIT 1) AS suspect""";
 
     private final Path data;
     private final Map<String, Integer> limitsAtStart;
@@ -44,6 +57,10 @@ final class RunningServer {
     private final Postmaster postmaster;
     private final HikariDataSource pool = new HikariDataSource();
     private volatile boolean stopping;
+    private volatile Stall stall = new Stall(WalPosition.EMPTY, 0);
+
+    /** A position at which the replay has stayed since {@code sinceNanos}, although the history continues. */
+    private record Stall(WalPosition position, long sinceNanos) {}
 
     /** An action on a pooled connection. */
     @FunctionalInterface
@@ -117,6 +134,28 @@ final class RunningServer {
         return !ControlFile.read(data).limits().equals(limitsAtStart)
                 && postmaster.isReady()
                 && value("SELECT pg_get_wal_replay_pause_state()").equals("paused");
+    }
+
+    /**
+     * Ends one session that waits for its client, if the replay has long been stuck before {@code committed}. Such a
+     * process ignores the engine's own requests to yield, so it would block the replay and a promotion without limit.
+     */
+    void unblockReplay(WalPosition committed) {
+        WalPosition position = relay.progress().position();
+        Stall current = stall;
+        long nowNanos = System.nanoTime();
+        if (position.contains(committed) || !relay.progress().isFollowing()) {
+            stall = new Stall(WalPosition.EMPTY, 0);
+        } else if (!position.equals(current.position())) {
+            stall = new Stall(position, nowNanos);
+        } else if (postmaster.isReady()) {
+            long millis = Duration.ofNanos(nowNanos - current.sinceNanos())
+                    .minus(CONFLICT_GRACE)
+                    .toMillis();
+            if (millis > 0 && !call(session -> Sql.column(session, END_PAUSED_READER, millis).isEmpty())) {
+                log.warn("ended a session whose client does not read, because the replay is stuck at {}", position);
+            }
+        }
     }
 
     WalRelay relay() {
