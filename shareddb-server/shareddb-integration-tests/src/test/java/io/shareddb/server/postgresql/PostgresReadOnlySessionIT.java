@@ -126,6 +126,23 @@ class PostgresReadOnlySessionIT {
     }
 
     @Test
+    void switchToReadWriteIsRefusedOnEveryNode(TestCluster cluster) throws IOException {
+        try (WireClient onLeader = WireClient.openReadOnly(cluster.leader(), database)) {
+            for (WireClient client : List.of(onLeader, reader)) {
+                for (String sql : List.of(
+                        "SET default_transaction_read_only = off",
+                        "SELECT set_config('transaction_read_only', 'false', true)",
+                        "SET SESSION CHARACTERISTICS AS TRANSACTION READ WRITE",
+                        "BEGIN ISOLATION LEVEL REPEATABLE READ, READ WRITE")) {
+                    assertThat(client.query(sql)).as(sql).startsWith("ERROR 25006");
+                    client.succeed("ROLLBACK");
+                }
+                client.succeed("SET default_transaction_read_only TO on", "BEGIN READ ONLY", "COMMIT");
+            }
+        }
+    }
+
+    @Test
     void snapshotSurvivesAVacuumAndThenReleasesItsRows() throws IOException {
         sameNode.succeed("INSERT INTO t SELECT generate_series(1, 1000)");
         reader.succeed("BEGIN ISOLATION LEVEL REPEATABLE READ");

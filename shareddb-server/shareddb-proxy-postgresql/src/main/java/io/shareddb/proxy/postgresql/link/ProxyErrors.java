@@ -28,6 +28,10 @@ public final class ProxyErrors {
                     + " engine; connect again");
     public static final ErrorResponse LOCAL_LOCK = ErrorResponse.error(
             "25006", "a read-only session cannot take advisory locks, because other nodes would not respect them");
+    public static final ErrorResponse STAYS_READ_ONLY = ErrorResponse.error(
+            "25006",
+            "a session that starts read-only cannot switch to read-write; connect with"
+                    + " options='-c default_transaction_read_only=off'");
     public static final ErrorResponse SHUTDOWN =
             ErrorResponse.error("57P01", "this node is shutting down; connect to another node");
     public static final ErrorResponse KILLED = ErrorResponse.error("57P01", "an administrator has ended this session");

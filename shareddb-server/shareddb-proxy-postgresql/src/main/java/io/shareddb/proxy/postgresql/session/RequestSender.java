@@ -247,6 +247,9 @@ final class RequestSender {
 
     private Optional<ErrorResponse> checkAdmission(SqlStatement statement, Effects resolved) {
         ProxyNode node = session.node();
+        if (session.principal().isReadOnly() && statement.has(Effect.ALLOWS_WRITES)) {
+            return Optional.of(ProxyErrors.STAYS_READ_ONLY); // Otherwise writes would work only while this node leads.
+        }
         if (backend.kind() == Backend.Kind.STANDBY && resolved.has(Effect.LOCKS)) {
             return Optional.of(ProxyErrors.LOCAL_LOCK);
         }

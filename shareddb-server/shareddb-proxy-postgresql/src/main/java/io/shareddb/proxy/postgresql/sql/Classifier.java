@@ -243,6 +243,9 @@ public final class Classifier {
         if (name.is("atomic") && previous.is("begin")) {
             atomicBodies++;
         }
+        if (name.is("write") && previous.is("read")) {
+            findings.add(Effect.ALLOWS_WRITES);
+        }
         findings.add(name.isObscure() ? Effects.UNIDENTIFIED : Builtins.effectsOf(name.text()));
         if (name.text().equals("pg_settings") && !previous.is("from") && !previous.is("join")) {
             findings.add(Effects.OPAQUE); // An update of this view calls set_config.

@@ -47,5 +47,7 @@ public enum Effect {
     /** The statement may restore the consistency level with which the session started. */
     RESETS_CONSISTENCY,
     /** The statement may let other sessions see a commit that lacks its quorum, by a signal or a setting. */
-    EXPOSES_COMMITS
+    EXPOSES_COMMITS,
+    /** The statement may turn the read-only mode of the transaction or the session off. */
+    ALLOWS_WRITES
 }

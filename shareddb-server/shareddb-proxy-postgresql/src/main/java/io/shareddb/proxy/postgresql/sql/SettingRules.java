@@ -22,6 +22,8 @@ final class SettingRules {
             Builtins.words("synchronous_commit client_min_messages client_encoding names standard_conforming_strings");
 
     private static final Set<String> SYNCHRONOUS = Builtins.words("on remote_write remote_apply default");
+    private static final Set<String> READ_ONLY = Builtins.words("default_transaction_read_only transaction_read_only");
+    private static final Set<String> NOT_FALSE = Builtins.words("on true yes t y 1 default");
 
     private SettingRules() {}
 
@@ -90,6 +92,9 @@ final class SettingRules {
         }
         if (name.equals(Refusals.SYNCHRONOUS_COMMIT) && !SYNCHRONOUS.contains(value.text())) {
             findings.add(Effect.EXPOSES_COMMITS);
+        }
+        if (READ_ONLY.contains(name) && !NOT_FALSE.contains(value.text())) {
+            findings.add(Effect.ALLOWS_WRITES);
         }
         if (name.startsWith("shareddb.")) {
             findings.add(Effect.CONFIGURES_PROXY);
