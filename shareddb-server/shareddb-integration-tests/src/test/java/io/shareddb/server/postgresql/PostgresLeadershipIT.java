@@ -81,9 +81,11 @@ class PostgresLeadershipIT {
                         + " WHERE wait_event = 'SyncRep' AND query LIKE 'INSERT%'",
                 "CREATE PROCEDURE hurry() LANGUAGE plpgsql AS $$ BEGIN SET LOCAL synchronous_commit = off; "
                         + Notes.insert("unconfirmed") + "; END $$",
+                "CREATE PROCEDURE quiet() LANGUAGE plpgsql AS $$ BEGIN SET client_min_messages = error; "
+                        + Notes.insert("unconfirmed") + "; COMMIT; END $$",
                 "CREATE VIEW hasty AS SELECT set_config('synchronous_commit', 'off', true)");
         String throughView = "INSERT INTO notes (note) SELECT 'unconfirmed' FROM hasty";
-        for (String exposure : List.of(throughView, "TABLE stop", "CALL hurry()")) {
+        for (String exposure : List.of(throughView, "TABLE stop", "CALL hurry()", "CALL quiet()")) {
             assertHiddenUntilConfirmed(leader, exposure);
             notes.execute(leader, "DELETE FROM notes");
         }
@@ -99,6 +101,9 @@ class PostgresLeadershipIT {
                 WireClient exposer = WireClient.open(leader, database);
                 WireClient reader = WireClient.open(leader, database)) {
             reader.succeed("SELECT 1");
+            if (exposure.equals("CALL quiet()")) {
+                exposer.succeed("TABLE notes", "SET statement_timeout = '1s'"); // The timeout ends the commit's wait.
+            }
             followers.forEach(Processes::suspend);
             try {
                 if (exposure.equals("TABLE stop")) {

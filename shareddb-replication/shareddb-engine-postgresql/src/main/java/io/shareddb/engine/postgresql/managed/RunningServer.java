@@ -23,9 +23,9 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
+import org.postgresql.ds.PGSimpleDataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.postgresql.ds.PGSimpleDataSource;
 
 /**
  * One run of a node's server, with its relay and its connection pool. The server always starts as a standby, so it
@@ -152,7 +152,9 @@ final class RunningServer {
             long millis = Duration.ofNanos(nowNanos - current.sinceNanos())
                     .minus(CONFLICT_GRACE)
                     .toMillis();
-            if (millis > 0 && !call(session -> Sql.column(session, END_PAUSED_READER, millis).isEmpty())) {
+            if (millis > 0
+                    && !call(session ->
+                            Sql.column(session, END_PAUSED_READER, millis).isEmpty())) {
                 log.warn("ended a session whose client does not read, because the replay is stuck at {}", position);
             }
         }

@@ -106,6 +106,10 @@ public final class Classifier {
             findings.add(Effects.OPAQUE);
         }
         scan();
+        // A timeout can end the wait of a commit in this code, before the proxy can check the session's settings.
+        if (findings.has(Effect.HIDES_WARNINGS)) {
+            findings.add(Effect.EXPOSES_COMMITS);
+        }
     }
 
     private void scan() {

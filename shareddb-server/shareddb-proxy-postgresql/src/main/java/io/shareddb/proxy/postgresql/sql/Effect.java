@@ -49,5 +49,7 @@ public enum Effect {
     /** The statement may let other sessions see a commit that lacks its quorum, by a signal or a setting. */
     EXPOSES_COMMITS,
     /** The statement may turn the read-only mode of the transaction or the session off. */
-    ALLOWS_WRITES
+    ALLOWS_WRITES,
+    /** The statement may turn off the warnings that the engine sends. */
+    HIDES_WARNINGS
 }

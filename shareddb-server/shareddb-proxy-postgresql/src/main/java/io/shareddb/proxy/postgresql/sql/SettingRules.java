@@ -22,6 +22,7 @@ final class SettingRules {
             Builtins.words("synchronous_commit client_min_messages client_encoding names standard_conforming_strings");
 
     private static final Set<String> SYNCHRONOUS = Builtins.words("on remote_write remote_apply default");
+    private static final Set<String> WARNS = Builtins.words("debug debug1 debug2 log info notice warning");
     private static final Set<String> READ_ONLY = Builtins.words("default_transaction_read_only transaction_read_only");
     private static final Set<String> NOT_FALSE = Builtins.words("on true yes t y 1 default");
 
@@ -92,6 +93,9 @@ final class SettingRules {
         }
         if (name.equals(Refusals.SYNCHRONOUS_COMMIT) && !SYNCHRONOUS.contains(value.text())) {
             findings.add(Effect.EXPOSES_COMMITS);
+        }
+        if (name.equals("client_min_messages") && !WARNS.contains(value.text())) {
+            findings.add(Effect.HIDES_WARNINGS);
         }
         if (READ_ONLY.contains(name) && !NOT_FALSE.contains(value.text())) {
             findings.add(Effect.ALLOWS_WRITES);

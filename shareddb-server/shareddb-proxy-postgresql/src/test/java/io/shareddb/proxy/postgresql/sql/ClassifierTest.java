@@ -52,6 +52,7 @@ class ClassifierTest {
             DROP DATABASE a WITH (FORCE)                     | EXPOSES_COMMITS
             SELECT set_config('synchronous_commit', $1, $2)  | EXPOSES_COMMITS
             DO $$ BEGIN SET synchronous_commit = 0; END $$   | EXPOSES_COMMITS
+            DO $$ BEGIN SET client_min_messages = error; COMMIT; END $$              | EXPOSES_COMMITS
             """)
     void effectIsFound(String sql, Effect effect) {
         assertThat(classify(sql).has(effect)).isTrue();
