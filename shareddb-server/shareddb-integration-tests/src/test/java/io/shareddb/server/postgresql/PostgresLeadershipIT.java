@@ -100,7 +100,11 @@ class PostgresLeadershipIT {
                 Connection engine = leader.connectEngine(notes.database());
                 WireClient exposer = WireClient.open(leader, database);
                 WireClient reader = WireClient.open(leader, database)) {
-            reader.succeed("SELECT 1");
+            Poll.until("no earlier statement makes the proxy hold responses", Notes.TIMEOUT, () -> {
+                String before = heldResponses(leader);
+                reader.succeed("SELECT 1");
+                return heldResponses(leader).equals(before);
+            });
             if (exposure.equals("CALL quiet()")) {
                 exposer.succeed("TABLE notes", "SET statement_timeout = '1s'"); // The timeout ends the commit's wait.
             }
@@ -120,6 +124,15 @@ class PostgresLeadershipIT {
             }
             assertThat(reader.responses()).contains("[unconfirmed]");
         }
+    }
+
+    private static String heldResponses(TestNode leader) throws IOException {
+        return leader.send("GET", "/metrics", "")
+                .body()
+                .lines()
+                .filter(line -> line.startsWith("shareddb_proxy_held_commits_total"))
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Returns true once the reader's response waits for the log, or has arrived. */
