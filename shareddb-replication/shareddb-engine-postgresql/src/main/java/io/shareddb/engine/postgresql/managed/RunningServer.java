@@ -45,7 +45,8 @@ final class RunningServer {
 
     // The engine names the sessions that block a lock, but not those that block a vacuum or DROP DATABASE.
     private static final String END_PAUSED_READER = """
-            SELECT pg_terminate_backend(pid) FROM (SELECT reader.pid FROM pg_stat_activity reader, pg_stat_activity replay
+            SELECT pg_terminate_backend(pid) FROM (
+                SELECT reader.pid FROM pg_stat_activity reader, pg_stat_activity replay
                 WHERE reader.backend_type = 'client backend' AND reader.wait_event = 'ClientWrite'
                     AND replay.backend_type = 'startup' AND pg_last_wal_receive_lsn() > pg_last_wal_replay_lsn()
                     AND current_setting('max_standby_streaming_delay')::interval BETWEEN '0' AND ? * interval '1 ms'
