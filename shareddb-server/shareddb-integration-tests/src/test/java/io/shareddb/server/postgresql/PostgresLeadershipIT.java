@@ -81,9 +81,11 @@ class PostgresLeadershipIT {
                         + " WHERE wait_event = 'SyncRep' AND query LIKE 'INSERT%'",
                 "CREATE PROCEDURE hurry() LANGUAGE plpgsql AS $$ BEGIN SET LOCAL synchronous_commit = off; "
                         + Notes.insert("unconfirmed") + "; END $$",
+                "CREATE PROCEDURE quiet() LANGUAGE plpgsql AS $$ BEGIN SET client_min_messages = error; "
+                        + Notes.insert("unconfirmed") + "; COMMIT; END $$",
                 "CREATE VIEW hasty AS SELECT set_config('synchronous_commit', 'off', true)");
         String throughView = "INSERT INTO notes (note) SELECT 'unconfirmed' FROM hasty";
-        for (String exposure : List.of(throughView, "TABLE stop", "CALL hurry()")) {
+        for (String exposure : List.of(throughView, "TABLE stop", "CALL hurry()", "CALL quiet()")) {
             assertHiddenUntilConfirmed(leader, exposure);
             notes.execute(leader, "DELETE FROM notes");
         }
@@ -98,7 +100,14 @@ class PostgresLeadershipIT {
                 Connection engine = leader.connectEngine(notes.database());
                 WireClient exposer = WireClient.open(leader, database);
                 WireClient reader = WireClient.open(leader, database)) {
-            reader.succeed("SELECT 1");
+            Poll.until("no earlier statement makes the proxy hold responses", Notes.TIMEOUT, () -> {
+                String before = heldResponses(leader);
+                reader.succeed("SELECT 1");
+                return heldResponses(leader).equals(before);
+            });
+            if (exposure.equals("CALL quiet()")) {
+                exposer.succeed("TABLE notes", "SET statement_timeout = '1s'"); // The timeout ends the commit's wait.
+            }
             followers.forEach(Processes::suspend);
             try {
                 if (exposure.equals("TABLE stop")) {
@@ -115,6 +124,15 @@ class PostgresLeadershipIT {
             }
             assertThat(reader.responses()).contains("[unconfirmed]");
         }
+    }
+
+    private static String heldResponses(TestNode leader) throws IOException {
+        return leader.send("GET", "/metrics", "")
+                .body()
+                .lines()
+                .filter(line -> line.startsWith("shareddb_proxy_held_commits_total"))
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Returns true once the reader's response waits for the log, or has arrived. */

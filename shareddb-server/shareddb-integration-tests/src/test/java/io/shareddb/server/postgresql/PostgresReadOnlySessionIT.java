@@ -126,6 +126,23 @@ class PostgresReadOnlySessionIT {
     }
 
     @Test
+    void switchToReadWriteIsRefusedOnEveryNode(TestCluster cluster) throws IOException {
+        try (WireClient onLeader = WireClient.openReadOnly(cluster.leader(), database)) {
+            for (WireClient client : List.of(onLeader, reader)) {
+                for (String sql : List.of(
+                        "SET default_transaction_read_only = off",
+                        "SELECT set_config('transaction_read_only', 'false', true)",
+                        "SET SESSION CHARACTERISTICS AS TRANSACTION READ WRITE",
+                        "BEGIN ISOLATION LEVEL REPEATABLE READ, READ WRITE")) {
+                    assertThat(client.query(sql)).as(sql).startsWith("ERROR 25006");
+                    client.succeed("ROLLBACK");
+                }
+                client.succeed("SET default_transaction_read_only TO on", "BEGIN READ ONLY", "COMMIT");
+            }
+        }
+    }
+
+    @Test
     void snapshotSurvivesAVacuumAndThenReleasesItsRows() throws IOException {
         sameNode.succeed("INSERT INTO t SELECT generate_series(1, 1000)");
         reader.succeed("BEGIN ISOLATION LEVEL REPEATABLE READ");
@@ -139,6 +156,22 @@ class PostgresReadOnlySessionIT {
             sameNode.succeed("DELETE FROM t", "VACUUM t");
             return sameNode.query("SELECT pg_relation_size('t')").contains("[0]");
         });
+    }
+
+    @Test
+    void pausedReaderDoesNotBlockTheReplay() throws IOException {
+        sameNode.succeed("INSERT INTO t VALUES (1)");
+        try (WireClient paused = WireClient.openReadOnly(follower, database)) {
+            paused.send("SELECT repeat('x', 1000) FROM t, generate_series(1, 200000)");
+            String waiting = "SELECT wait_event FROM pg_stat_activity WHERE pid = " + paused.processId();
+            Poll.until("the engine waits for the client", TIMEOUT, () -> reader.query(waiting)
+                    .contains("[ClientWrite]"));
+
+            sameNode.succeed("ALTER TABLE t ADD added int DEFAULT 7");
+
+            assertReads("SELECT added FROM t", 7);
+            assertThat(paused.responses()).containsAnyOf("ERROR 40001", "closed");
+        }
     }
 
     @Test

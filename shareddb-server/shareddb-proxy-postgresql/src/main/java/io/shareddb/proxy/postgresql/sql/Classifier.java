@@ -106,6 +106,10 @@ public final class Classifier {
             findings.add(Effects.OPAQUE);
         }
         scan();
+        // A timeout can end the wait of a commit in this code, before the proxy can check the session's settings.
+        if (findings.has(Effect.HIDES_WARNINGS)) {
+            findings.add(Effect.EXPOSES_COMMITS);
+        }
     }
 
     private void scan() {
@@ -242,6 +246,9 @@ public final class Classifier {
         findings.addName(name);
         if (name.is("atomic") && previous.is("begin")) {
             atomicBodies++;
+        }
+        if (name.is("write") && previous.is("read")) {
+            findings.add(Effect.ALLOWS_WRITES);
         }
         findings.add(name.isObscure() ? Effects.UNIDENTIFIED : Builtins.effectsOf(name.text()));
         if (name.text().equals("pg_settings") && !previous.is("from") && !previous.is("join")) {
