@@ -74,12 +74,14 @@ class MongoTopologyIT {
     }
 
     @Test
-    void uriThatNamesTheReplicaSetFollowsASwitchover() throws Exception {
+    void uriThatNamesTheReplicaSetFollowsSwitchoversInQuickSuccession() throws Exception {
         try (TestCluster cluster =
                         builder().nodes(2).set(Setting.REPLICA_SET_NAME, "rs0").start();
                 MongoClient client = Mongo.connect(cluster.follower(), "&replicaSet=rs0&heartbeatFrequencyMS=500")) {
             ReplicaSet.notes(client).insertOne(new Document());
-            cluster.switchover();
+            for (int i = 0; i < 3; i++) { // Each step-down needs the previous primary to be electable.
+                cluster.switchover();
+            }
 
             int port = cluster.leader().clientPort();
             Poll.until(

@@ -161,7 +161,7 @@ final class MongoEngine implements ReplicaSetEngine {
         long retryUntilNanos = System.nanoTime() + timeout.toNanos() / 3;
         while (memberState() != MemberState.PRIMARY) {
             try {
-                server.admin(new Document("replSetFreeze", 0), LEADER_READ_TIMEOUT); // Ends the ban of a step-down.
+                unfreeze();
                 server.admin(new Document("replSetStepUp", 1), timeout);
             } catch (EngineException e) {
                 if (System.nanoTime() - retryUntilNanos > 0 && memberState() != MemberState.PRIMARY) {
@@ -214,7 +214,13 @@ final class MongoEngine implements ReplicaSetEngine {
         server.admin(
                 new Document("replSetStepDown", STEP_DOWN_SECONDS).append("secondaryCatchUpPeriodSecs", seconds),
                 CLOSE_READ_TIMEOUT.plusSeconds(seconds));
+        unfreeze(); // The next primary can step down only while another member is electable.
         return true;
+    }
+
+    /** Ends the ban on elections that follows a step-down. */
+    private void unfreeze() {
+        server.admin(new Document("replSetFreeze", 0), LEADER_READ_TIMEOUT);
     }
 
     @Override
