@@ -327,14 +327,17 @@ class ExactBackupIT {
             db.load(script.getBytes(StandardCharsets.ISO_8859_1), word.getKey());
         }
         db.execute(
-                "CREATE TABLE moods (e ENUM('😀', 'why?'), lossy ENUM('😀') DEFAULT '😀')",
+                "CREATE TABLE moods (e ENUM('😀', 'why?'), d ENUM('😀') DEFAULT '😀', f FLOAT DEFAULT 1.2345678)",
                 "INSERT INTO moods (e) VALUES (1)");
         String original = db.dump();
         JsonNode backup = db.backUp();
         recreateDatabase();
         db.restore(backup);
-        assertThat(db.column("SELECT HEX(e) FROM moods")).containsExactly("F09F9880");
-        assertThat(db.dump()).isEqualTo(original.replace(",0xF09F9880)", ",0x3F)"));
+        assertThat(db.column("SELECT CONCAT_WS(' ', e, d, DEFAULT(d), CAST(DEFAULT(f) AS DOUBLE)) FROM moods"))
+                .containsExactly("😀 😀 😀 1.2345677614212036");
+        db.execute("DELETE FROM moods");
+        db.restore(backup); // Compares the definitions while the table is locked.
+        assertThat(db.dump()).isEqualTo(original);
 
         TestNode follower = cluster.follower();
         db.backups().run("/v1/nodes/" + follower.name() + "/reseed", "");

@@ -7,13 +7,10 @@ import java.nio.charset.StandardCharsets;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -22,9 +19,6 @@ import org.jspecify.annotations.Nullable;
 public final class ShowCreateReader {
     private static final Pattern QUOTED = Pattern.compile("`[^`]*+`|'((?:[^'\\\\]++|''|\\\\.)*+)'", Pattern.DOTALL);
     private static final Pattern ESCAPE = Pattern.compile("['\\\\](.)", Pattern.DOTALL);
-    private static final Pattern ENUM_OR_SET_COLUMN =
-            Pattern.compile("(?md)^  ((?:`[^`]*+`)++) (enum|set)\\(((?:'(?:[^'\\\\]++|\\\\.)*+',?+)++)\\)(?=(.*))");
-    private static final String TABLE_PREFIX = "TABLE ";
     private static final char REPLACEMENT_CHARACTER = 0xfffd;
 
     /**
@@ -36,7 +30,8 @@ public final class ShowCreateReader {
     private ShowCreateReader() {}
 
     /**
-     * Reads the definition of a database or of an object in a database.
+     * Reads the definition of a database or of an object in a database. To recreate a table, pass its definition through
+     * {@link ExactColumns}.
      *
      * @param keyword the kind of object in upper case, such as {@code TABLE} or {@code PACKAGE BODY}
      */
@@ -46,10 +41,10 @@ public final class ShowCreateReader {
                 keyword.equals("TABLE") ? Map.of() : row(session, object).orElseThrow();
         String sql =
                 switch (keyword) {
-                    case "TABLE", "SEQUENCE" -> definitionOf(session, object);
+                    case "TABLE", "SEQUENCE" -> read(session, object);
                     case "VIEW" ->
                         CharacterSet.named(AdminSession.text(row, "character_set_client")) == CharacterSet.UTF8
-                                ? definitionOf(session, object)
+                                ? read(session, object)
                                 : AdminSession.text(row, "create view");
                     case "TRIGGER" -> AdminSession.text(row, "sql original statement");
                     default -> AdminSession.text(row, "create " + keyword.toLowerCase(Locale.ROOT));
@@ -67,52 +62,6 @@ public final class ShowCreateReader {
      *
      * @param object the type and quoted name, such as {@code TABLE `a`.`b`}
      */
-    private static String definitionOf(AdminSession session, String object) {
-        String definition = read(session, object);
-        return object.startsWith(TABLE_PREFIX) && definition.contains("?")
-                ? ENUM_OR_SET_COLUMN
-                        .matcher(definition)
-                        .replaceAll(column -> Matcher.quoteReplacement(
-                                withExactLabels(session, object.substring(TABLE_PREFIX.length()), column)))
-                : definition;
-    }
-
-    /**
-     * Restores the exact labels of an {@code ENUM} or {@code SET} column. MariaDB shows each byte that is not valid
-     * {@code utf8mb3} as a question mark.
-     */
-    private static String withExactLabels(AdminSession session, String table, MatchResult column) {
-        if (!column.group(3).contains("?") || !session.value("SELECT VERSION()").contains("MariaDB")) {
-            return column.group();
-        }
-        // A default that has lost a character is valid only if its label has lost it too.
-        String inexactCharsets =
-                column.group(4).matches(".* DEFAULT '[^']*[?].*") ? "^(?!binary)" : "^(ucs2|utf16|utf32)";
-        List<String> labels = new ArrayList<>();
-        for (MatchResult label : QUOTED.matcher(column.group(3)).results().toList()) {
-            String number =
-                    Long.toUnsignedString(column.group(2).equals("set") ? 1L << labels.size() : labels.size() + 1);
-            labels.add(
-                    label.group().contains("?")
-                            ? exactLabel(session, table + "." + column.group(1), number, inexactCharsets)
-                                    .orElse(label.group())
-                            : label.group());
-        }
-        return "  " + column.group(1) + " " + column.group(2) + "(" + String.join(",", labels) + ")";
-    }
-
-    /**
-     * Reads a label through a variable of the column's type. Returns a hexadecimal literal, or empty if the column's
-     * character set matches the pattern {@code inexactCharsets}.
-     */
-    private static Optional<String> exactLabel(
-            AdminSession session, String column, String number, String inexactCharsets) {
-        session.execute("BEGIN NOT ATOMIC DECLARE v TYPE OF " + column + " DEFAULT " + number
-                + "; SET @shareddb_label = IF(CHARSET(v) REGEXP '" + inexactCharsets + "', '', HEX(v)); END");
-        String hex = session.value("SELECT @shareddb_label");
-        return hex.isEmpty() ? Optional.empty() : Optional.of("X'" + hex + "'");
-    }
-
     private static String read(AdminSession session, String object) {
         try (Statement statement = session.connection().createStatement();
                 ResultSet result = statement.executeQuery("SHOW CREATE " + object)) {

@@ -3,6 +3,7 @@ package io.shareddb.engine.mysql.copy;
 import io.shareddb.engine.mysql.admin.Content;
 import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.catalog.Catalog.Program;
+import io.shareddb.engine.mysql.catalog.ExactColumns;
 import io.shareddb.engine.mysql.catalog.ShowCreateReader;
 import io.shareddb.engine.mysql.catalog.ShowCreateReader.Definition;
 import io.shareddb.engine.mysql.catalog.TableName;
@@ -64,7 +65,11 @@ public final class SnapshotContent {
         }
         for (TableName table : tables) {
             if (table.isBaseTable()) {
-                frames.add(readFrame(Kind.TABLE, table.quoted(), table.database()));
+                String name = table.quoted();
+                String printed =
+                        ShowCreateReader.definition(session, "TABLE", name).sql();
+                frames.add(SqlSnapshotWriter.plainFrame(
+                        Kind.TABLE, name, table.database(), ExactColumns.correct(session, name, printed)));
             }
         }
         return frames;

@@ -4,6 +4,7 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.admin.Content;
 import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.catalog.Catalog.Program;
+import io.shareddb.engine.mysql.catalog.ExactColumns;
 import io.shareddb.engine.mysql.catalog.ShowCreateReader;
 import io.shareddb.engine.mysql.catalog.ShowCreateReader.Definition;
 import io.shareddb.engine.mysql.catalog.TableName;
@@ -52,6 +53,7 @@ public final class Schema {
     private long reservedBytes;
     private final Map<String, SchemaObject> objects = new LinkedHashMap<>();
     private final Map<String, TableCopy> tables = new LinkedHashMap<>();
+    private final Map<String, SchemaObject> printedTables = new HashMap<>(); // Comparable without a table lock.
     private final Map<String, SequenceValue> sequences = new HashMap<>();
 
     private Schema() {}
@@ -87,8 +89,12 @@ public final class Schema {
         try (AdminSession session = AdminSession.open(engine)) {
             prepare(session);
             return checkedTables.stream()
-                    .allMatch(table -> table.hasSameDdl(readObject(
-                                    session, Kind.TABLE, tableCopy(table).table()))
+                    .allMatch(table -> printedTables
+                                    .getOrDefault(table.id(), table)
+                                    .hasSameDdl(readObject(
+                                            session,
+                                            Kind.TABLE,
+                                            tableCopy(table).table()))
                             && triggers(table).size()
                                     == Catalog.of(session)
                                             .triggerNames(table.database(), table.name())
@@ -161,7 +167,8 @@ public final class Schema {
                 case "SEQUENCE" -> addSequence(session, readObject(session, Kind.SEQUENCE, table));
                 default -> {
                     SchemaObject object = readObject(session, Kind.TABLE, table);
-                    add(object);
+                    printedTables.put(object.id(), object);
+                    add(object.withSql(ExactColumns.correct(session, table.quoted(), object.sql())));
                     tables.put(object.id(), TableCopy.of(session, table, sizes, ""));
                 }
             }

@@ -31,9 +31,6 @@ record RestoreChecks(List<String> obstacles, List<String> warnings) {
     private static final Pattern TRIGGER_COLUMN_REFERENCE = Pattern.compile(
             "(?iU)(?<![\\w.])(?<!FROM |INTO |JOIN |UPDATE |CALL )(?:NEW|OLD)\\.(?:`([^`]+)`|([\\w$]+))");
 
-    /** Engines display a four-byte character in an ENUM or SET label or in a default as a question mark. */
-    private static final Pattern LOST_CHARACTER = Pattern.compile("` (?:enum|set)\\([^)\\n]*\\?| DEFAULT '[^'\\n]*\\?");
-
     /**
      * Runs all checks for {@code diff}.
      *
@@ -135,11 +132,6 @@ record RestoreChecks(List<String> obstacles, List<String> warnings) {
     }
 
     private void checkTable(SchemaObject table, RestoreDiff diff, Map<SchemaObject, List<ForeignKey>> liveKeys) {
-        if (LOST_CHARACTER.matcher(table.sql()).find()) {
-            warnings.add("The " + table.label()
-                    + " has a question mark in a label or a default. If that was an emoji, correct it with"
-                    + " ALTER TABLE afterwards.");
-        }
         for (ForeignKey key : table.definition().foreignKeys()) {
             liveKeys.forEach((other, keys) -> {
                 if (other.database().equals(table.database())

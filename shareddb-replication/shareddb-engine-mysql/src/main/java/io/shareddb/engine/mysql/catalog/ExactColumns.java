@@ -1,0 +1,76 @@
+package io.shareddb.engine.mysql.catalog;
+
+import io.shareddb.engine.mysql.client.AdminSession;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Corrects the labels and defaults that {@code SHOW CREATE TABLE} prints inexactly. Engines print a character that
+ * {@code utf8mb3} lacks as a question mark, and round a {@code FLOAT} to six digits. Stateless.
+ */
+public final class ExactColumns {
+    private static final String STRING = "(?:'(?:[^'\\\\]++|\\\\.)*+')++";
+    private static final String COLUMN = "(?md)^  (?<name>(?:`[^`]*+`)++) ";
+    private static final Pattern LABEL = Pattern.compile(STRING);
+    private static final Pattern LABELS =
+            Pattern.compile(COLUMN + "(?<type>enum|set)\\((?<value>(?:" + STRING + ",?+)++)(?=\\))");
+    private static final Pattern TEXT_DEFAULT = Pattern.compile(COLUMN + "(?:(?:var)?char|enum|set)\\((?:" + STRING
+            + "|[^')])*+\\)[^'(\\n]*? DEFAULT (?<value>" + STRING + ")");
+    private static final Pattern FLOAT_DEFAULT =
+            Pattern.compile(COLUMN + "float[^'(\\n]*? DEFAULT (?<value>'?-?\\d[\\d.e+-]*+'?)");
+
+    private ExactColumns() {}
+
+    /** Returns the table's {@code definition} with exact literals. May wait for a write lock on the table. */
+    public static String correct(AdminSession session, String quotedTable, String definition) {
+        // The join yields one row with the table's column types, even if the table is empty.
+        String from = " FROM (SELECT 1) AS shareddb_row LEFT JOIN " + quotedTable + " AS t ON FALSE";
+        String sql = replaceValues(LABELS, definition, column -> labels(session, from, column));
+        sql = replaceValues(
+                TEXT_DEFAULT,
+                sql,
+                column -> column.group("value").contains("?")
+                        ? "X'" + readDefault(session, from, column, "HEX(DEFAULT(v))") + "'"
+                        : column.group("value"));
+        return replaceValues(FLOAT_DEFAULT, sql, column -> floatDefault(session, from, column));
+    }
+
+    private static String replaceValues(Pattern pattern, String sql, Function<Matcher, String> replacement) {
+        Matcher column = pattern.matcher(sql);
+        return column.replaceAll(match -> Matcher.quoteReplacement(
+                sql.substring(match.start(), column.start("value")) + replacement.apply(column)));
+    }
+
+    private static String labels(AdminSession session, String from, Matcher column) {
+        List<String> labels = new ArrayList<>();
+        for (MatchResult label : LABEL.matcher(column.group("value")).results().toList()) {
+            String number =
+                    Long.toUnsignedString(column.group("type").equals("set") ? 1L << labels.size() : labels.size() + 1);
+            // A recursive query converts the number to the column's type. If an engine does not, no row matches.
+            String query = "WITH RECURSIVE r (v, n) AS (SELECT t." + column.group("name") + ", 0" + from
+                    + " UNION ALL SELECT " + number + ", 1 FROM r WHERE n = 0)"
+                    + " SELECT HEX(v) FROM r WHERE n = 1 AND HEX(v) <> HEX('" + number + "')";
+            labels.add(label.group().contains("?") ? "X'" + session.value(query) + "'" : label.group());
+        }
+        return String.join(",", labels);
+    }
+
+    private static String floatDefault(AdminSession session, String from, Matcher column) {
+        float printed = Float.parseFloat(column.group("value").replace("'", ""));
+        if (printed == 0) {
+            return column.group("value");
+        }
+        String exact = readDefault(session, from, column, "CAST(DEFAULT(v) AS DOUBLE)");
+        return Float.parseFloat(exact) == printed ? column.group("value") : "'" + exact + "'";
+    }
+
+    /** Reads through a derived table, because the outer join alone makes the default of a NOT NULL column null. */
+    private static String readDefault(AdminSession session, String from, Matcher column, String expression) {
+        return session.value(
+                "SELECT " + expression + " FROM (SELECT t." + column.group("name") + " AS v" + from + " LIMIT 1) AS d");
+    }
+}
