@@ -12,7 +12,9 @@ import io.shareddb.engine.IncompleteSnapshotException;
 import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.engine.mysql.TestConnections;
 import io.shareddb.engine.mysql.TestEngine;
+import io.shareddb.engine.snapshot.SnapshotSource;
 import io.shareddb.log.position.EnginePosition;
+import io.shareddb.testing.Tags;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
@@ -27,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,6 +59,12 @@ class SnapshotIT {
                             + " 'y', '2026-03-29 01:30:00.123456', x'00ff275c'), (NULL,NULL,NULL,NULL,NULL,NULL,NULL)",
                     "CREATE TABLE shop.old(id INT PRIMARY KEY, v TEXT) ENGINE=MyISAM",
                     "INSERT INTO shop.old VALUES (1, 'one')",
+                    "CREATE TABLE shop.appended(n INT) ENGINE=" + (EngineUnderTest.isMySql() ? "MyISAM" : "Aria"),
+                    "CREATE TABLE shop.moods(e ENUM('a''?)', '😀', '😁') NOT NULL DEFAULT '😁',"
+                            + " s SET('a', '😀') CHARSET utf16 DEFAULT 'a,😀', v VARCHAR(9) NOT NULL DEFAULT 'it''s 😀?',"
+                            + " c CHAR(1) CHARSET cp1250 DEFAULT X'81', f FLOAT NOT NULL DEFAULT 1.2345678,"
+                            + " g FLOAT UNSIGNED DEFAULT 16777215, n CHAR(1) COMMENT ' DEFAULT ''?'' ') COLLATE utf8mb4_bin",
+                    "INSERT INTO shop.moods(e) VALUES (1), (2), (3)",
                     "CREATE FUNCTION shop.twice(n INT) RETURNS INT DETERMINISTIC RETURN n * 2",
                     "CREATE VIEW shop.z AS SELECT id, shop.twice(id) AS two FROM shop.old",
                     "CREATE VIEW shop.w AS SELECT COUNT(*) AS n, 'ü' AS u FROM shop.z",
@@ -96,6 +105,28 @@ class SnapshotIT {
                 target.administration().stopFollowing();
             }
             assertPartialSnapshotIsNeverServed(target, snapshotDuring(leader, follower, SnapshotIT::writeRows));
+        }
+    }
+
+    @Test
+    @Tag(Tags.MYSQL)
+    void snapshotRefusesJsonValuesThatTextCannotExpress() throws Exception {
+        try (TestEngine engine = TestEngine.started(directory)) {
+            engine.administration().openForWrites();
+            engine.execute("CREATE DATABASE shop", "CREATE TABLE shop.t (j JSON)");
+            SnapshotSource source = engine.administration().snapshotSource();
+            for (String value : List.of("NOW()", "1.50", "X'00'")) {
+                engine.execute("INSERT INTO shop.t VALUES (JSON_OBJECT('a', JSON_ARRAY(" + value + ")))");
+                ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+                assertThatThrownBy(() -> source.writeTo(snapshot, progress -> {}))
+                        .hasMessageContaining("JSON column `shop`.`t`.`j`");
+                engine.execute("UPDATE shop.t SET j = JSON_ARRAY(1.5, '1.50', 1e300, 'é😀', NULL)");
+                source.writeTo(snapshot, progress -> {});
+            }
+            engine.execute(
+                    "INSERT INTO shop.t VALUES (JSON_ARRAY(NOW()))",
+                    "ALTER TABLE shop.t MODIFY j JSON COMMENT 'copy as text'");
+            source.writeTo(new ByteArrayOutputStream(), progress -> {});
         }
     }
 
@@ -142,6 +173,7 @@ class SnapshotIT {
         statement.execute("INSERT INTO shop.loaded(v) VALUES (REPEAT('r', " + number % 300 + "))");
         statement.execute("INSERT INTO shop.t(v) VALUES ('" + number + "')");
         statement.execute("COMMIT");
+        statement.execute("INSERT INTO shop.appended VALUES (" + number + ")"); // A repeated row would remain.
         statement.execute("REPLACE INTO shop.old VALUES (" + number % 7 + ", '" + number + "')");
     }
 
@@ -269,7 +301,7 @@ class SnapshotIT {
     }
 
     private static void assertSameData(TestEngine one, TestEngine other) throws Exception {
-        assertThat(checksums(one)).isEqualTo(checksums(other)).hasSize(3);
+        assertThat(checksums(one)).isEqualTo(checksums(other)).hasSize(5);
         for (String sql : List.of(
                 "SHOW CREATE TABLE shop.t",
                 "SELECT id, v, j, f, b+0, e, d, g, HEX(bl) FROM shop.t ORDER BY id",
@@ -277,6 +309,10 @@ class SnapshotIT {
                 "SELECT trigger_name, action_statement, definer FROM information_schema.triggers"
                         + " WHERE trigger_schema='shop'",
                 "SELECT event_name, event_definition, definer, starts FROM information_schema.events",
+                "SELECT HEX(e), HEX(s), HEX(DEFAULT(e)), HEX(DEFAULT(s)), HEX(DEFAULT(v)), HEX(DEFAULT(c)),"
+                        + " CAST(DEFAULT(f) AS DOUBLE), CAST(DEFAULT(g) AS DOUBLE) FROM shop.moods",
+                "SELECT column_type, column_default, column_comment FROM information_schema.columns"
+                        + " WHERE table_name='moods' ORDER BY ordinal_position",
                 "SELECT * FROM shop.w",
                 "SHOW GRANTS FOR clerk@'%'",
                 "SHOW DATABASES")) {

@@ -1,6 +1,8 @@
 package io.shareddb.engine.mysql.flavor.mariadb;
 
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.catalog.Catalog;
+import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.client.EngineErrors;
@@ -27,8 +29,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Takes a logical snapshot of a MariaDB engine within one consistent read.
  *
- * <p>The read makes the rows of InnoDB tables consistent with the position. The schema and all other tables are
- * verified afterwards: if any of them has changed since before the read began, the snapshot restarts.
+ * <p>The read makes the rows of InnoDB tables consistent with the position. Other tables are locked against
+ * writes from before the read until they are copied. The schema and the system tables are verified afterwards: if any
+ * of them has changed since before the read began, the snapshot restarts.
  *
  * <p>On a follower, DDL is blocked until the snapshot is complete, and so is an applier that reaches a DDL statement.
  * On a leader, nothing is blocked at first. Constant DDL would then prevent the snapshot from ever completing, so from
@@ -68,10 +71,8 @@ final class MariaDbSnapshotSource implements SqlSnapshotSource {
                         .filter(row ->
                                 AdminSession.text(row, "slave_sql_running").equals("Yes"))
                         .isPresent();
-                if (following || attempt > LOCK_FREE_ATTEMPTS) {
-                    ddlLock.acquireIfPossible();
-                }
-                return new SnapshotAttempt(readers, nonTransactionalReader, admin, target).run(following);
+                Runnable blockDdl = following || attempt > LOCK_FREE_ATTEMPTS ? ddlLock::acquireIfPossible : () -> {};
+                return new SnapshotAttempt(readers, nonTransactionalReader, admin, target).run(following, blockDdl);
             } catch (SchemaChangedException e) {
                 if (attempt == MAX_ATTEMPTS) {
                     throw new EngineException(
@@ -117,9 +118,14 @@ final class MariaDbSnapshotSource implements SqlSnapshotSource {
          * Takes the snapshot. A listed object that is missing, or that has changed since the read began, is reported as
          * a schema change.
          */
-        MariaDbPosition run(boolean following) throws IOException, SchemaChangedException {
+        MariaDbPosition run(boolean following, Runnable blockDdl) throws IOException, SchemaChangedException {
             try {
-                return writeSnapshot(following);
+                List<String> locked = nonTransactionalNames();
+                if (!locked.isEmpty()) { // Before the DDL lock, which would stop a writer that holds these tables.
+                    nonTransactionalReader.execute("FLUSH TABLES " + String.join(", ", locked) + " WITH READ LOCK");
+                }
+                blockDdl.run();
+                return writeSnapshot(following, locked);
             } catch (EngineException e) {
                 if (EngineErrors.CONCURRENT_DDL.contains(EngineErrors.code(e))) {
                     throw new SchemaChangedException(String.valueOf(e.getMessage()));
@@ -128,8 +134,19 @@ final class MariaDbSnapshotSource implements SqlSnapshotSource {
             }
         }
 
-        private MariaDbPosition writeSnapshot(boolean following) throws IOException, SchemaChangedException {
+        private List<String> nonTransactionalNames() {
+            return Catalog.of(admin).tables().stream()
+                    .filter(table -> table.isBaseTable() && table.storesRows() && !table.isTransactional())
+                    .map(TableName::quoted)
+                    .toList();
+        }
+
+        private MariaDbPosition writeSnapshot(boolean following, List<String> locked)
+                throws IOException, SchemaChangedException {
             String fingerprint = MariaDbSystemTables.fingerprint(admin);
+            if (!locked.containsAll(nonTransactionalNames())) {
+                throw new SchemaChangedException("a non-transactional table was created");
+            }
             MariaDbPosition position = beginConsistentRead(following);
             SnapshotContent content = new SnapshotContent(admin);
             List<SnapshotFrame> schema = content.schemaFrames();
@@ -137,12 +154,15 @@ final class MariaDbSnapshotSource implements SqlSnapshotSource {
             List<SnapshotFrame> triggers = content.triggerFrames();
             target.begin(content.header(MariaDbPosition.FAMILY, position));
             target.write(schema);
+            for (TableCopy table : content.nonTransactionalTables()) {
+                if (!table.hasValues() || locked.contains(table.table().quoted())) { // Others fail the fingerprint.
+                    target.copyRows(nonTransactionalReader, table);
+                }
+            }
+            nonTransactionalReader.execute("UNLOCK TABLES");
             for (String name : MariaDbSystemTables.NAMES) {
                 target.copyRows(
                         nonTransactionalReader, content.systemTable(name, MariaDbSystemTables.userRowsCondition(name)));
-            }
-            for (TableCopy table : content.nonTransactionalTables()) {
-                target.copyRows(nonTransactionalReader, table);
             }
             List<TableCopy> transactional = content.transactionalTables();
             if (!MariaDbSystemTables.fingerprint(admin).equals(fingerprint)) {

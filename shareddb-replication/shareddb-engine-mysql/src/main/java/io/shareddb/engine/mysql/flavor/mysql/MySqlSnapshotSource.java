@@ -5,8 +5,10 @@ import io.shareddb.engine.mysql.admin.GlobalVariables;
 import io.shareddb.engine.mysql.admin.NamedLock;
 import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.catalog.Catalog.Program;
+import io.shareddb.engine.mysql.catalog.Column;
 import io.shareddb.engine.mysql.catalog.ShowCreateReader;
 import io.shareddb.engine.mysql.catalog.ShowCreateReader.Definition;
+import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.copy.RowReaders;
@@ -44,6 +46,9 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
     private static final int LOCK_TIMEOUT_SECONDS = 30;
     private static final Duration APPLIER_LOCK_TIMEOUT = Duration.ofSeconds(LOCK_TIMEOUT_SECONDS);
 
+    /** The words in a column's comment that allow a copy to change the types inside its JSON values. */
+    private static final String JSON_AS_TEXT = "copy as text";
+
     private final EngineAccess access;
 
     MySqlSnapshotSource(EngineAccess access) {
@@ -77,6 +82,9 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
         MySqlPosition run() throws IOException {
             SESSION_SETUP.forEach(admin::execute);
             admin.execute("SET SESSION lock_wait_timeout=" + LOCK_TIMEOUT_SECONDS);
+            for (TableName table : Catalog.of(admin).tables()) { // Fails before the receiver discards its data.
+                checkJson(directReader, table);
+            }
             NamedLock.APPLIER.acquire(admin, APPLIER_LOCK_TIMEOUT);
             boolean following = admin.row("SHOW REPLICA STATUS")
                     .filter(row -> AdminSession.text(row, "replica_sql_running").equals("Yes"))
@@ -97,7 +105,7 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
                 target.begin(content.header(MySqlPosition.FAMILY, position));
                 target.write(content.schemaFrames());
                 for (TableCopy table : content.nonTransactionalTables()) {
-                    target.copyRows(directReader, table);
+                    copyRows(directReader, table);
                 }
             } finally {
                 if (following) {
@@ -117,7 +125,7 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
                 target.copyRows(directReader, content.systemTable(timeZoneTable, ""));
             }
             writeServers();
-            readers.read(content.transactionalTables(), target::copyRows);
+            readers.read(content.transactionalTables(), this::copyRows);
             writeRoutines(content);
             GrantPlaceholders placeholders = GrantPlaceholders.of(admin);
             target.write(placeholders.create());
@@ -129,6 +137,37 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
             admin.execute("UNLOCK INSTANCE");
             target.end();
             return position;
+        }
+
+        private void copyRows(BulkConnection reader, TableCopy table) throws IOException {
+            if (table.columns().types().contains("json")) {
+                checkJson(reader, table.table());
+            }
+            target.copyRows(reader, table);
+        }
+
+        /** Fails if a JSON value would change when it is copied as text, which is the only form that MySQL exports. */
+        private static void checkJson(BulkConnection reader, TableName table) throws IOException {
+            if (!table.isBaseTable() || !table.storesRows()) {
+                return;
+            }
+            for (Column column : Catalog.of(reader).columns(table.database(), table.name())) {
+                if (!column.dataType().equals("json")
+                        || column.isGenerated()
+                        || column.comment().contains(JSON_AS_TEXT)) {
+                    continue;
+                }
+                String name = Quoting.identifier(column.name());
+                String copied = "CAST(CAST(" + name + " AS CHAR CHARSET utf8mb4) AS JSON)";
+                if (!reader.rows("SELECT 1 FROM " + table.quoted() + " WHERE " + name + " <> " + copied + " OR CAST("
+                                + name + " AS BINARY) <> CAST(" + copied + " AS BINARY) LIMIT 1")
+                        .isEmpty()) {
+                    throw new EngineException("cannot copy the JSON column " + table.quoted() + "." + name
+                            + " exactly: it contains a date, time, decimal or binary value that JSON text cannot"
+                            + " express. Store such values as strings, or add '" + JSON_AS_TEXT
+                            + "' to the column's comment to let copies convert them");
+                }
+            }
         }
 
         /**
