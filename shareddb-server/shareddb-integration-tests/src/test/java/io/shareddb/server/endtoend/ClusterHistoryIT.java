@@ -185,16 +185,18 @@ class ClusterHistoryIT {
             for (int round = 0; round < Depth.rounds("shareddb.undos", 10, 200); round++) {
                 int undone = random.nextInt(3);
                 String seq = "";
+                boolean mayCascade = false;
                 for (int owner = 0; owner < 3; owner++) {
                     List<String> statements = transactions.next(owner);
                     if (owner == undone) {
                         seq = commit(actual, statements);
+                        mayCascade = statements.stream().anyMatch(sql -> sql.startsWith("DELETE FROM parent"));
                     } else {
                         commit(actual, statements);
                         commit(expected, statements);
                     }
                 }
-                undo(seq, "refuse", 200);
+                undo(seq, mayCascade ? "keep" : "refuse", 200);
                 assertThat(RandomTransactions.state(actual))
                         .as("round %d", round)
                         .containsExactlyElementsOf(RandomTransactions.state(expected));
@@ -228,6 +230,12 @@ class ClusterHistoryIT {
             assertThat(undo(mistake, "refuse", 409)).contains(".a 1", ".a 2", ".a 3");
             undo(mistake, "overwrite", 200);
             assertThat(RandomTransactions.state(statement)).containsExactly("a|1|x", "a|2|x", "a|3|x", "b|3");
+
+            String cascading = commit(statement, List.of("DELETE FROM a WHERE id = 3"));
+            assertThat(undo(cascading, "refuse", 409)).contains(".b that a foreign key deleted");
+            assertThat(RandomTransactions.state(statement)).containsExactly("a|1|x", "a|2|x");
+            undo(cascading, "keep", 200);
+            assertThat(RandomTransactions.state(statement)).containsExactly("a|1|x", "a|2|x", "a|3|x");
         }
     }
 

@@ -37,6 +37,7 @@ public final class TransactionUndo {
     private static final int MAX_BYTES_WITH_TRIGGERS = 4 << 20;
     private static final int MAX_CONFLICTS = 100;
     private static final Set<String> SYSTEM_DATABASES = Set.of("mysql", "shareddb");
+    private static final String PARTIAL_UNDO_ADVICE = "To undo only the logged rows, set the conflict action to keep.";
 
     private final SqlSession session;
     private final Connection catalog;
@@ -82,8 +83,10 @@ public final class TransactionUndo {
             if (mayProceed()) {
                 undoAll();
             }
+            if (!mayProceed() && conflicts.isEmpty()) {
+                throw cannotUndo(String.join(" ", notes()) + " " + PARTIAL_UNDO_ADVICE);
+            }
             if (!mayProceed()) {
-
                 throw new RefusedException(
                         "the changed rows include " + describeConflicts()
                                 + (irreversibleRows == 0 ? "; nothing was undone" : describePartialUndo()),
@@ -105,7 +108,7 @@ public final class TransactionUndo {
     }
 
     private boolean mayProceed() {
-        return conflicts.isEmpty() || onConflict != OnConflict.REFUSE;
+        return (conflicts.isEmpty() && cascadedTables.isEmpty()) || onConflict != OnConflict.REFUSE;
     }
 
     private Result result(@Nullable String seq) {
@@ -130,7 +133,8 @@ public final class TransactionUndo {
                         case OVERWRITE -> "Later changes will be lost: " + describeConflicts() + ".";
                     }));
         }
-        notes().forEach(note -> checks.add(new Check("warn", note)));
+        notes().forEach(note -> checks.add(
+                mayProceed() ? new Check("warn", note) : new Check("error", note + " " + PARTIAL_UNDO_ADVICE)));
         return checks;
     }
 
@@ -217,8 +221,8 @@ public final class TransactionUndo {
     private boolean recordOutcome(LosslessRowChange change, List<Conflict> found) throws SQLException {
         List<@Nullable Object> before = change.change().before();
         if (before != null && change.foreignKeyChecks()) {
-            table(change.table())
-                    .cascades(before, change.change().after())
+            table(change.table()).cascades(before, change.change().after()).stream()
+                    .filter(key -> change.change().after() != null || key.propagatesDelete())
                     .forEach(key -> cascadedTables.add(key.database() + "." + key.table()));
         }
         found.stream().limit(Math.max(0, MAX_CONFLICTS - conflicts.size())).forEach(conflicts::add);
