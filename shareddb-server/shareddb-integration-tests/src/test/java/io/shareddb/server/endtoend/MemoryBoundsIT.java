@@ -116,7 +116,8 @@ class MemoryBoundsIT {
                 "RESET MASTER",
                 "SET sql_log_bin = 0",
                 "SET session_track_system_variables = ''",
-                "ALTER TABLE t ADD b DOUBLE DEFAULT (RAND())"
+                "ALTER TABLE t ADD b DOUBLE DEFAULT (RAND())",
+                "CREATE OR REPLACE TABLE m (a INT) ENGINE=MEMORY"
             })
     void refusedStatementIsDetectedAfterMegabytesOfText(String refused) throws SQLException {
         try (Connection connection = cluster.follower().connect(database, "&allowMultiQueries=true");

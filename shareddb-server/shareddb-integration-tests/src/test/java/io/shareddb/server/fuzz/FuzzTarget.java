@@ -93,7 +93,7 @@ enum FuzzTarget {
                     StatementClassifier.classifyLong(sql, escapes, true),
                     POLICY.findRefusal(sql, escapes));
             try {
-                unused = List.of(DdlParser.parse(sql, escapes), DdlParser.hasNondeterministicAlter(sql, escapes));
+                unused = List.of(DdlParser.parse(sql, escapes), DdlParser.containsDefinition(sql, escapes));
             } catch (TextTooLargeException refused) {
                 assertThat(refused).message().isNotBlank();
             }

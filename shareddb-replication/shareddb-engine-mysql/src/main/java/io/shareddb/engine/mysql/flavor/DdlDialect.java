@@ -10,6 +10,11 @@ import java.util.function.Predicate;
  * anything that depends on session settings. Stateless and thread-safe.
  */
 public interface DdlDialect {
+    /** The binlog records such a statement as a definition that lacks the table's character set. */
+    StatementPolicy.Refusal LIKE_TEMPORARY_REFUSAL = new StatementPolicy.Refusal(
+            "CREATE TABLE ... LIKE a temporary table",
+            "other nodes would not get its character set; use the definition from SHOW CREATE TABLE");
+
     /**
      * Returns whether {@code sql} must be passed to {@link #rewrite}. The check is cheap for statements that are not
      * DDL.

@@ -31,7 +31,10 @@ public final class DdlParser {
     /** The alias that identifies a statement wrapped by {@link #wrapInCondition}. */
     private static final String CHECKED_ALIAS = "SHAREDDB_CHECKED";
 
-    private static final int MAX_ALTER_CHARS = 1 << 20;
+    private static final HintScanner DEFINITION_HINTS =
+            new HintScanner(List.of("create", "alter", "rename", "grant", "revoke"));
+    private static final Set<String> MODIFIERS =
+            Set.of("OR", "REPLACE", "ONLINE", "IGNORE", "UNIQUE", "FULLTEXT", "SPATIAL", "VECTOR");
 
     private DdlParser() {}
 
@@ -53,6 +56,7 @@ public final class DdlParser {
      * @param settings the assignments of a {@code SET STATEMENT} prefix; empty if there is none
      * @param head the offset at which the DDL itself begins, after the settings
      * @param code the text from {@code head} on, without strings and comments
+     * @param likeTemporary whether this is {@code CREATE TABLE … LIKE} of a temporary table
      */
     public record DdlStatement(
             int begin,
@@ -62,7 +66,8 @@ public final class DdlParser {
             String settings,
             int head,
             Placement placement,
-            String code) {
+            String code,
+            boolean likeTemporary) {
         public DdlStatement {
             renames = List.copyOf(renames);
         }
@@ -153,7 +158,8 @@ public final class DdlParser {
                 first == head ? "" : tokens.text(first + 2, head - 1),
                 tokens.get(head).begin(),
                 placement,
-                tokens.normalizedText(head, end));
+                tokens.normalizedText(head, end),
+                temporary.isCopiedBy(head));
     }
 
     /**
@@ -296,42 +302,26 @@ public final class DdlParser {
     }
 
     /**
-     * Returns whether an {@code ALTER TABLE} in {@code sql} is nondeterministic: it adds computed or auto-increment
-     * values, or discards duplicate rows. The text may have any length, but a single {@code ALTER TABLE} of more than 1
-     * MB always counts as nondeterministic.
+     * Returns whether {@code sql} defines a permanent table, an index, a database or an account, or changes privileges.
+     * The text may have any length.
      */
-    public static boolean hasNondeterministicAlter(CharSequence sql, boolean backslashEscapes) {
-        if (!HINTS.occursIn(sql)) {
+    public static boolean containsDefinition(CharSequence sql, boolean backslashEscapes) {
+        if (!DEFINITION_HINTS.occursIn(sql)) {
             return false;
         }
         SqlTokens tokens = new SqlTokens(sql, backslashEscapes);
+        boolean afterVerb = false;
+        boolean mayBeVerb = true;
         while (tokens.advance() != SqlTokens.Kind.END) {
-            if (tokens.is("ALTER") && isNondeterministicAlter(sql, tokens, backslashEscapes)) {
+            if ((mayBeVerb && (tokens.is("GRANT") || tokens.is("REVOKE")))
+                    || (afterVerb && !tokens.is("VIEW") && OBJECT_TYPES.stream().anyMatch(tokens::is))) {
                 return true;
             }
+            afterVerb = (mayBeVerb && (tokens.is("CREATE") || tokens.is("ALTER") || tokens.is("RENAME")))
+                    || (afterVerb && MODIFIERS.stream().anyMatch(tokens::is));
+            mayBeVerb = !tokens.is("SHOW") && !tokens.isSymbol('.');
         }
         return false;
-    }
-
-    /**
-     * Reads the statement that starts at the current {@code ALTER} token and returns whether it is nondeterministic.
-     */
-    private static boolean isNondeterministicAlter(CharSequence sql, SqlTokens tokens, boolean backslashEscapes) {
-        int begin = tokens.begin();
-        do {
-            tokens.advance();
-        } while (tokens.is("ONLINE") || tokens.is("IGNORE"));
-        if (!tokens.is("TABLE")) {
-            return false;
-        }
-        while (tokens.kind() != SqlTokens.Kind.END && !tokens.isSymbol(';')) {
-            tokens.advance();
-        }
-        return tokens.begin() - begin > MAX_ALTER_CHARS
-                || parse(sql.subSequence(begin, tokens.begin()).toString(), backslashEscapes).stream()
-                        .flatMap(ddl -> ddl.alter().stream())
-                        .anyMatch(alter ->
-                                alter.hasIgnore() || alter.addsAutoIncrement() || alter.isNondeterministic(true));
     }
 
     /**
@@ -394,8 +384,7 @@ public final class DdlParser {
             for (int from : listItemIndexes(head + 1)) {
                 int end = tokens.endOfItem(from);
                 int to = tokens.isSymbol(end - 2, '.') ? end - 3 : end - 1;
-                boolean temporary =
-                        currentScope().getOrDefault(key(from), !inBody && isTemporaryInSession.test(key(from)));
+                boolean temporary = isTemporary(from);
                 boolean qualified = tokens.isSymbol(from + 1, '.');
                 renames.add(new Rename(
                         tokens.text(from, to - 1),
@@ -409,6 +398,19 @@ public final class DdlParser {
                 }
             }
             return renames;
+        }
+
+        /** Returns whether the statement at {@code head} is {@code CREATE TABLE … LIKE} of a temporary table. */
+        boolean isCopiedBy(int head) {
+            int tableKeywordIndex = tokens.is(head + 1, "OR") ? head + 3 : head + 1;
+            int name = firstNameIndex(tableKeywordIndex);
+            int next = tokens.isSymbol(name + 1, '.') ? name + 3 : name + 1;
+            int like = tokens.isSymbol(next, '(') ? next + 1 : next;
+            return tokens.is(tableKeywordIndex, "TABLE") && tokens.is(like, "LIKE") && isTemporary(like + 1);
+        }
+
+        private boolean isTemporary(int nameIndex) {
+            return currentScope().getOrDefault(key(nameIndex), !inBody && isTemporaryInSession.test(key(nameIndex)));
         }
 
         /** Returns the start index of each list item after the keyword {@code TABLE}. */

@@ -413,6 +413,13 @@ class DefinitionIT {
                 assertThat(rewrite(dialect, session, "ALTER TABLE own ADD n SERIAL")
                                 .refusal())
                         .isEmpty();
+                assertThat(rewrite(dialect, session, "CREATE TABLE c LIKE own").refusal())
+                        .contains(DdlDialect.LIKE_TEMPORARY_REFUSAL);
+                String fromSelect = "CREATE TABLE c CHARSET latin1 SELECT * FROM t";
+                run(session, "SET sql_mode = ANSI");
+                assertThat(rewrite(dialect, session, fromSelect).refusal()).isPresent();
+                run(session, "SET sql_mode = ANSI_QUOTES");
+                assertThat(rewrite(dialect, session, fromSelect).refusal()).isEmpty();
                 String week = "ALTER TABLE t ADD w INT DEFAULT (WEEK('2024-01-01'))";
                 assertThat(rewrite(dialect, session, week).refusal()).isEmpty();
                 run(session, "SET default_week_format = 3");

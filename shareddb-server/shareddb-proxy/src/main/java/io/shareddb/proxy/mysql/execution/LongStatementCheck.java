@@ -23,9 +23,8 @@ import java.util.Optional;
 public record LongStatementCheck(
         Optional<StatementPolicy> policy, ClientCharset charset, boolean backslashEscapes, boolean multiStatements) {
 
-    private static final StatementPolicy.Refusal NONDETERMINISTIC_ALTER = new StatementPolicy.Refusal(
-            "this ALTER TABLE in a text of more than 1 MB",
-            "other nodes might compute different rows; send it as a separate statement");
+    private static final StatementPolicy.Refusal UNCHECKED_DDL = new StatementPolicy.Refusal(
+            "DDL in a text of more than 1 MB", "other nodes might get a different result; send it in smaller parts");
 
     /**
      * The result of the check.
@@ -51,11 +50,11 @@ public record LongStatementCheck(
             return Optional.of(TrackerChange.REFUSAL);
         }
         try {
-            return DdlParser.hasNondeterministicAlter(sql, backslashEscapes)
-                    ? Optional.of(NONDETERMINISTIC_ALTER)
+            return DdlParser.containsDefinition(sql, backslashEscapes)
+                    ? Optional.of(UNCHECKED_DDL)
                     : policy.get().findRefusal(sql, backslashEscapes);
         } catch (TextTooLargeException e) {
-            return Optional.of(NONDETERMINISTIC_ALTER);
+            return Optional.of(UNCHECKED_DDL);
         }
     }
 }

@@ -49,6 +49,8 @@ final class MySqlDdlDialect implements DdlDialect {
             "create a new table with the key, fill it by INSERT ... SELECT, rename it");
     private static final Refusal AUTO_INCREMENT_REFUSAL = new Refusal(
             "moving AUTO_INCREMENT to a new column", "counters differ by node; add the option AUTO_INCREMENT=n");
+    private static final Refusal ANSI_REFUSAL = new Refusal(
+            "CREATE TABLE ... SELECT if sql_mode may be ANSI", "table options would be lost; use INSERT ... SELECT");
     private static final Refusal INSERT_ID_REFUSAL =
             new Refusal("this definition under insert_id", "send SET insert_id = 0 before it");
     private static final Refusal CONNECTION_ID_REFUSAL =
@@ -81,6 +83,9 @@ final class MySqlDdlDialect implements DdlDialect {
         if (!probeResult.isEmpty()) {
             Hazard detected = hazardsOutsideRoutines(sql, backslashEscapes).get(Integer.parseInt(probeResult));
             return new RewriteResult(sql, List.of(), Optional.of(detected.refusal()));
+        }
+        if (DdlParser.parse(sql, backslashEscapes, false, isTemporary).stream().anyMatch(DdlStatement::likeTemporary)) {
+            return new RewriteResult(sql, List.of(), Optional.of(LIKE_TEMPORARY_REFUSAL));
         }
         return RewriteResult.of(withChecksInRoutines(MemoryTables.withInnoDb(sql, backslashEscapes), backslashEscapes));
     }
@@ -144,6 +149,10 @@ final class MySqlDdlDialect implements DdlDialect {
                                 "this definition under SESSION " + setting.variable(),
                                 "use SET GLOBAL, which reaches all nodes")));
             }
+        }
+        if (ddl.isCreateTableAsSelect()) {
+            hazards.add(
+                    new Hazard(earlier.maySet("sql_mode") ? "TRUE" : "FIND_IN_SET('ANSI',@@sql_mode)", ANSI_REFUSAL));
         }
         ddl.alter().ifPresent(alter -> {
             if (alter.columns().stream()

@@ -1,5 +1,6 @@
 package io.shareddb.engine.mysql.flavor.mariadb.ddl;
 
+import io.shareddb.engine.mysql.flavor.DdlDialect;
 import io.shareddb.engine.mysql.flavor.DdlDialect.RewriteResult;
 import io.shareddb.engine.mysql.flavor.StatementPolicy.Refusal;
 import io.shareddb.engine.mysql.flavor.mariadb.ddl.SessionFacts.Fact;
@@ -167,6 +168,9 @@ final class DdlTextRewriter {
         }
         if (NODE_LOCAL_VERSIONING.matcher(ddl.code()).find()) {
             refusal = Optional.of(VERSIONING_REFUSAL);
+        }
+        if (ddl.likeTemporary()) {
+            refusal = Optional.of(DdlDialect.LIKE_TEMPORARY_REFUSAL);
         }
         String original = text.substring(ddl.head(), ddl.end());
         List<String> overrides = applierSettings(ddl, placement, assignedSettings);

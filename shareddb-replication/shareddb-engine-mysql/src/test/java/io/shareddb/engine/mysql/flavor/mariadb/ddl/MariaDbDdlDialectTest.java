@@ -39,6 +39,8 @@ class MariaDbDdlDialectTest {
                 "ALTER TABLE t ALTER c SET DEFAULT (UUID()), MODIFY d CHAR(36) DEFAULT (UUID())",
                 "CREATE TABLE t (c CHAR(36) DEFAULT (UUID()), id INT AUTO_INCREMENT PRIMARY KEY)",
                 "RENAME TABLE a TO b, c TO d",
+                "CREATE TABLE own LIKE t",
+                "CREATE TEMPORARY TABLE t LIKE own",
                 "ALTER TABLE t ADD COLUMN serial INT, ADD KEY serial (serial), CHANGE a serial INT",
                 "CREATE VIEW v AS SELECT a, prepare p FROM t",
                 "CREATE PROCEDURE p(t TEXT) BEGIN SET @s = CONCAT('SELECT * FROM ', t); PREPARE s FROM @s; END",
@@ -50,6 +52,17 @@ class MariaDbDdlDialectTest {
             })
     void deterministicStatementsAreUnchanged(String sql) {
         assertThat(rewrite(sql, DEFAULT_FACTS)).isEqualTo(RewriteResult.of(sql));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "CREATE TABLE t LIKE own",
+                "CREATE OR REPLACE TABLE d.t (LIKE `own`)",
+                "CREATE TEMPORARY TABLE a (v INT); CREATE TABLE IF NOT EXISTS t LIKE a"
+            })
+    void copyOfATemporaryDefinitionIsRefused(String sql) {
+        assertThat(rewrite(sql, DEFAULT_FACTS).refusal()).contains(DdlDialect.LIKE_TEMPORARY_REFUSAL);
     }
 
     @Test
