@@ -30,8 +30,8 @@ public final class ShowCreateReader {
     private ShowCreateReader() {}
 
     /**
-     * Reads the definition of a database or of an object in a database. To recreate a table, pass its definition through
-     * {@link ExactColumns}.
+     * Reads the definition of a database or of an object in a database. To recreate a table, pass its definition
+     * through {@link ExactColumns}.
      *
      * @param keyword the kind of object in upper case, such as {@code TABLE} or {@code PACKAGE BODY}
      */

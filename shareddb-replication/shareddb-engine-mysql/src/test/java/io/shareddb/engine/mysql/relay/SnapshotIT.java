@@ -61,9 +61,11 @@ class SnapshotIT {
                     "INSERT INTO shop.old VALUES (1, 'one')",
                     "CREATE TABLE shop.appended(n INT) ENGINE=" + (EngineUnderTest.isMySql() ? "MyISAM" : "Aria"),
                     "CREATE TABLE shop.moods(e ENUM('a''?)', '😀', '😁') NOT NULL DEFAULT '😁',"
-                            + " s SET('a', '😀') CHARSET utf16 DEFAULT 'a,😀', v VARCHAR(9) NOT NULL DEFAULT 'it''s 😀?',"
+                            + " s SET('a', '😀') CHARSET utf16 DEFAULT 'a,😀',"
+                            + " v VARCHAR(9) NOT NULL DEFAULT 'it''s 😀?',"
                             + " c CHAR(1) CHARSET cp1250 DEFAULT X'81', f FLOAT NOT NULL DEFAULT 1.2345678,"
-                            + " g FLOAT UNSIGNED DEFAULT 16777215, n CHAR(1) COMMENT ' DEFAULT ''?'' ') COLLATE utf8mb4_bin",
+                            + " g FLOAT UNSIGNED DEFAULT 16777215, n CHAR(1) COMMENT ' DEFAULT ''?'' ')"
+                            + " COLLATE utf8mb4_bin",
                     "INSERT INTO shop.moods(e) VALUES (1), (2), (3)",
                     "CREATE FUNCTION shop.twice(n INT) RETURNS INT DETERMINISTIC RETURN n * 2",
                     "CREATE VIEW shop.z AS SELECT id, shop.twice(id) AS two FROM shop.old",
