@@ -15,6 +15,11 @@ public interface DdlDialect {
             "CREATE TABLE ... LIKE a temporary table",
             "other nodes would not get its character set; use the definition from SHOW CREATE TABLE");
 
+    /** The binlog records such a statement as the definition that {@code SHOW CREATE TABLE} prints. */
+    StatementPolicy.Refusal INEXACT_DEFINITION_REFUSAL = new StatementPolicy.Refusal(
+            "CREATE TABLE ... SELECT with an emoji in a label or default, or a long FLOAT default",
+            "other nodes would get another value; use CREATE TABLE and INSERT ... SELECT");
+
     /**
      * Returns whether {@code sql} must be passed to {@link #rewrite}. The check is cheap for statements that are not
      * DDL.

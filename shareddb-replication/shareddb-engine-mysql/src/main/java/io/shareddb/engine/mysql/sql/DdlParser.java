@@ -1,6 +1,7 @@
 package io.shareddb.engine.mysql.sql;
 
 import io.shareddb.engine.mysql.sql.DdlParser.Rename;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
@@ -24,6 +26,12 @@ public final class DdlParser {
             Set.of("IF", "CASE", "WHILE", "LOOP", "REPEAT", "FOR", "DECLARE");
 
     private static final Pattern CREATE_TABLE_AS_SELECT = Pattern.compile("(?i)^CREATE (OR REPLACE )?TABLE .* SELECT ");
+
+    /** A character that needs four bytes in UTF-8, in a text with one character per byte. */
+    private static final Pattern WIDE_CHARACTER = Pattern.compile("[\\xf0-\\xf4][\\x80-\\xbf]{3}");
+
+    private static final Pattern NUMBER = Pattern.compile("['\"+ -]*+(\\d{0,80}\\.\\d{1,80}|\\d{1,80})");
+    private static final int PRINTED_FLOAT_DIGITS = 6;
 
     /** The maximum distance from a verb to its object type. A definer and some options may appear between them. */
     private static final int MAX_HEADER_TOKENS = 24;
@@ -57,6 +65,7 @@ public final class DdlParser {
      * @param head the offset at which the DDL itself begins, after the settings
      * @param code the text from {@code head} on, without strings and comments
      * @param likeTemporary whether this is {@code CREATE TABLE … LIKE} of a temporary table
+     * @param inexactLiteral whether this is {@code CREATE TABLE} with a label or default that engines print inexactly
      */
     public record DdlStatement(
             int begin,
@@ -67,7 +76,8 @@ public final class DdlParser {
             int head,
             Placement placement,
             String code,
-            boolean likeTemporary) {
+            boolean likeTemporary,
+            boolean inexactLiteral) {
         public DdlStatement {
             renames = List.copyOf(renames);
         }
@@ -78,6 +88,11 @@ public final class DdlParser {
          */
         public boolean isCreateTableAsSelect() {
             return CREATE_TABLE_AS_SELECT.matcher(code).find();
+        }
+
+        /** Returns whether the binlog would record a label or a default that differs from the one in the text. */
+        public boolean isLoggedInexactly() {
+            return inexactLiteral && isCreateTableAsSelect();
         }
     }
 
@@ -159,7 +174,32 @@ public final class DdlParser {
                 tokens.get(head).begin(),
                 placement,
                 tokens.normalizedText(head, end),
-                temporary.isCopiedBy(head));
+                temporary.isCopiedBy(head),
+                tokens.is(head, "CREATE") && hasInexactLiteral(tokens, head));
+    }
+
+    /** Examines the column definitions of the statement at {@code head}, which end where its query begins. */
+    private static boolean hasInexactLiteral(StatementTokens tokens, int head) {
+        boolean inFloatColumn = false;
+        for (int index = head; !tokens.isEnd(index) && !tokens.is(index, "SELECT"); index++) {
+            inFloatColumn = tokens.is(index, "FLOAT") || (inFloatColumn && !tokens.isSymbol(index, ','));
+            int last = index;
+            if ((tokens.is(index, "ENUM") || tokens.is(index, "SET")) && tokens.isSymbol(index + 1, '(')) {
+                last = tokens.closingParenthesis(index + 1);
+            } else if (tokens.is(index, "DEFAULT") && inFloatColumn) {
+                Matcher number = NUMBER.matcher(tokens.text(index + 1, tokens.endOfItem(index + 1)));
+                if (number.lookingAt()
+                        && new BigDecimal(number.group(1)).stripTrailingZeros().precision() > PRINTED_FLOAT_DIGITS) {
+                    return true;
+                }
+            } else if (tokens.is(index, "DEFAULT")) {
+                last = tokens.get(index + 1).text().startsWith("_") ? index + 2 : index + 1; // An introducer.
+            }
+            if (WIDE_CHARACTER.matcher(tokens.text(index, last + 1)).find()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**

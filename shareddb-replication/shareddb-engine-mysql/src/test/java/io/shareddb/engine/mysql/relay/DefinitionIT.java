@@ -415,6 +415,9 @@ class DefinitionIT {
                         .isEmpty();
                 assertThat(rewrite(dialect, session, "CREATE TABLE c LIKE own").refusal())
                         .contains(DdlDialect.LIKE_TEMPORARY_REFUSAL);
+                assertThat(rewrite(dialect, session, "CREATE TABLE c (f FLOAT DEFAULT 1.2345678) SELECT 1 AS n")
+                                .refusal())
+                        .contains(DdlDialect.INEXACT_DEFINITION_REFUSAL);
                 String fromSelect = "CREATE TABLE c CHARSET latin1 SELECT * FROM t";
                 run(session, "SET sql_mode = ANSI");
                 assertThat(rewrite(dialect, session, fromSelect).refusal()).isPresent();

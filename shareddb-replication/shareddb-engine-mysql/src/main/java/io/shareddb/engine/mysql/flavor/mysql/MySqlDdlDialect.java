@@ -150,6 +150,9 @@ final class MySqlDdlDialect implements DdlDialect {
                                 "use SET GLOBAL, which reaches all nodes")));
             }
         }
+        if (ddl.isLoggedInexactly()) {
+            hazards.add(new Hazard("TRUE", INEXACT_DEFINITION_REFUSAL));
+        }
         if (ddl.isCreateTableAsSelect()) {
             hazards.add(
                     new Hazard(earlier.maySet("sql_mode") ? "TRUE" : "FIND_IN_SET('ANSI',@@sql_mode)", ANSI_REFUSAL));

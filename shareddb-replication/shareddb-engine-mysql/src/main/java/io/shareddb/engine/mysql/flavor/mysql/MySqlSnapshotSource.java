@@ -146,8 +146,8 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
             target.copyRows(reader, table);
         }
 
-        /** Fails if a JSON value would change when it is copied as text, which is the only form that MySQL exports. */
-        private static void checkJson(BulkConnection reader, TableName table) throws IOException {
+        /** Reports JSON values that would change when copied as text, which is the only form that MySQL exports. */
+        private void checkJson(BulkConnection reader, TableName table) throws IOException {
             if (!table.isBaseTable() || !table.storesRows()) {
                 return;
             }
@@ -162,7 +162,7 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
                 if (!reader.rows("SELECT 1 FROM " + table.quoted() + " WHERE " + name + " <> " + copied + " OR CAST("
                                 + name + " AS BINARY) <> CAST(" + copied + " AS BINARY) LIMIT 1")
                         .isEmpty()) {
-                    throw new EngineException("cannot copy the JSON column " + table.quoted() + "." + name
+                    target.reportInexactValues("cannot copy the JSON column " + table.quoted() + "." + name
                             + " exactly: it contains a date, time, decimal or binary value that JSON text cannot"
                             + " express. Store such values as strings, or add '" + JSON_AS_TEXT
                             + "' to the column's comment to let copies convert them");

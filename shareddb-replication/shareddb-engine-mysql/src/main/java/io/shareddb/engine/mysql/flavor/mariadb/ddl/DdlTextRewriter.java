@@ -172,6 +172,9 @@ final class DdlTextRewriter {
         if (ddl.likeTemporary()) {
             refusal = Optional.of(DdlDialect.LIKE_TEMPORARY_REFUSAL);
         }
+        if (ddl.isLoggedInexactly()) {
+            refusal = Optional.of(DdlDialect.INEXACT_DEFINITION_REFUSAL);
+        }
         String original = text.substring(ddl.head(), ddl.end());
         List<String> overrides = applierSettings(ddl, placement, assignedSettings);
         String settings = overrides.isEmpty()

@@ -65,6 +65,33 @@ class MariaDbDdlDialectTest {
         assertThat(rewrite(sql, DEFAULT_FACTS).refusal()).contains(DdlDialect.LIKE_TEMPORARY_REFUSAL);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "e ENUM('a', '😀')",
+                "s SET('😀')",
+                "v CHAR(1) NOT NULL DEFAULT _utf8mb4'😀'",
+                "f FLOAT NOT NULL DEFAULT -1.2345678",
+                "f FLOAT DEFAULT '16777215'"
+            })
+    void definitionThatTheBinlogWouldChangeIsRefused(String column) {
+        String create = asBytes("CREATE TABLE t (" + column + ")");
+        assertThat(rewrite(create, DEFAULT_FACTS).refusal()).isEmpty();
+        assertThat(rewrite(create + " SELECT 1 AS n", DEFAULT_FACTS).refusal())
+                .contains(DdlDialect.INEXACT_DEFINITION_REFUSAL);
+    }
+
+    @Test
+    void definitionThatTheBinlogKeepsIsAccepted() {
+        String sql = "CREATE TABLE t (e ENUM('é?'), f FLOAT DEFAULT 0.001250000, g FLOAT, d DOUBLE DEFAULT 1.2345678)"
+                + " SELECT '😀' AS v";
+        assertThat(rewrite(asBytes(sql), DEFAULT_FACTS).refusal()).isEmpty();
+    }
+
+    private static String asBytes(String sql) {
+        return new String(sql.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+    }
+
     @Test
     void numberingNeedsNoRewriteIfAKeyOrdersTheRows() {
         String sql = "ALTER TABLE t MODIFY id INT AUTO_INCREMENT";
