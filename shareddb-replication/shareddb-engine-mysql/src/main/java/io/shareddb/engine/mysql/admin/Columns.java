@@ -56,6 +56,17 @@ public record Columns(
         return columns.build();
     }
 
+    /** Returns these columns with each JSON value selected as it prints after a load, such as 1.5 for 1.50. */
+    public Columns withJsonAsLoaded() {
+        List<String> expressions = new ArrayList<>(selectExpressions);
+        for (int i = 0; i < names.size(); i++) {
+            if (types.get(i).equals("json")) {
+                expressions.set(i, "CAST(CAST(CAST(" + names.get(i) + " AS CHAR CHARSET utf8mb4) AS JSON) AS BINARY)");
+            }
+        }
+        return new Columns(names, List.copyOf(expressions), loadExpressions, types);
+    }
+
     /** Collects columns in order. Not thread-safe. */
     public static final class Builder {
         private final List<String> names = new ArrayList<>();

@@ -40,8 +40,13 @@ public final class RowScan implements AutoCloseable {
     public RowScan(BulkConnection connection, TableCopy copy, TaskContext taskContext) throws IOException {
         this.table = copy.table();
         this.taskContext = taskContext;
-        this.cursor = copy.hasValues() ? connection.query(copy.query()) : null;
+        this.cursor = copy.hasValues() ? connection.query(asLoaded(copy).query()) : null;
         this.row = new Row(copy.columns(), new Spool(taskContext.directory()));
+    }
+
+    /** Selects the values that a load would store, so that a table and its restored copy have the same checksum. */
+    private static TableCopy asLoaded(TableCopy copy) {
+        return new TableCopy(copy.table(), copy.size(), copy.columns().withJsonAsLoaded(), copy.querySuffix());
     }
 
     /** Configures {@code connection} for reading and writing rows. Closes the connection if that fails. */
@@ -74,7 +79,7 @@ public final class RowScan implements AutoCloseable {
         if (!copy.hasValues()) {
             return new TableChecksum.EngineDigest(0, "0");
         }
-        String values = copy.columns().selectExpressions().stream()
+        String values = asLoaded(copy).columns().selectExpressions().stream()
                 .map(value -> "IFNULL(CRC32(" + value + "), -1)")
                 .collect(Collectors.joining(", "));
         List<@Nullable String> row = connection

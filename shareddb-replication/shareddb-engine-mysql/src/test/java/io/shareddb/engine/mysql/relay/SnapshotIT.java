@@ -127,7 +127,9 @@ class SnapshotIT {
                         .hasMessageContaining("JSON column `shop`.`t`.`j`");
                 ByteArrayOutputStream backup = new ByteArrayOutputStream();
                 DumpWriter.dump(engine.process(), () -> backup, new TaskContext(directory, phase -> {}), percent -> {});
-                assertThat(backup.toString(StandardCharsets.UTF_8)).contains("INSERT INTO `t`");
+                assertThat(backup.toString(StandardCharsets.UTF_8))
+                        .contains("INSERT INTO `t`")
+                        .doesNotContain("[1.50]"); // It would load as 1.5 and fail the verification.
                 engine.execute("UPDATE shop.t SET j = JSON_ARRAY(1.5, '1.50', 1e300, 'é😀', NULL)");
                 source.writeTo(snapshot, progress -> {});
             }
