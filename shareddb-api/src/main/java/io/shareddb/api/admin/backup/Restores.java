@@ -44,6 +44,8 @@ public final class Restores {
     private final PointInTimeCache cache;
     private final Backups backups;
     private final ClusterMonitor monitor;
+    private final ReentrantLock requestLock = new ReentrantLock();
+    // A requested restore waits for this lock, because the periodic recovery holds it too.
     private final ReentrantLock restoreLock = new ReentrantLock();
     private final ReentrantLock rollbackLock = new ReentrantLock();
 
@@ -97,9 +99,10 @@ public final class Restores {
      */
     public RestoreResponse restore(RestorePoint point, List<String> selection, String requestedBy, BackupJob job)
             throws IOException, InterruptedException {
-        if (!restoreLock.tryLock()) {
+        if (!requestLock.tryLock()) {
             throw new IOException("another restore is in progress");
         }
+        restoreLock.lock();
         try {
             recover();
             createSafetyBackupIfNeeded(requestedBy, job);
@@ -113,6 +116,7 @@ public final class Restores {
                     point, selection, restoreFromScratchEngine(point, selection, requestedBy, job), requestedBy);
         } finally {
             restoreLock.unlock();
+            requestLock.unlock();
             cache.evictIdle(0);
         }
     }
