@@ -33,6 +33,9 @@ public interface BackupHost {
 
     LogArchive archive();
 
+    /** Asks the leader for its last committed transaction. Blocks, and returns 0 if no leader responds. */
+    long fetchLeaderSeq();
+
     /** Returns false if the cluster adopted an existing database, whose content is not in the Raft log. */
     boolean startedEmpty();
 

@@ -96,6 +96,12 @@ public final class Backups {
                 var unused = host.engine(); // Throws if this node is about to become the leader.
                 job.report(phase, catalog.directory().directory());
             });
+            // A follower learns of commits in batches, but a backup must contain every acknowledged one.
+            long leaderSeq = host.fetchLeaderSeq();
+            while (host.archive().committed().seq() < leaderSeq) {
+                taskContext.report("Waiting for the log to catch up");
+                host.archive().awaitRecentCommit(leaderSeq);
+            }
             EnginePosition committed = host.archive().committed().position();
             while (!host.isLeader() && !engine.awaitApplied(committed, CATCH_UP_INTERVAL)) {
                 taskContext.report("Waiting for the engine to catch up");

@@ -128,6 +128,11 @@ final class UnsupportedFeatures implements AutoCloseable {
         }
 
         @Override
+        public long fetchLeaderSeq() {
+            return 0;
+        }
+
+        @Override
         public boolean startedEmpty() {
             return true;
         }

@@ -48,6 +48,19 @@ record NodeBackups(ManagementApi.Node node, AdminClient connections) implements 
     }
 
     @Override
+    public long fetchLeaderSeq() {
+        return node.members().stream()
+                .filter(member -> member.id().equals(node.service().status().leader()))
+                .mapToLong(leader -> node.peers()
+                        .fetchReport(leader.apiAddress())
+                        .thenApply(report -> report.status().committedSeq())
+                        .exceptionally(unreachable -> 0L)
+                        .toCompletableFuture()
+                        .join())
+                .sum();
+    }
+
+    @Override
     public boolean startedEmpty() {
         return node.member().get().filter(ClusterMember::startedEmpty).isPresent();
     }
