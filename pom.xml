@@ -207,6 +207,11 @@
       </dependency>
       <dependency>
         <groupId>io.shareddb</groupId>
+        <artifactId>shareddb-proxy-mysql</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.shareddb</groupId>
         <artifactId>shareddb-proxy-postgresql</artifactId>
         <version>${project.version}</version>
       </dependency>

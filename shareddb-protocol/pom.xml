@@ -35,11 +35,6 @@
       <artifactId>netty-transport</artifactId>
     </dependency>
     <dependency>
-      <!-- The Java side of epoll; the native library is the program's choice, and the JDK's selectors serve without it. -->
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-classes-epoll</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>

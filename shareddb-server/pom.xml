@@ -16,6 +16,7 @@
 
   <modules>
     <module>shareddb-proxy</module>
+    <module>shareddb-proxy-mysql</module>
     <module>shareddb-proxy-postgresql</module>
     <module>shareddb-proxy-mongodb</module>
     <module>shareddb-node</module>

@@ -25,6 +25,10 @@
     </dependency>
     <dependency>
       <groupId>io.shareddb</groupId>
+      <artifactId>shareddb-proxy-mysql</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.shareddb</groupId>
       <artifactId>shareddb-proxy-postgresql</artifactId>
     </dependency>
     <dependency>

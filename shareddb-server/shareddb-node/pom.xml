@@ -62,6 +62,11 @@
           <scope>test</scope>
         </dependency>
         <dependency>
+          <groupId>io.shareddb</groupId>
+          <artifactId>shareddb-proxy-mysql</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
           <groupId>ch.qos.logback</groupId>
           <artifactId>logback-classic</artifactId>
           <scope>test</scope>

@@ -6,14 +6,17 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoopGroup;
-import io.shareddb.protocol.transport.EventLoops;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Runs test servers and clients on loopback sockets. Thread-safe; {@link #close} shuts all of them down. */
 public final class Loopback implements AutoCloseable {
-    private final EventLoopGroup group = EventLoops.start(2, "test");
+    private final EventLoopGroup group = new MultiThreadIoEventLoopGroup(2, NioIoHandler.newFactory());
 
     /**
      * Starts a server on a free port and returns its address. The {@code initializer} sets up the pipeline of each
@@ -22,7 +25,7 @@ public final class Loopback implements AutoCloseable {
     public InetSocketAddress serve(Consumer<ChannelPipeline> initializer) {
         Channel server = new ServerBootstrap()
                 .group(group)
-                .channel(EventLoops.serverChannel(group))
+                .channel(NioServerSocketChannel.class)
                 .childHandler(initializer(initializer))
                 .bind("127.0.0.1", 0)
                 .syncUninterruptibly()
@@ -33,7 +36,7 @@ public final class Loopback implements AutoCloseable {
     public Channel connect(InetSocketAddress address, Consumer<ChannelPipeline> initializer) {
         return new Bootstrap()
                 .group(group)
-                .channel(EventLoops.clientChannel(group))
+                .channel(NioSocketChannel.class)
                 .handler(initializer(initializer))
                 .connect(address)
                 .syncUninterruptibly()

@@ -282,7 +282,7 @@ public final class HttpPeerClient
     @Override
     public InputStream open(Member donor, SnapshotFormat format) throws IOException {
         String path = format == SnapshotFormat.FILES ? "/v1/snapshot?form=files" : "/v1/snapshot";
-        HttpRequest request = newRequest(donor.apiAddress(), "GET", path, new byte[0])
+        HttpRequest request = newRequest(donor.clusterAddress(), "GET", path, new byte[0])
                 .timeout(SNAPSHOT_START_TIMEOUT)
                 .build();
         HttpResponse<InputStream> response;
@@ -292,12 +292,12 @@ public final class HttpPeerClient
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);
         } catch (IOException e) {
-            throw new IOException(unreachable(donor.apiAddress(), e).getMessage(), e);
+            throw new IOException(unreachable(donor.clusterAddress(), e).getMessage(), e);
         }
         InputStream body = response.body();
         try {
             if (response.statusCode() != 200) {
-                throw toException(donor.apiAddress(), response.statusCode(), body.readNBytes(10_000));
+                throw toException(donor.clusterAddress(), response.statusCode(), body.readNBytes(10_000));
             }
         } catch (PeerException | OperationException e) {
             body.close();
@@ -310,7 +310,7 @@ public final class HttpPeerClient
     public Closeable tunnel(Member donor, Path socket) throws IOException {
         return EngineTunnel.listen(
                 socket,
-                new InetSocketAddress(donor.host(), donor.apiPort()),
+                new InetSocketAddress(donor.host(), donor.clusterPort()),
                 tls.orElseThrow(() -> new IOException("a connection to another node's engine needs CLUSTER_TLS")));
     }
 

@@ -339,11 +339,11 @@ public final class Bootstrap {
      */
     private @Nullable Membership propose(Member member, Membership plan) {
         try {
-            return client.propose(member.apiAddress(), plan)
+            return client.propose(member.clusterAddress(), plan)
                     .toCompletableFuture()
                     .join();
         } catch (CompletionException e) {
-            scanner.recordProblem(member.apiAddress(), Failures.unwrap(e));
+            scanner.recordProblem(member.clusterAddress(), Failures.unwrap(e));
             return null;
         }
     }

@@ -57,7 +57,7 @@ final class ClusterJoiner {
         for (Member member : members) {
             try {
                 JoinResult result = client.join(
-                                member.apiAddress(), new JoinRequest(clusterName, self, engineEmpty, false))
+                                member.clusterAddress(), new JoinRequest(clusterName, self, engineEmpty, false))
                         .toCompletableFuture()
                         .join();
                 if (result.start() != null) {

@@ -53,12 +53,12 @@ final class PeerScanner {
     Map<NodeId, PeerReport> scan() {
         Set<PeerAddress> addresses = new LinkedHashSet<>(discovery.addresses());
         localNode.acceptedPlan().ifPresent(plan -> plan.members()
-                .forEach(member -> addresses.add(member.apiAddress())));
+                .forEach(member -> addresses.add(member.clusterAddress())));
         if (localNode.isRejoining()) {
             MemberDirectory.load(store)
-                    .ifPresent(members -> members.forEach(member -> addresses.add(member.apiAddress())));
+                    .ifPresent(members -> members.forEach(member -> addresses.add(member.clusterAddress())));
         }
-        addresses.remove(self.apiAddress());
+        addresses.remove(self.clusterAddress());
         Map<PeerAddress, CompletableFuture<PeerReport>> requests = new LinkedHashMap<>();
         addresses.forEach(
                 address -> requests.put(address, client.fetchReport(address).toCompletableFuture()));
@@ -76,7 +76,7 @@ final class PeerScanner {
                                             + "', but this node has CLUSTER_NAME '" + clusterName + "'"));
                 } else if (!report.member().id().equals(self.id())) {
                     reports.put(report.member().id(), report);
-                } else if (report.member().apiPort() != self.apiPort()) {
+                } else if (report.member().clusterPort() != self.clusterPort()) {
                     recordProblem(
                             address,
                             new PeerException(

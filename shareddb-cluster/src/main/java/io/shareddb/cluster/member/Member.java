@@ -1,6 +1,5 @@
 package io.shareddb.cluster.member;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import io.shareddb.log.NodeId;
 import java.util.Objects;
 
@@ -10,32 +9,26 @@ import java.util.Objects;
  * @param id the permanent id
  * @param name the display name, for example {@code node1}
  * @param host an address or host name that the other nodes can reach
- * @param clientPort the port for database clients, 1 to 65535; the log and the peer protocol use an older name
- * @param apiPort the port for other nodes, which carries the cluster API and the Raft log
- * @param uiPort the port of the management API and the web UI
+ * @param clientPort the port for database clients, 1 to 65535
+ * @param clusterPort the port for other nodes, which carries the cluster API and the Raft log
+ * @param adminPort the port of the management API and the web UI
  * @param kind the node's function in the cluster; {@code FULL} if missing
  */
 public record Member(
-        NodeId id,
-        String name,
-        String host,
-        @JsonProperty("mysqlPort") int clientPort,
-        int apiPort,
-        int uiPort,
-        NodeKind kind) {
+        NodeId id, String name, String host, int clientPort, int clusterPort, int adminPort, NodeKind kind) {
     public Member {
         kind = Objects.requireNonNullElse(kind, NodeKind.FULL);
         if (host.isBlank()) {
             throw new IllegalArgumentException("host: '" + host + "' (expected: an address or name)");
         }
         checkPort("clientPort", clientPort);
-        checkPort("apiPort", apiPort);
-        checkPort("uiPort", uiPort);
+        checkPort("clusterPort", clusterPort);
+        checkPort("adminPort", adminPort);
     }
 
     /** Creates a member of kind {@link NodeKind#FULL}. */
-    public Member(NodeId id, String name, String host, int clientPort, int apiPort, int uiPort) {
-        this(id, name, host, clientPort, apiPort, uiPort, NodeKind.FULL);
+    public Member(NodeId id, String name, String host, int clientPort, int clusterPort, int adminPort) {
+        this(id, name, host, clientPort, clusterPort, adminPort, NodeKind.FULL);
     }
 
     private static void checkPort(String name, int port) {
@@ -50,12 +43,12 @@ public record Member(
     }
 
     /** Returns the address of this node's cluster API. */
-    public PeerAddress apiAddress() {
-        return new PeerAddress(host, apiPort);
+    public PeerAddress clusterAddress() {
+        return new PeerAddress(host, clusterPort);
     }
 
     /** Returns the name, id and address, for log and error messages. */
     public String describe() {
-        return name + " (" + id + " at " + host + ":" + apiPort + ")";
+        return name + " (" + id + " at " + host + ":" + clusterPort + ")";
     }
 }

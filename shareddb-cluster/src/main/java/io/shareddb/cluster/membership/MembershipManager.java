@@ -157,14 +157,14 @@ public final class MembershipManager {
             directory.update(joining);
             return buildJoinResult(request);
         }
-        return client.fetchReport(joining.apiAddress())
+        return client.fetchReport(joining.clusterAddress())
                 .handle((report, failure) -> {
                     if (failure != null || !report.member().id().equals(joining.id())) {
                         String cause = failure == null
                                 ? "another node answers there"
                                 : Failures.unwrap(failure).getMessage();
                         throw new OperationException(
-                                "the node does not answer at its advertised address " + joining.apiAddress() + ": "
+                                "the node does not answer at its advertised address " + joining.clusterAddress() + ": "
                                         + cause + " (check ADVERTISE_HOST and ADVERTISE_CLUSTER_PORT)");
                     }
                     checkEngine(report.found());
@@ -234,7 +234,7 @@ public final class MembershipManager {
         for (PeerStatus peer : peers.get()) {
             Member former = peer.member();
             boolean replaced = owner.equals(Optional.of(former.id().value()))
-                    || former.apiAddress().equals(joining.apiAddress());
+                    || former.clusterAddress().equals(joining.clusterAddress());
             if (replaced && !former.id().equals(joining.id()) && members.contains(former.id())) {
                 if (peer.reachable()) {
                     return refuse(former.describe() + " was reachable a moment ago and is being checked again");

@@ -86,13 +86,13 @@ public final class PeerStatusPoller implements AutoCloseable {
             synchronized (this) {
                 lastPolls.putIfAbsent(member.id(), new LastPoll(null, nanoTime.getAsLong(), false, "not polled yet"));
             }
-            addresses.add(member.apiAddress());
+            addresses.add(member.clusterAddress());
             anyUnreachable |= !isReachable(member.id());
         }
         if (anyUnreachable) {
             addresses.addAll(discovery.addresses());
         }
-        directory.member(selfId).ifPresent(member -> addresses.remove(member.apiAddress()));
+        directory.member(selfId).ifPresent(member -> addresses.remove(member.clusterAddress()));
         addresses.forEach(this::requestReport);
     }
 
@@ -115,7 +115,7 @@ public final class PeerStatusPoller implements AutoCloseable {
 
     private synchronized boolean shouldWatch(PeerAddress address) {
         for (Member member : directory.others(selfId)) {
-            if (member.apiAddress().equals(address) && isReachable(member.id())) {
+            if (member.clusterAddress().equals(address) && isReachable(member.id())) {
                 return !closed;
             }
         }
@@ -198,7 +198,7 @@ public final class PeerStatusPoller implements AutoCloseable {
     /** Marks all members at {@code address} as unreachable, except {@code responder}. */
     private void markUnreachable(PeerAddress address, @Nullable NodeId responder, String problem) {
         for (Member member : directory.others(selfId)) {
-            if (!member.apiAddress().equals(address) || member.id().equals(responder)) {
+            if (!member.clusterAddress().equals(address) || member.id().equals(responder)) {
                 continue;
             }
             boolean wasReachable;

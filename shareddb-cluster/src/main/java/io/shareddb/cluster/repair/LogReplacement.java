@@ -125,7 +125,7 @@ public final class LogReplacement {
         }
         NodeId selfId = localNode.id();
         removalClient
-                .remove(leader.get().member().apiAddress(), new RemoveRequest(selfId.value(), false, reason.get()))
+                .remove(leader.get().member().clusterAddress(), new RemoveRequest(selfId.value(), false, reason.get()))
                 .whenComplete((unused, failure) -> {
                     requestInFlight.set(false);
                     if (failure == null) {

@@ -99,7 +99,7 @@ class MembershipManagerTest {
 
     @Test
     void nodeWithIncompatibleEngineIsRejected() {
-        reachableNodes.put(d.apiAddress(), d);
+        reachableNodes.put(d.clusterAddress(), d);
         reportedEngine = EngineProbeResult.empty(EngineKind.of("MySQL", "9.7.4"));
         assertThat(refusalMessage(join(d)))
                 .contains(
@@ -133,12 +133,12 @@ class MembershipManagerTest {
     }
 
     private void setReachable(Member member, NodeState state) {
-        reachableNodes.put(member.apiAddress(), member);
+        reachableNodes.put(member.clusterAddress(), member);
         peers.put(member.id(), new PeerStatus(member, true, status(state), Duration.ZERO, ""));
     }
 
     private void setUnreachable(Member member, Duration age) {
-        reachableNodes.remove(member.apiAddress());
+        reachableNodes.remove(member.clusterAddress());
         peers.put(member.id(), new PeerStatus(member, false, status(NodeState.FOLLOWING), age, "connection refused"));
     }
 
@@ -165,7 +165,7 @@ class MembershipManagerTest {
     void newNodeJoinsAsLearnerAndIsPromotedOnceCaughtUp() {
         setReachable(b, NodeState.FOLLOWING);
         setReachable(c, NodeState.FOLLOWING);
-        reachableNodes.put(d.apiAddress(), d);
+        reachableNodes.put(d.clusterAddress(), d);
         JoinResult result = join(d).join();
         assertThat(result.formation()).isEqualTo(formation);
         assertThat(join(d)).as("a repeated request").isCompleted();
@@ -189,7 +189,7 @@ class MembershipManagerTest {
     @Test
     void logOfNewNodeStartsAtLatestSnapshot() {
         log.firstIndex = 3_000;
-        reachableNodes.put(d.apiAddress(), d);
+        reachableNodes.put(d.clusterAddress(), d);
         assertThat(refusalMessage(join(d))).contains("has no marker");
         log.start = Optional.of(new LogStart(new Position(2, 3_500), log.members, ByteBuffer.wrap(new byte[] {4})));
         JoinResult.Start start = Objects.requireNonNull(join(d).join().start()); // The node is already a member.
@@ -198,7 +198,7 @@ class MembershipManagerTest {
 
     @Test
     void logOfEmptyNodeStartsAtCurrentIndexIfReplayIsTooLarge() {
-        reachableNodes.put(d.apiAddress(), d);
+        reachableNodes.put(d.clusterAddress(), d);
         JoinRequest empty = new JoinRequest("shop", d, true, false);
         assertThat(manager.join(empty).toCompletableFuture().join().start()).isNull();
         log.files = List.of(new LogSegment(1, MAX_REPLAY_BYTES + 1), new LogSegment(4_000, 64 << 20));
@@ -219,7 +219,7 @@ class MembershipManagerTest {
     @Test
     void replicaNeverVotes() {
         Member replica = member("r", 5, NodeKind.REPLICA);
-        reachableNodes.put(replica.apiAddress(), replica);
+        reachableNodes.put(replica.clusterAddress(), replica);
         join(replica).join();
         setReachable(replica, NodeState.FOLLOWING);
         log.matchIndexes.put(replica.id(), log.commitIndex);
@@ -232,10 +232,10 @@ class MembershipManagerTest {
         Member replacement = member("c2", 3, NodeKind.FULL);
         setReachable(b, NodeState.FOLLOWING);
         setReachable(c, NodeState.FOLLOWING);
-        reachableNodes.put(replacement.apiAddress(), replacement);
+        reachableNodes.put(replacement.clusterAddress(), replacement);
         assertThat(refusalMessage(join(replacement))).contains("was reachable a moment ago");
         setUnreachable(c, Duration.ofSeconds(2));
-        reachableNodes.put(replacement.apiAddress(), replacement);
+        reachableNodes.put(replacement.clusterAddress(), replacement);
         join(replacement).join();
         assertThat(log.changes).containsExactly("REMOVE c", "ADD c2");
         tick(1);
@@ -246,7 +246,7 @@ class MembershipManagerTest {
     void newLeaderCompletesInterruptedReplacement() {
         Member replacement = member("c2", 3, NodeKind.FULL);
         setUnreachable(c, Duration.ofSeconds(2));
-        reachableNodes.put(replacement.apiAddress(), replacement);
+        reachableNodes.put(replacement.clusterAddress(), replacement);
         log.members = new Members(7, List.of(a.id(), b.id()), List.of(a.id(), b.id())); // c was already removed.
         join(replacement).join();
         assertThat(log.changes).containsExactly("ADD c2");
@@ -256,7 +256,7 @@ class MembershipManagerTest {
     void unreachableOrForeignNodeIsRejected() {
         assertThat(refusalMessage(join(d)))
                 .contains("does not answer at its advertised address 127.0.0.1:7074", "ADVERTISE_HOST");
-        reachableNodes.put(d.apiAddress(), b);
+        reachableNodes.put(d.clusterAddress(), b);
         assertThat(refusalMessage(join(d))).contains("another node answers there");
         assertThat(refusalMessage(manager.join(new JoinRequest("office", d, true, false))))
                 .contains("CLUSTER_NAME");
@@ -304,7 +304,7 @@ class MembershipManagerTest {
         assertThat(log.changes).containsExactly("REMOVE c");
 
         Member replacement = member("c2", 3, NodeKind.FULL);
-        reachableNodes.put(replacement.apiAddress(), replacement);
+        reachableNodes.put(replacement.clusterAddress(), replacement);
         join(replacement).join();
         assertThat(refusalMessage(manager.replace(b.id(), "disk")))
                 .as("the replacement is not a voter yet")
@@ -348,7 +348,7 @@ class MembershipManagerTest {
         setUnreachable(c, Duration.ofMinutes(5));
         tick(2);
         assertThat(log.changes).as("too few voters would remain").isEmpty();
-        reachableNodes.put(d.apiAddress(), d);
+        reachableNodes.put(d.clusterAddress(), d);
         join(d).join();
         setReachable(d, NodeState.FOLLOWING);
         log.matchIndexes.put(d.id(), log.commitIndex);

@@ -78,8 +78,8 @@ class PeerStatusPollerTest {
             idleDetector,
             receivedReports::add);
 
-    private static Member member(String id, int apiPort) {
-        return new Member(new NodeId(id), "node-" + id, "127.0.0.1", 3307, apiPort, 8008);
+    private static Member member(String id, int clusterPort) {
+        return new Member(new NodeId(id), "node-" + id, "127.0.0.1", 3307, clusterPort, 8008);
     }
 
     private PeerReport report(Member member, Membership cluster, long seq) {
@@ -104,7 +104,7 @@ class PeerStatusPollerTest {
 
     @Test
     void keepsLastStatusOfUnreachableNode() {
-        responses.put(other.apiAddress(), report(other, membership, 7));
+        responses.put(other.clusterAddress(), report(other, membership, 7));
         poller.poll();
         assertThat(poller.statuses()).singleElement().matches(PeerStatus::reachable);
         responses.clear();
@@ -120,7 +120,7 @@ class PeerStatusPollerTest {
     /** Makes the other member reachable, and returns the listener with which the poller then watches it. */
     private Predicate<PeerReport> startWatch() {
         streamsReports = true;
-        responses.put(other.apiAddress(), report(other, membership, 7));
+        responses.put(other.clusterAddress(), report(other, membership, 7));
         poller.poll();
         poller.poll();
         return watchers.get(0);
@@ -172,7 +172,7 @@ class PeerStatusPollerTest {
     @Test
     void findsAMemberThatMoved() {
         Member moved = member("b", 7009);
-        responses.put(moved.apiAddress(), report(moved, membership, 7));
+        responses.put(moved.clusterAddress(), report(moved, membership, 7));
         poller.poll();
         assertThat(directory.member(other.id())).contains(moved);
         assertThat(poller.statuses().get(0).reachable()).isTrue();
@@ -181,7 +181,7 @@ class PeerStatusPollerTest {
     @Test
     void ignoresNodesOfOtherClusters() {
         Membership otherCluster = new Membership("c2", "shop", List.of(other));
-        responses.put(other.apiAddress(), report(other, otherCluster, 7));
+        responses.put(other.clusterAddress(), report(other, otherCluster, 7));
         poller.poll();
         assertThat(poller.statuses().get(0).reachable()).isFalse();
     }
@@ -189,8 +189,8 @@ class PeerStatusPollerTest {
     @Test
     void learnsAddressesOfNewMembersOnceTheLogListsThem() {
         Member third = member("c", 7003);
-        responses.put(other.apiAddress(), report(other, membership, 7, List.of(other, third)));
-        responses.put(third.apiAddress(), report(third, membership, 7));
+        responses.put(other.clusterAddress(), report(other, membership, 7, List.of(other, third)));
+        responses.put(third.clusterAddress(), report(third, membership, 7));
         poller.poll();
         assertThat(directory.members()).containsExactly(self, other);
 
@@ -209,11 +209,11 @@ class PeerStatusPollerTest {
 
     @Test
     void announcesAddressToMemberWithOutdatedAddress() {
-        responses.put(other.apiAddress(), report(other, membership, 7, List.of(member("a", 7777), other)));
+        responses.put(other.clusterAddress(), report(other, membership, 7, List.of(member("a", 7777), other)));
         poller.poll();
-        assertThat(announced).containsEntry(other.apiAddress(), self);
+        assertThat(announced).containsEntry(other.clusterAddress(), self);
         announced.clear();
-        responses.put(other.apiAddress(), report(other, membership, 7, List.of(self, other)));
+        responses.put(other.clusterAddress(), report(other, membership, 7, List.of(self, other)));
         poller.poll();
         assertThat(announced).isEmpty();
     }

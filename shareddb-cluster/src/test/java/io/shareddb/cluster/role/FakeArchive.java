@@ -35,9 +35,9 @@ final class FakeArchive implements TransactionArchive {
         this.onCommit = onCommit;
     }
 
-    void commit(String... gtids) {
+    void commit(String... transactionIds) {
         onCommit.run();
-        history.addAll(List.of(gtids));
+        history.addAll(List.of(transactionIds));
         waiters.headMap((long) history.size(), true).values().forEach(waiter -> waiter.complete(null));
     }
 
@@ -73,13 +73,13 @@ final class FakeArchive implements TransactionArchive {
     }
 
     @Override
-    public boolean isCommitted(TransactionId gtid) {
-        return history.contains(gtid.text());
+    public boolean isCommitted(TransactionId transactionId) {
+        return history.contains(transactionId.text());
     }
 
     @Override
-    public CompletionStage<Boolean> whenCommitted(TransactionId gtid) {
-        return CompletableFuture.completedFuture(isCommitted(gtid));
+    public CompletionStage<Boolean> whenCommitted(TransactionId transactionId) {
+        return CompletableFuture.completedFuture(isCommitted(transactionId));
     }
 
     @Override
@@ -101,8 +101,8 @@ final class FakeArchive implements TransactionArchive {
     }
 
     @Override
-    public OptionalLong seqOf(TransactionId gtid) {
-        int index = history.indexOf(gtid.text());
+    public OptionalLong seqOf(TransactionId transactionId) {
+        int index = history.indexOf(transactionId.text());
         return index + 1 < firstSeq ? OptionalLong.empty() : OptionalLong.of(index + 1);
     }
 
@@ -141,7 +141,7 @@ final class FakeArchive implements TransactionArchive {
         }
 
         @Override
-        public TransactionId gtid() {
+        public TransactionId transactionId() {
             return new ToyFamily().parseTransactionId(text);
         }
 

@@ -121,12 +121,12 @@ class NodeRoleContentTest {
     }
 
     /** Simulates an engine that was killed while leading and kept a DDL statement that the log lacks. */
-    private void makeEngineAheadOfLog(String gtid) {
+    private void makeEngineAheadOfLog(String transactionId) {
         node.archive.commit("0-105-1");
         node.archive.openEpoch(5, RoleFixture.LOCAL_ID.value());
         node.engine.applied = "";
         node.engine.empty = false;
-        node.engine.originated = Optional.of(gtid);
+        node.engine.originated = Optional.of(transactionId);
     }
 
     @Test

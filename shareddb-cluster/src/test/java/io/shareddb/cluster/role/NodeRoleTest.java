@@ -457,8 +457,8 @@ class NodeRoleTest {
             crashes++;
             node.engine.crash();
             node.executor.advanceUntil(
-                    () -> node.role.view().reason().contains("seq=2 gtid=0-1-2"), Duration.ofSeconds(5));
-            assertThat(node.role.view().reason()).contains("seq=2 gtid=0-1-2");
+                    () -> node.role.view().reason().contains("seq=2 transactionId=0-1-2"), Duration.ofSeconds(5));
+            assertThat(node.role.view().reason()).contains("seq=2 transactionId=0-1-2");
         }
         assertThat(crashes).isEqualTo(3);
         node.snapshot = "0-1-2";

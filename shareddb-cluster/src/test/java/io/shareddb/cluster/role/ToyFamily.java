@@ -42,6 +42,7 @@ public final class ToyFamily extends FakeCodec implements EngineFamily {
 
     @Override
     public String describe(TransactionRecord transaction) {
-        return "seq=" + transaction.seq() + " gtid=" + transaction.gtid().text();
+        return "seq=" + transaction.seq() + " transactionId="
+                + transaction.transactionId().text();
     }
 }

@@ -98,7 +98,7 @@ final class ClusterSimulation {
     private @Nullable ModelNode nodeAt(PeerAddress address) {
         for (int i = nodes.size() - 1; i >= 0; i--) { // The newest node at an address wins.
             ModelNode node = nodes.get(i);
-            if (node.member().apiAddress().equals(address)) {
+            if (node.member().clusterAddress().equals(address)) {
                 return node.isUp() ? node : null;
             }
         }
@@ -344,7 +344,7 @@ final class ClusterSimulation {
     }
 
     private void add(Member member) {
-        trace(member.id() + " joins at " + member.apiAddress());
+        trace(member.id() + " joins at " + member.clusterAddress());
         ModelNode node = new ModelNode(environment, member, false);
         nodes.add(node);
         injectPowerLossOnWrites(node);

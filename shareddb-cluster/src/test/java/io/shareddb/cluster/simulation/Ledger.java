@@ -67,12 +67,12 @@ final class Ledger {
         }
     }
 
-    void recordAcknowledged(NodeId node, long epoch, String gtid, List<String> keys) {
+    void recordAcknowledged(NodeId node, long epoch, String transactionId, List<String> keys) {
         NodeId existing = writerByEpoch.putIfAbsent(epoch, node);
         check(
                 existing == null || existing.equals(node),
                 () -> "two nodes acknowledged in epoch " + epoch + ": " + existing + " and " + node);
-        keys.forEach(key -> acknowledged.put(key, gtid));
+        keys.forEach(key -> acknowledged.put(key, transactionId));
     }
 
     void recordRolledBack(List<String> keys) {
@@ -94,9 +94,9 @@ final class Ledger {
 
     /** Checks that every acknowledged row is in the history. */
     void checkAcknowledged() {
-        acknowledged.forEach((key, gtid) -> {
+        acknowledged.forEach((key, transactionId) -> {
             Long seq = seqByKey.get(key);
-            check(seq != null, () -> key + " was acknowledged as " + gtid + ", but is lost");
+            check(seq != null, () -> key + " was acknowledged as " + transactionId + ", but is lost");
         });
     }
 
@@ -104,7 +104,7 @@ final class Ledger {
         Map<String, String> expected = new HashMap<>();
         history.forEach(entry -> entry.transaction()
                 .keys()
-                .forEach(key -> expected.put(key, entry.transaction().gtid())));
+                .forEach(key -> expected.put(key, entry.transaction().transactionId())));
         return expected;
     }
 
@@ -119,9 +119,9 @@ final class Ledger {
         Map<String, String> found = disk.rows();
         check(found.equals(expected), () -> {
             Set<String> missing = new TreeSet<>(Comparator.comparingLong(ModelTransaction::number));
-            expected.forEach((key, gtid) -> {
+            expected.forEach((key, transactionId) -> {
                 if (!found.containsKey(key)) {
-                    missing.add(gtid);
+                    missing.add(transactionId);
                 }
             });
             Set<String> extra = new HashSet<>(found.keySet());

@@ -108,14 +108,15 @@ final class ModelCapture implements CaptureSession, EpochWriter.Listener<String>
      * Acknowledges the start position of the stream once it is committed. The engine does not resend a commit whose
      * acknowledgement was lost.
      */
-    private void acknowledgeStart(String gtid, long requiredCommits, int expectedConnectionId) {
+    private void acknowledgeStart(String transactionId, long requiredCommits, int expectedConnectionId) {
         if (closed || expectedConnectionId != connectionId) {
             return;
         }
         if (committedCount >= requiredCommits) {
-            acknowledge(gtid, expectedConnectionId);
+            acknowledge(transactionId, expectedConnectionId);
         } else {
-            process.schedule(Duration.ofMillis(2), () -> acknowledgeStart(gtid, requiredCommits, expectedConnectionId));
+            process.schedule(
+                    Duration.ofMillis(2), () -> acknowledgeStart(transactionId, requiredCommits, expectedConnectionId));
         }
     }
 
@@ -140,7 +141,7 @@ final class ModelCapture implements CaptureSession, EpochWriter.Listener<String>
                 return;
             }
             if (current.number() != ModelTransaction.number(lastCapturedGtid) + 1) {
-                fail(new EngineException(current.gtid() + " follows " + lastCapturedGtid));
+                fail(new EngineException(current.transactionId() + " follows " + lastCapturedGtid));
                 return;
             }
             currentTransaction = current;
@@ -163,22 +164,22 @@ final class ModelCapture implements CaptureSession, EpochWriter.Listener<String>
         boolean last = endIndex == events.size();
         sentEvents = endIndex;
         if (last) {
-            lastCapturedGtid = current.gtid();
+            lastCapturedGtid = current.transactionId();
             capturedCount++;
             currentTransaction = null;
         }
         writer.add(
-                new Fragment(first, last, first ? current.gtid() : "", first ? 1_000 : 0, bytes.flip()),
-                last ? current.gtid() : null);
+                new Fragment(first, last, first ? current.transactionId() : "", first ? 1_000 : 0, bytes.flip()),
+                last ? current.transactionId() : null);
         if (random.nextInt(3) > 0) {
             writer.flush();
         }
     }
 
-    private void acknowledge(String gtid, int expectedConnectionId) {
+    private void acknowledge(String transactionId, int expectedConnectionId) {
         process.schedule(SimulatedProcess.micros(20 + random.nextInt(random.nextInt(20) == 0 ? 20_000 : 200)), () -> {
             if (!closed && connected && expectedConnectionId == connectionId) {
-                engine.acknowledge(this, gtid);
+                engine.acknowledge(this, transactionId);
             }
         });
     }
@@ -191,9 +192,9 @@ final class ModelCapture implements CaptureSession, EpochWriter.Listener<String>
     }
 
     @Override
-    public void onCommitted(List<String> gtids, long appendedNanos) {
-        committedCount += gtids.size();
-        acknowledge(gtids.get(gtids.size() - 1), connectionId);
+    public void onCommitted(List<String> transactionIds, long appendedNanos) {
+        committedCount += transactionIds.size();
+        acknowledge(transactionIds.get(transactionIds.size() - 1), connectionId);
     }
 
     @Override

@@ -80,7 +80,7 @@ final class ModelDisk {
 
     /** Applies a transaction like an applier. The position is stored in the tables, so both change atomically. */
     void applyReplicated(ModelTransaction transaction) {
-        apply(new Change(transaction, transaction.gtid()));
+        apply(new Change(transaction, transaction.transactionId()));
     }
 
     void setPosition(String newPosition) {
@@ -103,19 +103,20 @@ final class ModelDisk {
     void executeDdl(ModelTransaction transaction) {
         appendToBinlog(transaction);
         commit(transaction);
-        ddlGtids.add(transaction.gtid());
+        ddlGtids.add(transaction.transactionId());
         durableChanges = changes.size(); // Engines sync on each DDL statement, regardless of their commit settings.
     }
 
     private boolean contains(ModelTransaction transaction) {
-        return transaction.keys().stream().anyMatch(key -> transaction.gtid().equals(rows.get(key)));
+        return transaction.keys().stream()
+                .anyMatch(key -> transaction.transactionId().equals(rows.get(key)));
     }
 
     private void apply(Change change) {
         changes.add(change);
         ModelTransaction transaction = change.transaction();
         if (transaction != null) {
-            transaction.keys().forEach(key -> rows.put(key, transaction.gtid()));
+            transaction.keys().forEach(key -> rows.put(key, transaction.transactionId()));
         }
         if (change.position() != null) {
             position = change.position();
@@ -133,7 +134,7 @@ final class ModelDisk {
     }
 
     String lastLogged() {
-        return binlog.isEmpty() ? "" : binlog.get(binlog.size() - 1).gtid();
+        return binlog.isEmpty() ? "" : binlog.get(binlog.size() - 1).transactionId();
     }
 
     /** Returns the GTID of each row by its key. */
@@ -183,7 +184,7 @@ final class ModelDisk {
     void recover() {
         int kept = 0;
         for (int i = 0; i < binlog.size(); i++) {
-            kept = ddlGtids.contains(binlog.get(i).gtid()) ? i + 1 : kept;
+            kept = ddlGtids.contains(binlog.get(i).transactionId()) ? i + 1 : kept;
         }
         binlog.subList(0, kept).forEach(this::commit);
         binlog.subList(kept, binlog.size()).removeIf(transaction -> !contains(transaction));

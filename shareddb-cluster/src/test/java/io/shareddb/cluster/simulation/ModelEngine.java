@@ -69,7 +69,7 @@ final class ModelEngine implements EngineProcess, DataDirectory, Engine {
     /** The outcome of a commit as the session sees it. */
     sealed interface Result {
         /** The engine responded with OK. */
-        record Done(TransactionId gtid) implements Result {}
+        record Done(TransactionId transactionId) implements Result {}
 
         /** The engine rolled the transaction back before it became visible. */
         record Refused() implements Result {}
@@ -215,16 +215,16 @@ final class ModelEngine implements EngineProcess, DataDirectory, Engine {
         }
     }
 
-    /** Acknowledges all binlog transactions up to and including {@code gtid}. */
-    void acknowledge(ModelCapture from, String gtid) {
+    /** Acknowledges all binlog transactions up to and including {@code transactionId}. */
+    void acknowledge(ModelCapture from, String transactionId) {
         if (from != capture) {
             return;
         }
         if (hanging) {
-            deferredMessages.add(new DeferredMessage(() -> acknowledge(from, gtid), () -> {}));
+            deferredMessages.add(new DeferredMessage(() -> acknowledge(from, transactionId), () -> {}));
             return;
         }
-        long number = ModelTransaction.number(gtid);
+        long number = ModelTransaction.number(transactionId);
         while (!pendingCommits.isEmpty()
                 && pendingCommits.element().transaction().number() <= number) {
             release(pendingCommits.remove());
@@ -240,7 +240,7 @@ final class ModelEngine implements EngineProcess, DataDirectory, Engine {
         }
         commit.onResult()
                 .accept(new Result.Done(
-                        family.parseTransactionId(commit.transaction().gtid())));
+                        family.parseTransactionId(commit.transaction().transactionId())));
     }
 
     /** Simulates {@code KILL} of all waiting sessions, whose commits then complete without an acknowledgement. */
@@ -296,7 +296,7 @@ final class ModelEngine implements EngineProcess, DataDirectory, Engine {
     boolean apply(ModelTransaction transaction) {
         String conflict = disk.findConflictingKey(transaction);
         if (conflict != null) {
-            failApplier("error 1062: Duplicate entry '" + conflict + "' in " + transaction.gtid());
+            failApplier("error 1062: Duplicate entry '" + conflict + "' in " + transaction.transactionId());
             return false;
         }
         disk.applyReplicated(transaction);
@@ -431,7 +431,9 @@ final class ModelEngine implements EngineProcess, DataDirectory, Engine {
         requireResponse();
         return new EngineState(
                 family.parsePosition(disk.position()),
-                Optional.of(disk.lastLogged()).filter(gtid -> !gtid.isEmpty()).map(family::parseTransactionId),
+                Optional.of(disk.lastLogged())
+                        .filter(transactionId -> !transactionId.isEmpty())
+                        .map(family::parseTransactionId),
                 following,
                 followError,
                 !writable);
@@ -564,13 +566,13 @@ final class ModelEngine implements EngineProcess, DataDirectory, Engine {
      */
     String takeSnapshot() {
         Set<String> pendingGtids = new HashSet<>();
-        pendingCommits.forEach(commit -> pendingGtids.add(commit.transaction().gtid()));
+        pendingCommits.forEach(commit -> pendingGtids.add(commit.transaction().transactionId()));
         List<ModelTransaction> transactions = disk.transactions().stream()
-                .filter(transaction -> !pendingGtids.contains(transaction.gtid()))
+                .filter(transaction -> !pendingGtids.contains(transaction.transactionId()))
                 .toList();
         String last = transactions.stream()
                 .max(Comparator.comparingLong(ModelTransaction::number))
-                .map(ModelTransaction::gtid)
+                .map(ModelTransaction::transactionId)
                 .orElse(disk.position());
         return new ModelSnapshot(last, transactions).serialize();
     }

@@ -233,7 +233,7 @@ final class ModelNode {
                 .flatMap(operator.directory::member);
         return request.forwarded() || leader.isEmpty()
                 ? operator.membership.join(request)
-                : operator.peers.join(leader.get().apiAddress(), request.asForwarded());
+                : operator.peers.join(leader.get().clusterAddress(), request.asForwarded());
     }
 
     void onAnnounced(Member member) {
@@ -252,8 +252,8 @@ final class ModelNode {
                     localMember.name(),
                     localMember.host(),
                     localMember.clientPort(),
-                    localMember.apiPort(),
-                    localMember.uiPort());
+                    localMember.clusterPort(),
+                    localMember.adminPort());
             disk = new MemoryDisk("disk of " + localMember.id());
         }
         environment.trace().accept(localMember.id() + " starts");
@@ -563,11 +563,12 @@ final class ModelNode {
         /** Sends join requests until a member accepts this node. */
         void requestJoin() {
             for (Member member : directory.others(localMember.id())) {
-                if (member.apiAddress().equals(localMember.apiAddress())) {
+                if (member.clusterAddress().equals(localMember.clusterAddress())) {
                     continue; // This member is the node itself, under its former id.
                 }
                 boolean empty = !local.isRejoining();
-                var unused = peers.join(member.apiAddress(), new JoinRequest("simulation", localMember, empty, false))
+                var unused = peers.join(
+                                member.clusterAddress(), new JoinRequest("simulation", localMember, empty, false))
                         .thenAccept(this::onJoined);
             }
             process.schedule(Duration.ofMillis(700), () -> {
@@ -617,7 +618,7 @@ final class ModelNode {
         }
 
         private InputStream openSnapshot(Member donor, SnapshotFormat format) throws IOException {
-            ModelNode peer = environment.peers().nodeAt(donor.apiAddress());
+            ModelNode peer = environment.peers().nodeAt(donor.clusterAddress());
             process.sleep(Duration.ofMillis(1 + environment.random().nextInt(50)));
             if (peer == null
                     || isPartitionedFrom(peer)

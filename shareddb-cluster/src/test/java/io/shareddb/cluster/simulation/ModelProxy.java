@@ -130,29 +130,29 @@ final class ModelProxy implements Clients {
             ledger.recordUnknownOutcome();
         } else if (result instanceof ModelEngine.Result.Done done) {
             write.phase = Phase.HELD;
-            process.schedule(SimulatedProcess.micros(20), () -> awaitLogCommit(write, done.gtid()));
+            process.schedule(SimulatedProcess.micros(20), () -> awaitLogCommit(write, done.transactionId()));
         }
     }
 
-    private void awaitLogCommit(Write write, TransactionId gtid) {
-        if (archive.isCommitted(gtid)) {
-            acknowledge(write, gtid);
+    private void awaitLogCommit(Write write, TransactionId transactionId) {
+        if (archive.isCommitted(transactionId)) {
+            acknowledge(write, transactionId);
             return;
         }
-        archive.whenCommitted(gtid)
+        archive.whenCommitted(transactionId)
                 .thenAccept(committed -> process.schedule(SimulatedProcess.micros(20), () -> {
                     if (committed) {
-                        acknowledge(write, gtid);
+                        acknowledge(write, transactionId);
                     } else {
-                        resolve(write, gtid, MAX_POLLS);
+                        resolve(write, transactionId, MAX_POLLS);
                     }
                 }));
     }
 
-    private void resolve(Write write, TransactionId gtid, int remainingPolls) {
+    private void resolve(Write write, TransactionId transactionId, int remainingPolls) {
         long epoch = decidingEpoch(); // Read first, so that a late commit is not mistaken for a rollback.
-        if (archive.isCommitted(gtid)) {
-            acknowledge(write, gtid);
+        if (archive.isCommitted(transactionId)) {
+            acknowledge(write, transactionId);
         } else if (epoch > write.epoch) {
             finish(write);
             ledger.recordRolledBack(write.keys);
@@ -160,7 +160,7 @@ final class ModelProxy implements Clients {
             finish(write);
             ledger.recordUnknownOutcome();
         } else {
-            process.schedule(POLL_INTERVAL, () -> resolve(write, gtid, remainingPolls - 1));
+            process.schedule(POLL_INTERVAL, () -> resolve(write, transactionId, remainingPolls - 1));
         }
     }
 
@@ -169,10 +169,10 @@ final class ModelProxy implements Clients {
         return current == null ? 0 : current.view().decidingEpoch(node, archive);
     }
 
-    private void acknowledge(Write write, TransactionId gtid) {
+    private void acknowledge(Write write, TransactionId transactionId) {
         if (write.phase != Phase.FINISHED) {
             finish(write);
-            ledger.recordAcknowledged(node, write.epoch, gtid.text(), write.keys);
+            ledger.recordAcknowledged(node, write.epoch, transactionId.text(), write.keys);
         }
     }
 

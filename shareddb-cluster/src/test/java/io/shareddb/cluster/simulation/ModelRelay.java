@@ -97,6 +97,6 @@ final class ModelRelay {
         for (Iterator<ByteBuffer> pieces = record.events(); pieces.hasNext(); ) {
             events.append(StandardCharsets.US_ASCII.decode(pieces.next().duplicate()));
         }
-        return ModelTransaction.read(record.gtid().text(), events.toString());
+        return ModelTransaction.read(record.transactionId().text(), events.toString());
     }
 }

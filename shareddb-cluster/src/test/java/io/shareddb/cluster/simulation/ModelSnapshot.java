@@ -16,7 +16,7 @@ record ModelSnapshot(String position, List<ModelTransaction> content) {
      */
     String serialize() {
         StringBuilder text = new StringBuilder(position).append('\n');
-        content.forEach(transaction -> text.append(transaction.gtid())
+        content.forEach(transaction -> text.append(transaction.transactionId())
                 .append(' ')
                 .append(String.join(" ", transaction.keys()))
                 .append('\n'));

@@ -7,17 +7,19 @@ import java.util.List;
 /**
  * A transaction of a simulated engine, which inserts unique keys.
  *
- * @param gtid an id in the format of {@link io.shareddb.cluster.role.ToyFamily}
+ * @param transactionId an id in the format of {@link io.shareddb.cluster.role.ToyFamily}
  * @param keys the keys of the inserted rows, in order
  */
-record ModelTransaction(String gtid, List<String> keys) {
+record ModelTransaction(String transactionId, List<String> keys) {
     /** Returns the number of this transaction within its GTID domain. */
     long number() {
-        return number(gtid);
+        return number(transactionId);
     }
 
-    static long number(String gtid) {
-        return gtid.isEmpty() ? 0 : Long.parseLong(gtid.substring(gtid.lastIndexOf('-') + 1));
+    static long number(String transactionId) {
+        return transactionId.isEmpty()
+                ? 0
+                : Long.parseLong(transactionId.substring(transactionId.lastIndexOf('-') + 1));
     }
 
     /** Returns one event per row. */
@@ -27,8 +29,9 @@ record ModelTransaction(String gtid, List<String> keys) {
                 .toList();
     }
 
-    static ModelTransaction read(String gtid, String events) {
-        return new ModelTransaction(gtid, List.of(events.split("\n", -1)).subList(0, (int)
-                events.chars().filter(c -> c == '\n').count()));
+    static ModelTransaction read(String transactionId, String events) {
+        return new ModelTransaction(
+                transactionId, List.of(events.split("\n", -1)).subList(0, (int)
+                        events.chars().filter(c -> c == '\n').count()));
     }
 }

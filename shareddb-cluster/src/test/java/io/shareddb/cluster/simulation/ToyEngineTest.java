@@ -107,7 +107,7 @@ class ToyEngineTest {
 
     private @Nullable ModelNode runningNodeAt(PeerAddress address) {
         return nodes.stream()
-                .filter(node -> node.isUp() && node.member().apiAddress().equals(address))
+                .filter(node -> node.isUp() && node.member().clusterAddress().equals(address))
                 .findFirst()
                 .orElse(null);
     }

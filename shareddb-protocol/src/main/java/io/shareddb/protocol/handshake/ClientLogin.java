@@ -7,6 +7,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
+import io.netty.channel.socket.nio.NioDomainSocketChannel;
+import io.netty.channel.unix.DomainSocketChannel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
@@ -19,7 +21,6 @@ import io.shareddb.protocol.capability.Capabilities;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.OkPacket;
 import io.shareddb.protocol.packet.SqlException;
-import io.shareddb.protocol.transport.EventLoops;
 import io.shareddb.protocol.wire.Bytes;
 import io.shareddb.protocol.wire.Fields;
 import io.shareddb.protocol.wire.MalformedPacketException;
@@ -197,7 +198,9 @@ public final class ClientLogin extends ChannelInboundHandlerAdapter {
      * servers also expect clear text.
      */
     private boolean isSecureTransport(ChannelHandlerContext ctx) {
-        return config.tls() != null || EventLoops.isDomainSocket(ctx.channel());
+        return config.tls() != null
+                || ctx.channel() instanceof DomainSocketChannel
+                || ctx.channel() instanceof NioDomainSocketChannel;
     }
 
     private ClientExchange newExchange(ChannelHandlerContext ctx, String method, Nonce nonce) {

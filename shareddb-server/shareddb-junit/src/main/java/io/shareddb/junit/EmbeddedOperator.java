@@ -1,18 +1,18 @@
 package io.shareddb.junit;
 
-import io.shareddb.node.SharedDbNode;
-import io.shareddb.node.config.NodeConfig;
+import io.shareddb.node.config.internal.NodeConfig;
+import io.shareddb.node.runtime.NodeRuntime;
 import java.io.IOException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** An operator in this JVM. Thread-safe. */
 final class EmbeddedOperator implements Operator {
-    private @Nullable SharedDbNode node; // guarded by this
+    private @Nullable NodeRuntime node; // guarded by this
 
     @Override
     public synchronized void start(Map<String, String> environment) throws IOException {
-        node = SharedDbNode.start(NodeConfig.read(environment, Map.of()));
+        node = NodeRuntime.start(NodeConfig.read(environment, Map.of()), role -> {});
     }
 
     @Override

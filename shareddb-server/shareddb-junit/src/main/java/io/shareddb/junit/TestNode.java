@@ -94,12 +94,12 @@ public final class TestNode {
     }
 
     /** Returns the port of the management API and the web UI. */
-    public int uiPort() {
+    public int adminPort() {
         return Integer.parseInt(setting(Setting.ADMIN_PORT));
     }
 
     /** Returns the cluster port, which carries the traffic between nodes. */
-    public int apiPort() {
+    public int clusterPort() {
         return Integer.parseInt(setting(Setting.CLUSTER_PORT));
     }
 
@@ -123,7 +123,7 @@ public final class TestNode {
 
     /** Returns the URL of the management API, without a trailing slash. */
     public String url() {
-        return "http://" + host() + ":" + uiPort();
+        return "http://" + host() + ":" + adminPort();
     }
 
     /** Returns the locations of the node's files. */
@@ -362,7 +362,7 @@ public final class TestNode {
     private JsonNode status(Duration timeout) {
         for (JsonNode node : knownNodes(timeout)) {
             if (node.path("name").asText().equals(name())
-                    && node.path("ui").asText().endsWith(":" + uiPort())) {
+                    && node.path("ui").asText().endsWith(":" + adminPort())) {
                 return node;
             }
         }

@@ -8,7 +8,7 @@ import io.shareddb.cluster.peer.PeerReport;
 import io.shareddb.cluster.recovery.RecoveryException;
 import io.shareddb.cluster.recovery.Survivor;
 import io.shareddb.log.NodeId;
-import io.shareddb.node.config.NodeConfig;
+import io.shareddb.node.config.internal.NodeConfig;
 import io.shareddb.node.tls.NodeTrust;
 import java.io.IOException;
 import java.util.HashSet;
@@ -80,7 +80,7 @@ final class RemainingNodes implements AutoCloseable {
                 String reason = client == null ? "not contacted" : "its address is unknown";
                 results.put(id, new ProbeResult(member, null, reason, true));
             } else {
-                requests.put(id, client.fetchReport(member.apiAddress()).toCompletableFuture());
+                requests.put(id, client.fetchReport(member.clusterAddress()).toCompletableFuture());
             }
         }
         requests.forEach((id, request) -> results.put(id, awaitResult(id, membersById.get(id), clusterId, request)));

@@ -6,6 +6,7 @@ import io.shareddb.launcher.terminal.ExitCodes;
 import io.shareddb.launcher.terminal.ExitCodes.Help;
 import io.shareddb.launcher.terminal.Terminal;
 import io.shareddb.node.config.Setting;
+import io.shareddb.node.config.internal.SettingSources;
 import io.shareddb.node.layout.FamilyFile;
 import io.shareddb.node.layout.NodeDirectories;
 import io.shareddb.node.layout.NodeLayout;
@@ -99,7 +100,7 @@ final class ResetPasswordCommand implements Callable<Integer> {
 
     private String defaultUser() throws IOException {
         return FamilyFile.read(findRunningNode())
-                .map(Setting.DB_USER::defaultText)
+                .map(family -> SettingSources.defaultText(Setting.DB_USER, family))
                 .orElse(Setting.DB_USER.defaultText());
     }
 

@@ -8,12 +8,12 @@ import io.shareddb.launcher.terminal.ExitCodes;
 import io.shareddb.launcher.terminal.ExitCodes.Help;
 import io.shareddb.launcher.terminal.IoErrors;
 import io.shareddb.log.io.DaemonThreads;
-import io.shareddb.node.InitialDataException;
-import io.shareddb.node.SharedDbNode;
-import io.shareddb.node.config.NodeConfig;
-import io.shareddb.node.config.Ports;
 import io.shareddb.node.config.Setting;
+import io.shareddb.node.config.internal.NodeConfig;
+import io.shareddb.node.config.internal.Ports;
 import io.shareddb.node.layout.PidFile.DirectoryInUseException;
+import io.shareddb.node.runtime.InitialDataException;
+import io.shareddb.node.runtime.NodeRuntime;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.security.Security;
@@ -128,7 +128,7 @@ final class ServerCommand implements Callable<Integer> {
      */
     private static Optional<Throwable> run(NodeConfig config, CompletableFuture<Void> stopRequested)
             throws IOException {
-        try (SharedDbNode node = SharedDbNode.start(config)) {
+        try (NodeRuntime node = NodeRuntime.start(config, role -> {})) {
             node.onChange(newConfig -> LoggingSetup.setLevel(newConfig.logging()));
             CompletableFuture<Optional<Throwable>> outcome = new CompletableFuture<>();
             var unusedStopCallback = stopRequested.thenAccept(stop -> outcome.complete(Optional.empty()));

@@ -2,6 +2,7 @@ package io.shareddb.launcher;
 
 import io.shareddb.engine.spi.EngineProvider;
 import io.shareddb.node.config.Setting;
+import io.shareddb.node.config.internal.SettingSources;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +37,7 @@ final class SettingOptions {
     private static String describeDefaults(Setting setting, List<EngineProvider> families) {
         StringBuilder text =
                 new StringBuilder(setting.defaultText().isEmpty() ? "" : " Default: " + setting.defaultText() + ".");
-        setting.differingDefaults(families)
+        SettingSources.differingDefaults(setting, families)
                 .forEach((family, value) -> text.append(" Default for " + family + ": " + value + "."));
         return text.toString();
     }

@@ -12,9 +12,10 @@ import io.shareddb.launcher.terminal.CommandException;
 import io.shareddb.launcher.terminal.ExitCodes;
 import io.shareddb.launcher.terminal.ExitCodes.Help;
 import io.shareddb.launcher.terminal.Terminal;
-import io.shareddb.node.config.NodeConfig;
-import io.shareddb.node.config.NodeConfig.LoggingConfig;
 import io.shareddb.node.config.Setting;
+import io.shareddb.node.config.internal.NodeConfig;
+import io.shareddb.node.config.internal.NodeConfig.LoggingConfig;
+import io.shareddb.node.config.internal.SettingSources;
 import io.shareddb.node.layout.ClusterSecretFile;
 import io.shareddb.node.layout.PidFile;
 import io.shareddb.node.layout.PidFile.DirectoryInUseException;
@@ -210,7 +211,8 @@ final class UpCommand implements Callable<Integer> {
         if (family.name().equals("mongodb")) { // Clients on this machine can reach every node.
             settings.putIfAbsent(Setting.REPLICA_SET_NAME, "shareddb");
         }
-        int firstClientPort = clientPort.orElse(Integer.parseInt(Setting.CLIENT_PORT.defaultText(family)));
+        int firstClientPort =
+                clientPort.orElse(Integer.parseInt(SettingSources.defaultText(Setting.CLIENT_PORT, family)));
         return new ClusterPlan(
                 clusterDirectory,
                 ClusterPlan.nodes(clusterDirectory, count, firstClientPort, adminPort, clusterPort),

@@ -20,7 +20,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Checks the direction of dependencies, and confines each library to the packages that own it. */
 class DependencyDirectionTest {
     private static final String PROTOCOL = "io.shareddb.protocol..";
-    private static final String TRANSPORT = "io.shareddb.protocol.transport"; // Event loops for any protocol.
     private static final String LOG = "io.shareddb.log..";
     private static final String ENGINE = "io.shareddb.engine..";
     private static final String CLUSTER = "io.shareddb.cluster..";
@@ -69,7 +68,7 @@ class DependencyDirectionTest {
                 .that()
                 .resideOutsideOfPackages(PROTOCOL, Family.MYSQL.engine(), Family.MYSQL.proxy())
                 .should()
-                .dependOnClassesThat(resideInAPackage(PROTOCOL).and(not(resideInAPackage(TRANSPORT)))));
+                .dependOnClassesThat(resideInAPackage(PROTOCOL)));
     }
 
     @Test

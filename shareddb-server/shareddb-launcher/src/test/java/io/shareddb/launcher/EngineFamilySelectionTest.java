@@ -3,8 +3,8 @@ package io.shareddb.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.shareddb.node.config.NodeConfig;
 import io.shareddb.node.config.Setting;
+import io.shareddb.node.config.internal.NodeConfig;
 import io.shareddb.node.layout.FamilyFile;
 import io.shareddb.node.layout.NodeLayout;
 import java.io.IOException;

@@ -36,7 +36,7 @@ import io.shareddb.log.segment.DirectoryDisk;
 import io.shareddb.log.segment.Disk;
 import io.shareddb.log.segment.TermStore;
 import io.shareddb.log.tls.NodeTls;
-import io.shareddb.node.config.NodeConfig;
+import io.shareddb.node.config.internal.NodeConfig;
 import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.node.tls.NodeTrust;
 import java.io.IOException;

@@ -4,6 +4,7 @@ import static io.shareddb.launcher.GeneratedPage.code;
 
 import io.shareddb.engine.spi.EngineProvider;
 import io.shareddb.node.config.Setting;
+import io.shareddb.node.config.internal.SettingSources;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -36,7 +37,7 @@ class SettingsReferenceTest {
 
     private static String description(Setting setting) {
         List<String> parts = new ArrayList<>(List.of(GeneratedPage.markdown(setting.description())));
-        setting.differingDefaults(EngineProvider.all())
+        SettingSources.differingDefaults(setting, EngineProvider.all())
                 .forEach((family, text) -> parts.add("Default for " + code(family) + ": " + code(text) + "."));
         if (!setting.choices().isEmpty()) {
             parts.add("Values: " + codeList(setting.choices()) + ".");

@@ -5,14 +5,14 @@ import java.util.concurrent.CompletionStage;
 
 /** Reports when a transaction of this node's engine is durable on a quorum. Thread-safe, never blocks. */
 public interface CommitGate {
-    /** Returns whether {@code gtid}, which this node's engine reported in the current epoch, is committed. */
-    boolean isCommitted(TransactionId gtid);
+    /** Returns whether {@code transactionId}, which this node's engine reported in the current epoch, is committed. */
+    boolean isCommitted(TransactionId transactionId);
 
     /**
      * Returns a stage that completes with true once {@link #isCommitted} holds. It completes with false if the epoch
      * ends first, in which case the outcome is unknown. It completes on any thread.
      */
-    CompletionStage<Boolean> whenCommitted(TransactionId gtid);
+    CompletionStage<Boolean> whenCommitted(TransactionId transactionId);
 
     /**
      * Returns the latest epoch for which the outcome of all transactions from older epochs is final. If {@link

@@ -151,7 +151,7 @@ final class ChangeWriter implements ChangeStream.Listener {
             startRecord("begin");
             json.writeStringField(
                     "at", Instant.ofEpochMilli(transaction.timestampMillis()).toString());
-            json.writeStringField("gtid", transaction.gtid().text());
+            json.writeStringField("transactionId", transaction.transactionId().text());
             endRecord(false);
         }
         if (serverSentEvents) {

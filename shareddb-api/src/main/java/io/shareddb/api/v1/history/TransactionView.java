@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param seq the sequence number
  * @param at the commit time
- * @param gtid the GTID assigned by the engine that executed the transaction
+ * @param transactionId the transaction ID assigned by the engine that executed the transaction
  * @param bytes the size of the transaction in the log
  * @param rows the number of changed rows
  * @param tables the tables with changed rows
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 record TransactionView(
         String seq,
         String at,
-        String gtid,
+        String transactionId,
         long bytes,
         long rows,
         List<TableCounts> tables,
@@ -38,7 +38,7 @@ record TransactionView(
         return new TransactionView(
                 String.valueOf(transaction.seq()),
                 Instant.ofEpochMilli(transaction.timestampMillis()).toString(),
-                transaction.gtid(),
+                transaction.transactionId(),
                 transaction.bytes(),
                 transaction.rows(),
                 transaction.tables(),

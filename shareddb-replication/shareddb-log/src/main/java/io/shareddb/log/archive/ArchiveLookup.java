@@ -56,28 +56,28 @@ final class ArchiveLookup {
         }
         PositionCodec codec = codecs.forName(commitPoint.family());
         Optional<Checkpoint> start = checkpoints.findLast(
-                checkpoint -> checkpoint.lastGtid().isEmpty()
-                        || position.contains(codec.parseTransactionId(checkpoint.lastGtid())),
+                checkpoint -> checkpoint.lastId().isEmpty()
+                        || position.contains(codec.parseTransactionId(checkpoint.lastId())),
                 log.state().firstIndex());
         if (start.isEmpty()) {
             return resolveBeforeOldest(position);
         }
         TransactionSequencer sequencer = sequencerAt(start.get());
-        LastMatch match = new LastMatch(sequencer.seq(), sequencer.lastGtid(), sequencer.position());
+        LastMatch match = new LastMatch(sequencer.seq(), sequencer.lastId(), sequencer.position());
         scan(sequencer, commitPoint.seq(), (transaction, positionAfter) -> {
-            if (!position.contains(transaction.gtid())) {
-                match.withinNext = position.isWithin(transaction.gtid());
+            if (!position.contains(transaction.transactionId())) {
+                match.withinNext = position.isWithin(transaction.transactionId());
                 return false;
             }
             match.seq = transaction.seq();
-            match.gtid = transaction.gtid();
+            match.transactionId = transaction.transactionId();
             match.position = positionAfter;
             return true;
         });
         if (match.withinNext) {
             return new PositionResolution(match.seq + 1, false, false);
         }
-        if (match.gtid == null) {
+        if (match.transactionId == null) {
             EpochHeader header = sequencer.header();
             String base = commitPoint.seq() == 0 || header == null
                     ? commitPoint.position().text()
@@ -101,37 +101,37 @@ final class ArchiveLookup {
         boolean withinNext;
 
         @Nullable
-        TransactionId gtid;
+        TransactionId transactionId;
 
         /** The position of an engine that has applied exactly the transactions up to this one. */
         EnginePosition position;
 
-        LastMatch(long seq, @Nullable TransactionId gtid, EnginePosition position) {
+        LastMatch(long seq, @Nullable TransactionId transactionId, EnginePosition position) {
             this.seq = seq;
-            this.gtid = gtid;
+            this.transactionId = transactionId;
             this.position = position;
         }
     }
 
-    OptionalLong seqOf(TransactionId gtid, CommitPoint commitPoint) {
-        if (commitPoint.epoch() == 0 || !commitPoint.position().contains(gtid)) {
+    OptionalLong seqOf(TransactionId transactionId, CommitPoint commitPoint) {
+        if (commitPoint.epoch() == 0 || !commitPoint.position().contains(transactionId)) {
             return OptionalLong.empty();
         }
         Optional<Checkpoint> start = checkpoints.findLast(
                 checkpoint -> checkpoint.epoch() == 0
                         || !codecs.forName(commitPoint.family())
                                 .parsePosition(checkpoint.position())
-                                .contains(gtid),
+                                .contains(transactionId),
                 log.state().firstIndex());
         if (start.isEmpty()) {
             return OptionalLong.empty();
         }
         long[] seq = new long[1];
         scan(sequencerAt(start.get()), commitPoint.seq(), (transaction, positionAfter) -> {
-            if (transaction.gtid().equals(gtid)) {
+            if (transaction.transactionId().equals(transactionId)) {
                 seq[0] = transaction.seq();
             }
-            return !positionAfter.contains(gtid);
+            return !positionAfter.contains(transactionId);
         });
         return seq[0] == 0 ? OptionalLong.empty() : OptionalLong.of(seq[0]);
     }

@@ -39,8 +39,8 @@ final class ArchivedTransaction implements TransactionRecord {
     }
 
     @Override
-    public TransactionId gtid() {
-        return transaction.gtid();
+    public TransactionId transactionId() {
+        return transaction.transactionId();
     }
 
     @Override
@@ -102,13 +102,16 @@ final class ArchivedTransaction implements TransactionRecord {
         private int firstFragmentIndex(List<Fragment> fragments) {
             for (int i = fragments.size() - 1; i >= 0; i--) {
                 if (fragments.get(i).first()
-                        && fragments.get(i).gtid().equals(transaction.gtid().text())) {
+                        && fragments
+                                .get(i)
+                                .transactionId()
+                                .equals(transaction.transactionId().text())) {
                     return i;
                 }
             }
             throw new LogCorruptException(
                     "log entry " + transaction.entryIndexes().get(0) + " does not begin transaction "
-                            + transaction.gtid().text());
+                            + transaction.transactionId().text());
         }
 
         private ByteBuffer readPayload(long index) {

@@ -13,7 +13,7 @@ import java.util.List;
  *
  * <pre>
  * int&lt;8&gt; epoch | int&lt;8&gt; generation | int&lt;8&gt; number | int&lt;4&gt; fragment count, at least 1
- * fragment: int&lt;1&gt; flags: 1 first, 2 last, 4 compressed | if first: text gtid, int&lt;8&gt; timestamp
+ * fragment: int&lt;1&gt; flags: 1 first, 2 last, 4 compressed | if first: text transactionId, int&lt;8&gt; timestamp
  *           | if compressed: int&lt;4&gt; uncompressed length | bytes events, raw or zstd-compressed
  * </pre>
  *
@@ -54,10 +54,10 @@ record Batch(long epoch, long generation, long number, List<Fragment> fragments)
         }
         boolean first = (flags & FLAG_FIRST) != 0;
         boolean last = (flags & FLAG_LAST) != 0;
-        String gtid = first ? reader.text() : "";
+        String transactionId = first ? reader.text() : "";
         long timestampMillis = first ? reader.int8() : 0;
         if ((flags & FLAG_COMPRESSED) == 0) {
-            return new Fragment(first, last, gtid, timestampMillis, reader.bytes());
+            return new Fragment(first, last, transactionId, timestampMillis, reader.bytes());
         }
         int eventBytes = reader.int4();
         ByteBuffer stored = reader.bytes();
@@ -66,14 +66,15 @@ record Batch(long epoch, long generation, long number, List<Fragment> fragments)
                     "compressed fragment of " + eventBytes + " bytes (expected: more than its stored size of "
                             + stored.remaining() + ", and at most " + Fragment.MAX_BYTES + ")");
         }
-        return new Fragment(first, last, gtid, timestampMillis, stored, eventBytes);
+        return new Fragment(first, last, transactionId, timestampMillis, stored, eventBytes);
     }
 
     @Override
     public ByteBuffer encode() {
         int bytes = 64;
         for (Fragment fragment : fragments) {
-            bytes += fragment.stored().remaining() + 3 * fragment.gtid().length() + 32;
+            bytes +=
+                    fragment.stored().remaining() + 3 * fragment.transactionId().length() + 32;
         }
         FieldWriter writer = new FieldWriter(bytes)
                 .int1(KIND_BATCH)
@@ -87,7 +88,7 @@ record Batch(long epoch, long generation, long number, List<Fragment> fragments)
                     | (fragment.last() ? FLAG_LAST : 0)
                     | (fragment.isCompressed() ? FLAG_COMPRESSED : 0));
             if (fragment.first()) {
-                writer.text(fragment.gtid()).int8(fragment.timestampMillis());
+                writer.text(fragment.transactionId()).int8(fragment.timestampMillis());
             }
             if (fragment.isCompressed()) {
                 writer.int4(fragment.eventBytes());

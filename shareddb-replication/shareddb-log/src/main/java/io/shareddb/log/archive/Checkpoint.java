@@ -9,7 +9,7 @@ import io.shareddb.log.archive.encoding.FieldWriter;
  *
  * <pre>
  * int&lt;8&gt; next index | int&lt;8&gt; seq | int&lt;8&gt; epoch | int&lt;8&gt; generation | int&lt;8&gt; next batch
- * int&lt;8&gt; timestamp | text position | text last gtid
+ * int&lt;8&gt; timestamp | text position | text last transactionId
  * </pre>
  *
  * @param nextIndex the index of the next log entry
@@ -19,7 +19,7 @@ import io.shareddb.log.archive.encoding.FieldWriter;
  * @param nextBatch the number that the next batch must have
  * @param timestampMillis the capture time of transaction {@code seq}
  * @param position the position, as text, of an engine that has applied all transactions up to {@code seq}
- * @param lastGtid the GTID of transaction {@code seq} as text, or an empty string if there is none
+ * @param lastId the id of transaction {@code seq} as text, or an empty string if there is none
  */
 record Checkpoint(
         long nextIndex,
@@ -29,7 +29,7 @@ record Checkpoint(
         long nextBatch,
         long timestampMillis,
         String position,
-        String lastGtid) {
+        String lastId) {
     /** The state before the first log entry. */
     static final Checkpoint START = new Checkpoint(1, 0, 0, 0, 1, 0, "", "");
 
@@ -53,6 +53,6 @@ record Checkpoint(
                 .int8(nextBatch)
                 .int8(timestampMillis)
                 .text(position)
-                .text(lastGtid);
+                .text(lastId);
     }
 }

@@ -8,14 +8,14 @@ import java.nio.ByteBuffer;
  *
  * @param first whether this fragment begins the transaction
  * @param last whether this fragment ends the transaction
- * @param gtid the transaction's GTID as text in the first fragment, otherwise empty
+ * @param transactionId the transaction's id as text in the first fragment, otherwise empty
  * @param timestampMillis the start of the capture, in milliseconds since 1970, in the first fragment, otherwise 0
  * @param stored the {@link #events} as stored in the log, which are compressed if they are shorter than
  *     {@code eventBytes}; callers must not change the buffer's content or position
  * @param eventBytes the uncompressed length of the events, at most {@link #MAX_BYTES}
  */
 public record Fragment(
-        boolean first, boolean last, String gtid, long timestampMillis, ByteBuffer stored, int eventBytes) {
+        boolean first, boolean last, String transactionId, long timestampMillis, ByteBuffer stored, int eventBytes) {
     /**
      * The size at which a transaction is split. Fragments are small enough to be collected in the young generation of a
      * small heap, and large enough to compress well.
@@ -31,8 +31,8 @@ public record Fragment(
      * @param events the engine's events, which may be split at any byte; at most {@link #MAX_BYTES}; callers must not
      *     change the buffer's content or position
      */
-    public Fragment(boolean first, boolean last, String gtid, long timestampMillis, ByteBuffer events) {
-        this(first, last, gtid, timestampMillis, events, events.remaining());
+    public Fragment(boolean first, boolean last, String transactionId, long timestampMillis, ByteBuffer events) {
+        this(first, last, transactionId, timestampMillis, events, events.remaining());
     }
 
     /** Returns a compressed copy, or this fragment if it is small, already compressed or incompressible. */
@@ -41,7 +41,8 @@ public record Fragment(
             return this;
         }
         return EventCompression.compress(stored)
-                .map(compressedEvents -> new Fragment(first, last, gtid, timestampMillis, compressedEvents, eventBytes))
+                .map(compressedEvents ->
+                        new Fragment(first, last, transactionId, timestampMillis, compressedEvents, eventBytes))
                 .orElse(this);
     }
 

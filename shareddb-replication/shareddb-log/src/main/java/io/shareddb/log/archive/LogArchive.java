@@ -59,7 +59,7 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
     private TransactionSequencer sequencer;
 
     /** The transactions of the entry that is being applied. */
-    private final List<TransactionId> entryGtids = new ArrayList<>();
+    private final List<TransactionId> entryIds = new ArrayList<>();
 
     private long transactionsSinceCheckpoint;
     private long bytesSinceCheckpoint;
@@ -126,17 +126,17 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
         sequencer.apply(entry, transaction -> {
             transactionsSinceCheckpoint++;
             bytesSinceCheckpoint += transaction.eventBytes();
-            entryGtids.add(transaction.gtid());
+            entryIds.add(transaction.transactionId());
             notifyObservers(transaction);
         });
         boolean epochOpened = sequencer.epoch() != epochBefore || sequencer.generation() != generationBefore;
         publish(epochOpened);
         // Notify waiters only after publishing, so that they can see their commit.
-        long seq = sequencer.seq() - entryGtids.size();
-        for (TransactionId gtid : entryGtids) {
-            commitWaiters.onCommitted(gtid, ++seq);
+        long seq = sequencer.seq() - entryIds.size();
+        for (TransactionId transactionId : entryIds) {
+            commitWaiters.onCommitted(transactionId, ++seq);
         }
-        entryGtids.clear();
+        entryIds.clear();
         if (epochOpened
                 || transactionsSinceCheckpoint >= CHECKPOINT_INTERVAL_TRANSACTIONS
                 || bytesSinceCheckpoint >= CHECKPOINT_INTERVAL_BYTES) {
@@ -274,11 +274,11 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
     }
 
     /**
-     * Returns the sequence number of {@code gtid} if it is one of the last 65,536 transactions, or else 0. Does not
+     * Returns the sequence number of {@code transactionId} if it is one of the last 65,536 transactions, or else 0. Does not
      * block.
      */
-    public long recentSeq(TransactionId gtid) {
-        return commitWaiters.seqOf(gtid);
+    public long recentSeq(TransactionId transactionId) {
+        return commitWaiters.seqOf(transactionId);
     }
 
     /**
@@ -300,31 +300,31 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
      * the base of the open epoch.
      */
     @Override
-    public boolean isCommitted(TransactionId gtid) {
-        if (commitWaiters.isRecent(gtid)) {
+    public boolean isCommitted(TransactionId transactionId) {
+        if (commitWaiters.isRecent(transactionId)) {
             return true;
         }
         Optional<TransactionId> oldest = commitWaiters.oldest();
         EnginePosition base = openEpoch.base();
         return oldest.isPresent()
                 && base != InitialPosition.POSITION
-                && !base.contains(gtid)
-                && base.plus(oldest.get()).contains(gtid);
+                && !base.contains(transactionId)
+                && base.plus(oldest.get()).contains(transactionId);
     }
 
     @Override
-    public CompletionStage<Boolean> whenCommitted(TransactionId gtid) {
-        if (isCommitted(gtid)) {
+    public CompletionStage<Boolean> whenCommitted(TransactionId transactionId) {
+        if (isCommitted(transactionId)) {
             return CompletableFuture.completedFuture(true);
         }
         if (!leading || failed) {
             return CompletableFuture.completedFuture(false);
         }
-        CompletableFuture<Boolean> future = commitWaiters.whenCommitted(gtid);
-        if (isCommitted(gtid)) {
-            commitWaiters.complete(gtid, true);
+        CompletableFuture<Boolean> future = commitWaiters.whenCommitted(transactionId);
+        if (isCommitted(transactionId)) {
+            commitWaiters.complete(transactionId, true);
         } else if (!leading || failed) {
-            commitWaiters.complete(gtid, false);
+            commitWaiters.complete(transactionId, false);
         }
         return future;
     }
@@ -389,8 +389,8 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
     }
 
     @Override
-    public OptionalLong seqOf(TransactionId gtid) {
-        return lookup.seqOf(gtid, committed);
+    public OptionalLong seqOf(TransactionId transactionId) {
+        return lookup.seqOf(transactionId, committed);
     }
 
     @Override

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param seq the sequence number
  * @param epoch the epoch in which the transaction was captured
- * @param gtid the engine's identifier of the transaction
+ * @param transactionId the engine's identifier of the transaction
  * @param timestampMillis the capture time, in milliseconds since 1970
  * @param eventBytes the uncompressed size of all events
  * @param entryIndexes the indexes of the log entries that contain the fragments, ascending
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 record LoggedTransaction(
         long seq,
         long epoch,
-        TransactionId gtid,
+        TransactionId transactionId,
         long timestampMillis,
         long eventBytes,
         List<Long> entryIndexes,

@@ -7,21 +7,21 @@ import java.util.List;
 
 /** A transaction whose last fragment has not arrived yet. Not thread-safe. */
 final class PartialTransaction {
-    private final TransactionId gtid;
+    private final TransactionId transactionId;
     private final long timestampMillis;
     private long eventBytes;
     private final List<Long> entryIndexes = new ArrayList<>(1);
 
-    PartialTransaction(TransactionId gtid, long timestampMillis) {
-        this.gtid = gtid;
+    PartialTransaction(TransactionId transactionId, long timestampMillis) {
+        this.transactionId = transactionId;
         this.timestampMillis = timestampMillis;
     }
 
     /**
      * Restores a transaction from snapshot metadata. Its {@link #entryIndexes} lack the entries before the snapshot.
      */
-    PartialTransaction(TransactionId gtid, long timestampMillis, long eventBytes) {
-        this(gtid, timestampMillis);
+    PartialTransaction(TransactionId transactionId, long timestampMillis, long eventBytes) {
+        this(transactionId, timestampMillis);
         this.eventBytes = eventBytes;
     }
 
@@ -32,8 +32,8 @@ final class PartialTransaction {
         eventBytes += bytes;
     }
 
-    TransactionId gtid() {
-        return gtid;
+    TransactionId transactionId() {
+        return transactionId;
     }
 
     long timestampMillis() {
@@ -50,6 +50,6 @@ final class PartialTransaction {
     }
 
     void write(FieldWriter writer) {
-        writer.text(gtid.text()).int8(timestampMillis).int8(eventBytes);
+        writer.text(transactionId.text()).int8(timestampMillis).int8(eventBytes);
     }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * int&lt;1&gt; layout version: 1 | {@link Checkpoint} | int&lt;1&gt; an epoch is open | if so: {@link EpochHeader}
- * int&lt;1&gt; a transaction is incomplete | if so: text gtid, int&lt;8&gt; timestamp, int&lt;8&gt; bytes so far
+ * int&lt;1&gt; a transaction is incomplete | if so: text transactionId, int&lt;8&gt; timestamp, int&lt;8&gt; bytes so far
  * </pre>
  */
 final class SnapshotMetadata {
@@ -48,8 +48,8 @@ final class SnapshotMetadata {
         EpochHeader header = reader.int1() == 1 ? EpochHeader.read(reader).detachedCopy() : null;
         TransactionSequencer sequencer = new TransactionSequencer(codecs, checkpoint, header);
         if (reader.int1() == 1 && header != null) {
-            TransactionId gtid = codecs.forName(header.family()).parseTransactionId(reader.text());
-            sequencer.resume(new PartialTransaction(gtid, reader.int8(), reader.int8()));
+            TransactionId transactionId = codecs.forName(header.family()).parseTransactionId(reader.text());
+            sequencer.resume(new PartialTransaction(transactionId, reader.int8(), reader.int8()));
         }
         reader.requireEnd();
         return sequencer;

@@ -15,17 +15,17 @@ public interface TransactionArchive {
     CommitPoint committed();
 
     /**
-     * Returns whether {@code gtid}, which this node's engine reported in the open epoch, is durable on a quorum. Never
+     * Returns whether {@code transactionId}, which this node's engine reported in the open epoch, is durable on a quorum. Never
      * blocks.
      */
-    boolean isCommitted(TransactionId gtid);
+    boolean isCommitted(TransactionId transactionId);
 
     /**
      * Returns a stage that completes with true once {@link #isCommitted} is true. It completes with false if the epoch
      * ends first, in which case the outcome is not known yet. The stage completes on the log thread, so callbacks must
      * not block.
      */
-    CompletionStage<Boolean> whenCommitted(TransactionId gtid);
+    CompletionStage<Boolean> whenCommitted(TransactionId transactionId);
 
     /** Returns a stage that completes on the log thread when {@link #committed} has reached {@code seq}. */
     CompletionStage<Void> whenSeq(long seq);
@@ -34,10 +34,10 @@ public interface TransactionArchive {
     PositionResolution resolve(EnginePosition position);
 
     /**
-     * Returns the sequence number of the transaction with exactly this GTID, or empty if the history lacks it. Reads
+     * Returns the sequence number of the transaction with exactly this id, or empty if the history lacks it. Reads
      * files.
      */
-    OptionalLong seqOf(TransactionId gtid);
+    OptionalLong seqOf(TransactionId transactionId);
 
     /** Returns the position of an engine that has applied all transactions up to {@code seq}. Reads files. */
     EnginePosition positionAt(long seq);

@@ -14,7 +14,7 @@ public interface TransactionRecord {
 
     long epoch();
 
-    TransactionId gtid();
+    TransactionId transactionId();
 
     /** Returns the time at which the leader captured the transaction, in milliseconds since 1970. */
     long timestampMillis();

@@ -37,7 +37,7 @@ final class TransactionSequencer {
     private EnginePosition position;
     private @Nullable PositionCodec codec;
     private @Nullable EpochHeader header;
-    private @Nullable TransactionId lastGtid;
+    private @Nullable TransactionId lastId;
     private @Nullable PartialTransaction partialTransaction;
 
     /** Creates a sequencer that is positioned at the start of the log. */
@@ -63,7 +63,7 @@ final class TransactionSequencer {
         } else {
             this.codec = codecs.forName(header.family());
             this.position = codec.parsePosition(checkpoint.position());
-            this.lastGtid = checkpoint.lastGtid().isEmpty() ? null : codec.parseTransactionId(checkpoint.lastGtid());
+            this.lastId = checkpoint.lastId().isEmpty() ? null : codec.parseTransactionId(checkpoint.lastId());
         }
     }
 
@@ -118,7 +118,7 @@ final class TransactionSequencer {
 
     private void apply(Fragment fragment, long index, Consumer<LoggedTransaction> transactions) {
         if (fragment.first()) {
-            partialTransaction = new PartialTransaction(parseGtid(fragment.gtid()), fragment.timestampMillis());
+            partialTransaction = new PartialTransaction(parseId(fragment.transactionId()), fragment.timestampMillis());
         }
         if (partialTransaction == null) {
             return; // Skip the rest of a transaction whose first fragment was dropped.
@@ -129,12 +129,12 @@ final class TransactionSequencer {
             partialTransaction = null;
             seq++;
             timestampMillis = complete.timestampMillis();
-            lastGtid = complete.gtid();
-            position = position.plus(complete.gtid());
+            lastId = complete.transactionId();
+            position = position.plus(complete.transactionId());
             transactions.accept(new LoggedTransaction(
                     seq,
                     epoch(),
-                    complete.gtid(),
+                    complete.transactionId(),
                     timestampMillis,
                     complete.eventBytes(),
                     complete.entryIndexes(),
@@ -142,7 +142,7 @@ final class TransactionSequencer {
         }
     }
 
-    private TransactionId parseGtid(String text) {
+    private TransactionId parseId(String text) {
         if (codec == null) {
             throw new LogCorruptException("transaction " + text + " before any epoch was opened");
         }
@@ -167,7 +167,7 @@ final class TransactionSequencer {
                 nextBatch,
                 timestampMillis,
                 position.text(),
-                lastGtid == null ? "" : lastGtid.text());
+                lastId == null ? "" : lastId.text());
     }
 
     CommitPoint commitPoint() {
@@ -186,8 +186,8 @@ final class TransactionSequencer {
     }
 
     @Nullable
-    TransactionId lastGtid() {
-        return lastGtid;
+    TransactionId lastId() {
+        return lastId;
     }
 
     EnginePosition position() {

@@ -1,4 +1,4 @@
-/** Durable file operations, checksums, background threads, and readable descriptions of failures. */
+/** Durable file operations, checksums, background threads, event loops, and readable descriptions of failures. */
 @NullMarked
 package io.shareddb.log.io;
 

@@ -1,7 +1,7 @@
 package io.shareddb.log.position;
 
 /**
- * The part of the transaction history that an engine has applied: the last GTID per domain (MariaDB) or a GTID set
+ * The part of the transaction history that an engine has applied: the last id per domain (MariaDB) or a set of ids
  * (MySQL). Immutable. Two positions in the same history are equal if and only if they contain the same transactions.
  */
 public interface EnginePosition {
@@ -11,11 +11,11 @@ public interface EnginePosition {
      */
     String text();
 
-    /** Returns whether an engine at this position has applied {@code gtid}. Both must belong to the same history. */
-    boolean contains(TransactionId gtid);
+    /** Returns whether an engine at this position has applied {@code transactionId}. Both must belong to the same history. */
+    boolean contains(TransactionId transactionId);
 
-    /** Returns the position after applying {@code gtid}, which must be the next transaction of the history. */
-    EnginePosition plus(TransactionId gtid);
+    /** Returns the position after applying {@code transactionId}, which must be the next transaction of the history. */
+    EnginePosition plus(TransactionId transactionId);
 
     /**
      * Returns whether the history has every change between this position and {@code later}. Only a family that archives

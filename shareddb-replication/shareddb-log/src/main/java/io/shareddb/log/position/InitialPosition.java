@@ -10,12 +10,12 @@ public enum InitialPosition implements EnginePosition {
     }
 
     @Override
-    public boolean contains(TransactionId gtid) {
+    public boolean contains(TransactionId transactionId) {
         return false;
     }
 
     @Override
-    public EnginePosition plus(TransactionId gtid) {
-        throw new IllegalStateException("transaction " + gtid.text() + " before any epoch was opened");
+    public EnginePosition plus(TransactionId transactionId) {
+        throw new IllegalStateException("transaction " + transactionId.text() + " before any epoch was opened");
     }
 }

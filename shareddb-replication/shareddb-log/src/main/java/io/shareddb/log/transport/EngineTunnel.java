@@ -8,6 +8,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
+import io.shareddb.log.io.EventLoops;
 import io.shareddb.log.tls.NodeTls;
 import java.io.Closeable;
 import java.io.IOException;
@@ -35,7 +36,7 @@ public final class EngineTunnel {
 
     /** Creates the Unix domain socket {@code socket}, and forwards its connections until the result is closed. */
     public static Closeable listen(Path socket, InetSocketAddress peer, NodeTls tls) throws IOException {
-        EventLoopGroup loop = LogEventLoop.newGroup("shareddb-tunnel");
+        EventLoopGroup loop = EventLoops.start(1, "shareddb-tunnel");
         Closeable closer = () -> loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
         try {
             bind(loop, socket, local -> {

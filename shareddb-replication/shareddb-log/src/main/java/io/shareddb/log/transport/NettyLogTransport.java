@@ -18,6 +18,7 @@ import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.shareddb.log.NodeId;
+import io.shareddb.log.io.EventLoops;
 import io.shareddb.log.tls.NodeTls;
 import io.shareddb.log.tls.RefusalLog;
 import java.io.IOException;
@@ -101,7 +102,7 @@ public final class NettyLogTransport implements LogTransport {
     public NettyLogTransport(Settings settings, Optional<SharedPort> port) {
         this.port = port;
         this.settings = settings;
-        this.group = LogEventLoop.newGroup("shareddb-log-" + settings.self());
+        this.group = EventLoops.start(1, "shareddb-log-" + settings.self());
         this.loop = group.next();
         this.thread = new LoopThread(loop);
         // TLS handshakes run on their own thread, so that unauthenticated clients cannot slow down the log thread.
@@ -136,7 +137,7 @@ public final class NettyLogTransport implements LogTransport {
         }
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(group)
-                .channel(LogEventLoop.serverChannel())
+                .channel(EventLoops.serverChannel(group))
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childHandler(new ChannelInitializer<Channel>() {
@@ -236,7 +237,7 @@ public final class NettyLogTransport implements LogTransport {
         }
         Bootstrap bootstrap = new Bootstrap()
                 .group(loop)
-                .channel(LogEventLoop.clientChannel())
+                .channel(EventLoops.clientChannel(group))
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.SO_KEEPALIVE, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)

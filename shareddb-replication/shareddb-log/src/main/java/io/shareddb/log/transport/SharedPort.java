@@ -14,6 +14,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.util.NetUtil;
+import io.shareddb.log.io.EventLoops;
 import io.shareddb.log.tls.NodeTls;
 import io.shareddb.log.tls.PendingConnections;
 import java.io.IOException;
@@ -70,10 +71,10 @@ public final class SharedPort implements AutoCloseable {
             throws IOException {
         this.secondServer = secondServer;
         this.pending = pending;
-        this.group = LogEventLoop.newGroup("shareddb-port-" + bind.getPort());
+        this.group = EventLoops.start(1, "shareddb-port-" + bind.getPort());
         ChannelFuture bound = new ServerBootstrap()
                 .group(group)
-                .channel(LogEventLoop.serverChannel())
+                .channel(EventLoops.serverChannel(group))
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)
@@ -148,7 +149,7 @@ public final class SharedPort implements AutoCloseable {
         String header = proxyHeader(peer) + (char) firstByte;
         ChannelFuture connecting = new Bootstrap()
                 .group(peer.eventLoop())
-                .channel(LogEventLoop.clientChannel())
+                .channel(EventLoops.clientChannel(group))
                 .option(ChannelOption.TCP_NODELAY, true)
                 .handler(new Pipe(peer))
                 .connect(secondServer);

@@ -15,6 +15,7 @@ import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
+import io.shareddb.log.io.EventLoops;
 import io.shareddb.log.io.Sha256;
 import io.shareddb.log.tls.NodeTls;
 import java.io.IOException;
@@ -60,7 +61,7 @@ final class Tunnel {
             EventLoop loop, InetSocketAddress peer, Optional<NodeTls> tls, String service, Promise<Channel> opened) {
         ChannelFuture connecting = new Bootstrap()
                 .group(loop)
-                .channel(LogEventLoop.clientChannel())
+                .channel(EventLoops.clientChannel(loop))
                 .option(ChannelOption.TCP_NODELAY, true)
                 .handler(new Preamble(1, (channel, accepted) -> opened.trySuccess(channel)))
                 .connect(peer);

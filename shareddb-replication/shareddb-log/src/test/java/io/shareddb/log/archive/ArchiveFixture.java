@@ -36,7 +36,7 @@ public final class ArchiveFixture {
         return new ArchiveFixture(directory, log.restarted());
     }
 
-    static TransactionId gtid(String text) {
+    static TransactionId transactionId(String text) {
         return CODEC.parseTransactionId(text);
     }
 
@@ -61,12 +61,12 @@ public final class ArchiveFixture {
         log.receive(epoch, header(epoch, generation, base).encode());
     }
 
-    static Fragment singleFragment(String gtid) {
-        return new Fragment(true, true, gtid, 5000, bytes("events of " + gtid));
+    static Fragment singleFragment(String transactionId) {
+        return new Fragment(true, true, transactionId, 5000, bytes("events of " + transactionId));
     }
 
-    static Fragment firstFragment(String gtid, String events) {
-        return new Fragment(true, false, gtid, 5000, bytes(events));
+    static Fragment firstFragment(String transactionId, String events) {
+        return new Fragment(true, false, transactionId, 5000, bytes(events));
     }
 
     static Fragment middleFragment(String events) {
@@ -85,13 +85,13 @@ public final class ArchiveFixture {
         log.receive(epoch, new Batch(epoch, generation, number, List.of(fragments)).encode());
     }
 
-    /** Returns the transactions from {@code seq} onwards, each formatted as {@code seq:gtid=events}. */
+    /** Returns the transactions from {@code seq} onwards, each formatted as {@code seq:transactionId=events}. */
     List<String> readHistory(long seq) throws InterruptedException {
         List<String> transactions = new ArrayList<>();
         try (TransactionCursor cursor = archive.read(seq)) {
             TransactionRecord next = cursor.next(Duration.ZERO);
             while (next != null) {
-                transactions.add(next.seq() + ":" + next.gtid().text() + "=" + text(next));
+                transactions.add(next.seq() + ":" + next.transactionId().text() + "=" + text(next));
                 next = cursor.next(Duration.ZERO);
             }
         }

@@ -1,11 +1,11 @@
 package io.shareddb.log.archive;
 
 import static io.shareddb.log.archive.ArchiveFixture.firstFragment;
-import static io.shareddb.log.archive.ArchiveFixture.gtid;
 import static io.shareddb.log.archive.ArchiveFixture.lastFragment;
 import static io.shareddb.log.archive.ArchiveFixture.middleFragment;
 import static io.shareddb.log.archive.ArchiveFixture.position;
 import static io.shareddb.log.archive.ArchiveFixture.singleFragment;
+import static io.shareddb.log.archive.ArchiveFixture.transactionId;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -163,15 +163,16 @@ class LogArchiveTest {
     void resolvesPositionsInALongHistoryAndDetectsDivergence() throws Exception {
         ArchiveFixture node = longHistory(3000);
         for (long seq : new long[] {0, 1, 2, 63, 64, 511, 512, 513, 1024, 1999, 2000, 2001, 2999, 3000}) {
-            String gtid = seq == 0 ? "" : "0-" + (seq <= 2000 ? 1 : 2) + "-" + seq;
-            assertThat(node.archive.resolve(position(gtid))).isEqualTo(new PositionResolution(seq + 1, false, false));
-            assertThat(node.archive.positionAt(seq)).isEqualTo(position(gtid));
+            String transactionId = seq == 0 ? "" : "0-" + (seq <= 2000 ? 1 : 2) + "-" + seq;
+            assertThat(node.archive.resolve(position(transactionId)))
+                    .isEqualTo(new PositionResolution(seq + 1, false, false));
+            assertThat(node.archive.positionAt(seq)).isEqualTo(position(transactionId));
             if (seq > 0) {
-                assertThat(node.archive.seqOf(gtid(gtid))).hasValue(seq);
+                assertThat(node.archive.seqOf(transactionId(transactionId))).hasValue(seq);
             }
             assertThat(node.archive.resolve(position("0-9-" + (seq + 1))).diverged())
                     .isTrue();
-            assertThat(node.archive.seqOf(gtid("0-9-" + (seq + 1)))).isEmpty();
+            assertThat(node.archive.seqOf(transactionId("0-9-" + (seq + 1)))).isEmpty();
         }
         PositionResolution ahead = node.archive.resolve(position("0-2-3001"));
         assertThat(ahead.diverged()).isTrue();
@@ -364,20 +365,20 @@ class LogArchiveTest {
         ArchiveFixture node = new ArchiveFixture(directory);
         node.log.elect(1);
         node.openEpoch(1, "");
-        CompletionStage<Boolean> firstCommitted = node.archive.whenCommitted(gtid("0-1-1"));
-        CompletionStage<Boolean> secondCommitted = node.archive.whenCommitted(gtid("0-1-2"));
+        CompletionStage<Boolean> firstCommitted = node.archive.whenCommitted(transactionId("0-1-1"));
+        CompletionStage<Boolean> secondCommitted = node.archive.whenCommitted(transactionId("0-1-2"));
         CompletionStage<Void> seq2Reached = node.archive.whenSeq(2);
         CompletionStage<Void> entry3Applied = node.archive.whenApplied(3);
         assertThat(firstCommitted.toCompletableFuture()).isNotDone();
         node.appendBatch(1, 1, singleFragment("0-1-1"));
         assertThat(firstCommitted.toCompletableFuture()).isCompletedWithValue(true);
-        assertThat(node.archive.isCommitted(gtid("0-1-1"))).isTrue();
-        assertThat(node.archive.isCommitted(gtid("0-5-1"))).isFalse();
+        assertThat(node.archive.isCommitted(transactionId("0-1-1"))).isTrue();
+        assertThat(node.archive.isCommitted(transactionId("0-5-1"))).isFalse();
         assertThat(secondCommitted.toCompletableFuture()).isNotDone();
         assertThat(seq2Reached.toCompletableFuture()).isNotDone();
         node.log.depose(false);
         assertThat(secondCommitted.toCompletableFuture()).isCompletedWithValue(false);
-        assertThat(node.archive.whenCommitted(gtid("0-1-9")).toCompletableFuture())
+        assertThat(node.archive.whenCommitted(transactionId("0-1-9")).toCompletableFuture())
                 .isCompletedWithValue(false);
         node.openEpoch(2, "0-1-1");
         node.appendBatch(2, 1, singleFragment("0-2-2"));
@@ -392,9 +393,9 @@ class LogArchiveTest {
         node.log.elect(1);
         node.openEpoch(1, "");
         List<Long> seqs = new ArrayList<>();
-        for (String gtid : List.of("0-1-1", "0-1-2")) {
+        for (String transactionId : List.of("0-1-1", "0-1-2")) {
             node.archive
-                    .whenCommitted(gtid(gtid))
+                    .whenCommitted(transactionId(transactionId))
                     .thenAccept(committed -> seqs.add(node.archive.committed().seq()));
         }
 

@@ -15,13 +15,13 @@ public class FakeCodec implements PositionCodec {
 
     private record LastIdPosition(String text, long number) implements EnginePosition {
         @Override
-        public boolean contains(TransactionId gtid) {
-            return ((Id) gtid).number() <= number;
+        public boolean contains(TransactionId transactionId) {
+            return ((Id) transactionId).number() <= number;
         }
 
         @Override
-        public EnginePosition plus(TransactionId gtid) {
-            return new LastIdPosition(gtid.text(), ((Id) gtid).number());
+        public EnginePosition plus(TransactionId transactionId) {
+            return new LastIdPosition(transactionId.text(), ((Id) transactionId).number());
         }
     }
 
@@ -34,7 +34,7 @@ public class FakeCodec implements PositionCodec {
     public Id parseTransactionId(String text) {
         int separator = text.lastIndexOf('-');
         if (separator < 0) {
-            throw new IllegalArgumentException("gtid: '" + text + "' (expected: origin-number)");
+            throw new IllegalArgumentException("transactionId: '" + text + "' (expected: origin-number)");
         }
         return new Id(text.substring(0, separator), Long.parseLong(text.substring(separator + 1)));
     }

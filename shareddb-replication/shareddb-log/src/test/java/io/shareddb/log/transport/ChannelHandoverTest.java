@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
+import io.shareddb.log.io.EventLoops;
 import io.shareddb.testing.LogCheck;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -13,14 +14,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class ChannelHandoverTest {
-    private final EventLoop source = LogEventLoop.newGroup("source").next();
-    private final EventLoop target = LogEventLoop.newGroup("target").next();
+    private final EventLoop source = EventLoops.start(1, "source").next();
+    private final EventLoop target = EventLoops.start(1, "target").next();
     private final CompletableFuture<Boolean> ranOnTarget = new CompletableFuture<>();
     private Channel channel;
 
     @BeforeEach
     void register() throws Exception {
-        channel = LogEventLoop.clientChannel().getConstructor().newInstance();
+        channel = EventLoops.clientChannel(source).getConstructor().newInstance();
         source.register(channel).sync();
     }
 

@@ -43,7 +43,7 @@ final class Machines implements AutoCloseable {
     Machines(TestCluster cluster, List<FaultKind> kinds, boolean light) throws IOException, InterruptedException {
         this.cluster = cluster;
         this.network = Network.open(cluster.nodes().stream()
-                .map(node -> Set.of(node.clientPort(), node.apiPort(), node.apiPort() + 1))
+                .map(node -> Set.of(node.clientPort(), node.clusterPort(), node.clusterPort() + 1))
                 .toList());
         publishAddresses();
         for (TestNode node : cluster.nodes()) {
@@ -64,7 +64,7 @@ final class Machines implements AutoCloseable {
     /** Updates the name resolution of all nodes at once, and their settings for their next start. */
     void publishAddresses() throws IOException {
         String peers = cluster.nodes().stream()
-                .map(peer -> network.hostName(peer.index()) + ":" + peer.apiPort())
+                .map(peer -> network.hostName(peer.index()) + ":" + peer.clusterPort())
                 .collect(Collectors.joining(","));
         for (TestNode node : cluster.nodes()) {
             network.writeHosts(node.index(), file(node, "hosts"));

@@ -453,7 +453,7 @@ class ApiAccessIT {
     @Tag(Tags.COMPAT)
     void clientGeneratedFromTheOpenApiDocumentWorks() throws Exception {
         assertThat(GeneratedClient.run(
-                        directory.resolve("generated"), cluster.node(follower).uiPort(), ROOT))
+                        directory.resolve("generated"), cluster.node(follower).adminPort(), ROOT))
                 .contains("nodes=3", "answer=42", "secret=generated", "refusal=404");
     }
 

@@ -29,7 +29,7 @@ enum Attack {
     GARBAGE_ON_ANY_PORT {
         @Override
         void run(TestNode node, Random random) throws IOException {
-            int[] ports = {node.clientPort(), node.uiPort(), node.apiPort(), node.apiPort() + 1};
+            int[] ports = {node.clientPort(), node.adminPort(), node.clusterPort(), node.clusterPort() + 1};
             try (RawClient client = new RawClient(ports[random.nextInt(ports.length)])) {
                 client.write(randomBytes(random, 5000));
             }
@@ -132,7 +132,7 @@ enum Attack {
         @Override
         void run(TestNode node, Random random) throws IOException {
             int length = random.nextInt(2 << 20);
-            try (RawClient client = new RawClient(node.uiPort())) {
+            try (RawClient client = new RawClient(node.adminPort())) {
                 client.write(("POST /v1/login HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json"
                                 + "\r\nContent-Length: "
                                 + length + "\r\n\r\n" + "[".repeat(random.nextBoolean() ? length : length / 2))

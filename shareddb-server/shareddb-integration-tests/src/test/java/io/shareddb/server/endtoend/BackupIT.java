@@ -67,7 +67,7 @@ class BackupIT {
 
     @BeforeEach
     void connect() throws SQLException {
-        backups = new BackupClient(cluster.follower().uiPort());
+        backups = new BackupClient(cluster.follower().adminPort());
         connection = cluster.leader().connect("");
     }
 

@@ -55,7 +55,7 @@ class BucketIT {
         try {
             List<String> rows = fillAndBackUp();
             try (TestCluster cluster = startCluster()) {
-                BackupClient backups = new BackupClient(cluster.leader().uiPort());
+                BackupClient backups = new BackupClient(cluster.leader().adminPort());
                 JsonNode backup = backups.list().get(0);
                 assertThat(backup.path("file").asText()).endsWith(".sql.gz.gpg");
                 assertThat(backup.at("/verification/state").asText()).isEqualTo("ok");
@@ -77,7 +77,7 @@ class BucketIT {
 
     private List<String> fillAndBackUp() throws Exception {
         try (TestCluster cluster = startCluster()) {
-            BackupClient backups = new BackupClient(cluster.leader().uiPort());
+            BackupClient backups = new BackupClient(cluster.leader().adminPort());
             Poll.until("the bucket answers", BackupClient.TIMEOUT, () -> backups.api()
                     .get("/v1/backups")
                     .json()

@@ -335,7 +335,7 @@ class ChangesIT {
         }
 
         private ApiClient api() {
-            return new ApiClient(cluster.leader().uiPort());
+            return new ApiClient(cluster.leader().adminPort());
         }
 
         private BinlogReader reader(String user) {

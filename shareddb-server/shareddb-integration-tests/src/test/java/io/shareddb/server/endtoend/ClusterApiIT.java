@@ -234,7 +234,7 @@ class ClusterApiIT {
                 .set(Setting.DISCOVERY, "wait")
                 .set(Setting.NODE_KIND, "witness")
                 .start();
-        String body = "{\"address\":\"127.0.0.1:" + fourth.apiPort() + "\"}";
+        String body = "{\"address\":\"127.0.0.1:" + fourth.clusterPort() + "\"}";
         Response started = Poll.value(() -> "the request to add the node is accepted", TIMEOUT, () -> Optional.of(
                         send(apiNode, "POST", "/v1/nodes", body))
                 .filter(response -> response.status() == 202));

@@ -63,7 +63,7 @@ class ClusterHistoryIT {
 
     @BeforeEach
     void chooseFollower() {
-        api = new ApiClient(cluster.follower().uiPort());
+        api = new ApiClient(cluster.follower().adminPort());
     }
 
     @Test
@@ -77,7 +77,7 @@ class ClusterHistoryIT {
             switch (number % 3) {
                 case 0 -> Processes.kill(leader.operatorPid());
                 case 1 -> leader.killEngine();
-                default -> new ApiClient(leader.uiPort()).send("POST", "/v1/cluster/switchover", "{}");
+                default -> new ApiClient(leader.adminPort()).send("POST", "/v1/cluster/switchover", "{}");
             }
         });
     }
@@ -263,7 +263,7 @@ class ClusterHistoryIT {
         }
         List<JsonNode> row = listTransactions("table=shop.notes&key=2");
         List<String> sources = row.stream()
-                .map(item -> item.path("gtid").asText().replaceFirst("[0-9]+$", ""))
+                .map(item -> item.path("transactionId").asText().replaceFirst("[0-9]+$", ""))
                 .toList();
         assertThat(sources.get(1)).isEqualTo(sources.get(0)).isNotEqualTo(sources.get(2));
         assertThat(row.get(2).at("/origin/node").asText()).isEqualTo(formerLeader.name());

@@ -44,7 +44,7 @@ class CommandLineIT {
     @Test
     void commandsQueryAndManageACluster(TestCluster cluster) throws Exception {
 
-        urls = "http://127.0.0.1:1,http://127.0.0.1:" + cluster.node(1).uiPort(); // The first URL is unreachable.
+        urls = "http://127.0.0.1:1,http://127.0.0.1:" + cluster.node(1).adminPort(); // The first URL is unreachable.
 
         queriesPrintTheirResults();
         supportBundleHasNoSecrets(cluster);

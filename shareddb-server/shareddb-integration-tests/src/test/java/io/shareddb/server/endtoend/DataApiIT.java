@@ -41,8 +41,8 @@ class DataApiIT {
     static void start(TestCluster shared) throws Exception {
         cluster = shared;
 
-        leader = new ApiClient(cluster.leader().uiPort());
-        follower = new ApiClient(cluster.follower().uiPort());
+        leader = new ApiClient(cluster.leader().adminPort());
+        follower = new ApiClient(cluster.follower().adminPort());
         execute("CREATE DATABASE shop");
     }
 

@@ -25,7 +25,7 @@ final class DatabaseClient implements AutoCloseable {
         leader = cluster.leader();
         name = database.name();
         connection = leader.connect(name);
-        backups = new BackupClient(cluster.follower().uiPort());
+        backups = new BackupClient(cluster.follower().adminPort());
     }
 
     String name() {

@@ -81,7 +81,7 @@ class DiskIT {
                         .directory(directory)
                         .set(Setting.DISK_REFUSE, "128MB")
                         .start()) {
-            BackupClient backups = new BackupClient(cluster.leader().uiPort());
+            BackupClient backups = new BackupClient(cluster.leader().adminPort());
             try (Connection connection = cluster.leader().connect("");
                     Statement statement = connection.createStatement()) {
                 statement.execute("CREATE DATABASE shop");

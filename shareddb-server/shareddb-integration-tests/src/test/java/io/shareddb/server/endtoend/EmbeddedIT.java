@@ -7,7 +7,6 @@ import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.node.SharedDbNode;
-import io.shareddb.node.SharedDbNodeBuilder;
 import io.shareddb.node.config.Setting;
 import io.shareddb.server.examples.EmbeddedNode;
 import io.shareddb.testing.Tags;
@@ -96,7 +95,7 @@ class EmbeddedIT {
     }
 
     private SharedDbNode startNode(String name, int port, int firstNodePort) throws IOException {
-        SharedDbNodeBuilder builder = SharedDbNode.builder()
+        SharedDbNode.Builder builder = SharedDbNode.builder()
                 .dataDirectory(directory.resolve(name))
                 .password(PASSWORD)
                 .set(Setting.CLUSTER_SECRET, "known to nodes alone")

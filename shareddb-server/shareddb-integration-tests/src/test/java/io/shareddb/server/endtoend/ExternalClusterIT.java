@@ -70,7 +70,7 @@ class ExternalClusterIT {
 
     @Test
     void pointInTimeRestoreAndSelfCheckWork() throws Exception {
-        BackupClient backups = new BackupClient(cluster.follower().uiPort());
+        BackupClient backups = new BackupClient(cluster.follower().adminPort());
         VariedTables tables = new VariedTables(new Random(3), EngineUnderTest.isMySql());
         try (Connection connection = cluster.leader().connect("");
                 Statement statement = connection.createStatement()) {

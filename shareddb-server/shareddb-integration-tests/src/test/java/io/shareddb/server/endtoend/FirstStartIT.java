@@ -1,12 +1,13 @@
 package io.shareddb.server.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Poll;
+import io.shareddb.node.NodeRole;
 import io.shareddb.node.SharedDbNode;
-import io.shareddb.node.SharedDbNodeBuilder;
 import io.shareddb.node.config.Setting;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,7 +27,7 @@ class FirstStartIT {
     @TempDir
     private Path directory;
 
-    private SharedDbNodeBuilder nodeBuilder(String... scripts) throws IOException {
+    private SharedDbNode.Builder nodeBuilder(String... scripts) throws IOException {
         Path init = Files.createDirectories(directory.resolve("init"));
         for (int i = 0; i < scripts.length; i++) {
             Files.writeString(init.resolve(i + ".sql"), scripts[i]);
@@ -53,7 +54,7 @@ class FirstStartIT {
 
     @Test
     void sqlFilesRunOnceAndInOrderBeforeTheNodeIsReady() throws Exception {
-        SharedDbNodeBuilder builder = nodeBuilder(
+        SharedDbNode.Builder builder = nodeBuilder(
                         "CREATE TABLE t (name VARCHAR(9)); CREATE USER app IDENTIFIED BY 'secret'; SELECT 1;", """
                         DELIMITER //
                         CREATE PROCEDURE fill() BEGIN INSERT INTO t VALUES ('Zo\u00eb'); END//
@@ -75,7 +76,7 @@ class FirstStartIT {
 
     @Test
     void failedSqlFileKeepsTheNodeUnreadyAfterARestart() throws Exception {
-        SharedDbNodeBuilder builder = nodeBuilder("CREATE TABLE t (id INT);\nINSERT INTO missing VALUES (1);");
+        SharedDbNode.Builder builder = nodeBuilder("CREATE TABLE t (id INT);\nINSERT INTO missing VALUES (1);");
         try (SharedDbNode node = builder.start()) {
             assertThat(node.failure().toCompletableFuture().get(2, TimeUnit.MINUTES))
                     .hasMessageContainingAll("0.sql, line 2", "missing");
@@ -83,11 +84,11 @@ class FirstStartIT {
         }
 
         try (SharedDbNode node = builder.start()) {
-            Poll.until(
-                    "the node leads", Duration.ofMinutes(2), () -> node.status().writable());
+            Poll.until("the node leads", Duration.ofMinutes(2), () -> node.role() == NodeRole.LEADER);
             assertThat(query(node, "root", "SHOW TABLES")).containsExactly("t");
             assertThat(node.isReady()).isFalse();
-            assertThat(node.status().reason()).contains("DROP DATABASE shareddb_initial_load");
+            assertThatThrownBy(() -> node.awaitReady(Duration.ZERO))
+                    .hasMessageContaining("DROP DATABASE shareddb_initial_load");
 
             try (Connection connection = connect(node, "root");
                     Statement statement = connection.createStatement()) {

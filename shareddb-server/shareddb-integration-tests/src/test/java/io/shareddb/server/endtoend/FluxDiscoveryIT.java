@@ -87,7 +87,7 @@ class FluxDiscoveryIT {
                         new InetSocketAddress(outside, outsideClientPort), new InetSocketAddress(inside, firstPort));
                 mappings.add(
                         new InetSocketAddress(outside, outsideClusterPort),
-                        new InetSocketAddress(inside, node.apiPort()));
+                        new InetSocketAddress(inside, node.clusterPort()));
                 node.start();
             }
             cluster.awaitHealthy();

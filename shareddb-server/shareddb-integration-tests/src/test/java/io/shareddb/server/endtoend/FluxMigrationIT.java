@@ -68,7 +68,7 @@ class FluxMigrationIT {
                             .close();
                 }
             }
-            BackupClient client = new BackupClient(first.uiPort());
+            BackupClient client = new BackupClient(first.adminPort());
             assertThat(client.run("/v1/check", "{}").path("outcome").asText()).isEqualTo("equal");
             client.run("/v1/backups", "");
             byte[] backup = client.download(BackupClient.path(client.list().get(0)) + "/file", 0);

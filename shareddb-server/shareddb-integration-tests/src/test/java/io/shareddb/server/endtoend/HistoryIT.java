@@ -19,7 +19,7 @@ class HistoryIT {
 
     @Test
     void transactionIsShownWithItsRowsAndCanBeUndone(TestCluster cluster) throws Exception {
-        ApiClient api = new ApiClient(cluster.leader().uiPort());
+        ApiClient api = new ApiClient(cluster.leader().adminPort());
         try (Connection connection = cluster.leader().connect("shop", "&createDatabaseIfNotExist=true");
                 Statement statement = connection.createStatement()) {
             statement.execute(

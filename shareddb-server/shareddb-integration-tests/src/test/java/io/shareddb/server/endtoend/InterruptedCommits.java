@@ -153,7 +153,7 @@ final class InterruptedCommits {
 
     static ReportedOutcome queryOverHttp(TestCluster cluster, int node, String token)
             throws IOException, InterruptedException {
-        JsonNode response = new ApiClient(cluster.node(node).uiPort())
+        JsonNode response = new ApiClient(cluster.node(node).adminPort())
                 .get("/v1/outcomes/" + token)
                 .json();
         return new ReportedOutcome(
@@ -175,7 +175,7 @@ final class InterruptedCommits {
                 Statement statement = connection.createStatement()) {
             present = new HashSet<>(Engines.column(statement, "SELECT id FROM payments WHERE id > 0"));
         }
-        ApiClient api = new ApiClient(cluster.leader().uiPort());
+        ApiClient api = new ApiClient(cluster.leader().adminPort());
         for (Map.Entry<Integer, ReportedOutcome> entry : outcomes.entrySet()) {
             String id = entry.getKey().toString();
             assertThat(entry.getValue().outcome())

@@ -49,7 +49,7 @@ final class PageFigures implements Callable<Integer> {
     }
 
     @Option(names = "--admin-port", description = "Admin port of any node.")
-    private int uiPort = 8008;
+    private int adminPort = 8008;
 
     @Option(names = "--mysql-ports", split = ",", description = "Client ports of all nodes.")
     private List<Integer> clientPorts = new ArrayList<>(List.of(3307, 3308, 3309));
@@ -89,7 +89,7 @@ final class PageFigures implements Callable<Integer> {
     }
 
     private String url(String view) {
-        return "http://127.0.0.1:" + uiPort + "/#/" + view;
+        return "http://127.0.0.1:" + adminPort + "/#/" + view;
     }
 
     private String password() throws IOException {

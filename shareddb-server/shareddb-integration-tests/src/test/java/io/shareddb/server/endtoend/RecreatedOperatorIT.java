@@ -121,7 +121,7 @@ class RecreatedOperatorIT {
 
     private static String peers(TestCluster cluster) {
         return cluster.nodes().stream()
-                .map(node -> node.host() + ":" + node.apiPort())
+                .map(node -> node.host() + ":" + node.clusterPort())
                 .collect(Collectors.joining(","));
     }
 

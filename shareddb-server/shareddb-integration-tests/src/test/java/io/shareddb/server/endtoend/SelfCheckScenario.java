@@ -223,6 +223,6 @@ record SelfCheckScenario(TestCluster cluster) {
     }
 
     private ApiClient api() {
-        return new ApiClient(cluster.node(0).uiPort());
+        return new ApiClient(cluster.node(0).adminPort());
     }
 }

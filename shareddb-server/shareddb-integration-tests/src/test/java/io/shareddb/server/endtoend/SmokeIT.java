@@ -238,7 +238,7 @@ class SmokeIT {
     @Test
     void theApiServesDataSecretsMetricsAndTheWebUi() throws Exception {
         createTable("web");
-        ApiClient api = new ApiClient(cluster.follower().uiPort());
+        ApiClient api = new ApiClient(cluster.follower().adminPort());
         assertThat(api.send("POST", "/v1/databases/web/tables/t/rows", "{'values': {'id': 7}}")
                         .status())
                 .isEqualTo(201);
@@ -266,7 +266,7 @@ class SmokeIT {
     @Test
     void aBackupLoadsWithTheEnginesOwnClient() throws Exception {
         List<String> expected = createShop("saved");
-        BackupClient backups = new BackupClient(cluster.follower().uiPort());
+        BackupClient backups = new BackupClient(cluster.follower().adminPort());
         byte[] file = backups.download(BackupClient.path(backups.run("/v1/backups", "")) + "/file", 0);
         Path sql = Files.write(
                 directory.resolve("backup.sql"), new GZIPInputStream(new ByteArrayInputStream(file)).readAllBytes());
@@ -282,7 +282,7 @@ class SmokeIT {
     @Test
     void aDroppedDatabaseIsRestoredToAPointAfterItsBackup() throws Exception {
         createShop("restored");
-        BackupClient backups = new BackupClient(cluster.follower().uiPort());
+        BackupClient backups = new BackupClient(cluster.follower().adminPort());
         backups.run("/v1/backups", "");
         cluster.leader().execute("INSERT INTO restored.t VALUES (3, 'after the backup')");
         String seq = currentSeq();
@@ -309,7 +309,7 @@ class SmokeIT {
                 InterruptedCommits.queryOverSql(cluster, cluster.leader().index(), token);
         assertThat(result.outcome()).isEqualTo("committed");
 
-        ApiClient.Response undone = new ApiClient(cluster.leader().uiPort())
+        ApiClient.Response undone = new ApiClient(cluster.leader().adminPort())
                 .send("POST", "/v1/transactions/" + result.seq() + "/undo", "{}");
 
         assertThat(undone.status()).as(undone.text()).isEqualTo(200);
@@ -322,7 +322,7 @@ class SmokeIT {
         cluster.leader().execute("INSERT INTO streamed.t VALUES (4711, 'new')");
         cluster.awaitHealthy();
 
-        assertThat(new ApiClient(cluster.follower().uiPort())
+        assertThat(new ApiClient(cluster.follower().adminPort())
                         .get("/v1/changes?tables=streamed.t&from=" + currentSeq())
                         .text())
                 .contains("\"after\":{\"id\":4711,\"v\":\"new\"}");

@@ -25,7 +25,7 @@ class TrustIT {
                     Duration.ofSeconds(60),
                     () -> hasLineContaining(
                                     untrustedNode.layout().operatorLog(),
-                                    "127.0.0.1:" + node.apiPort(),
+                                    "127.0.0.1:" + node.clusterPort(),
                                     "its certificate (CN=" + node.name() + " of CN=shareddb authority",
                                     ADVICE)
                             && hasLineContaining(

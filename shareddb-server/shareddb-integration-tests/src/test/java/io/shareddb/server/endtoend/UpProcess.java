@@ -46,8 +46,8 @@ final class UpProcess implements AutoCloseable {
                 "--dir=" + directory,
                 "--password=" + cluster.password(),
                 "--client-port=" + first.clientPort(),
-                "--admin-port=" + first.uiPort(),
-                "--cluster-port=" + first.apiPort(),
+                "--admin-port=" + first.adminPort(),
+                "--cluster-port=" + first.clusterPort(),
                 "--set=LEADER_TIMEOUT=10s"));
         String engine = first.environment().get(Setting.ENGINE_BINARY.name());
         if (engine != null) {

@@ -41,7 +41,7 @@ class MongoApiIT {
     MongoApiIT(TestCluster cluster) {
         this.cluster = cluster;
         this.follower = cluster.follower();
-        this.api = new ApiClient(follower.uiPort(), ApiClient.basic(cluster.user(), cluster.password()));
+        this.api = new ApiClient(follower.adminPort(), ApiClient.basic(cluster.user(), cluster.password()));
     }
 
     private static JsonNode ok(Response response) {
@@ -79,7 +79,7 @@ class MongoApiIT {
         JsonNode token = ok(api.send("POST", "/v1/tokens", "{'name': 'deploy', 'scope': 'admin'}"));
         ok(api.send("PUT", "/v1/secrets/mail", "{'value': 'one'}"));
         ApiClient leader = new ApiClient(
-                cluster.leader().uiPort(), "Bearer " + token.path("token").asText());
+                cluster.leader().adminPort(), "Bearer " + token.path("token").asText());
 
         assertThat(ok(leader.get("/v1/secrets/mail")).path("value").asText()).isEqualTo("one");
         Poll.until(

@@ -122,7 +122,7 @@ class MongoBackupIT {
     @BeforeEach
     void connect(TestCluster shared, TestDatabase created) {
         cluster = shared;
-        api = new BackupClient(cluster.follower().uiPort());
+        api = new BackupClient(cluster.follower().adminPort());
         client = Mongo.connect(cluster);
         name = created.name();
         database = client.getDatabase(name);
@@ -292,7 +292,7 @@ class MongoBackupIT {
         try (TestCluster other = singleNode()
                 .set(Setting.CLUSTER_SECRET, UUID.randomUUID().toString())
                 .start()) {
-            BackupClient otherApi = new BackupClient(other.leader().uiPort());
+            BackupClient otherApi = new BackupClient(other.leader().adminPort());
             String path = BackupClient.path(otherApi.awaitSuccess(otherApi.upload(file)));
             otherApi.run(path + "/restore", "{'only':['" + name + "','admin.system.users']}");
             assertThat(content(other)).isEqualTo(content(cluster));
@@ -336,7 +336,7 @@ class MongoBackupIT {
             BsonTimestamp partial = oplog.distinct("ts", Filters.exists("o.partialTxn"), BsonTimestamp.class)
                     .first();
             long seq = oplog.countDocuments(Filters.lte("ts", partial));
-            BackupClient singleApi = new BackupClient(single.leader().uiPort());
+            BackupClient singleApi = new BackupClient(single.leader().adminPort());
             assertThat(singleApi.awaitFailure(singleApi.api().send("POST", "/v1/backups", "{'verify':true}")))
                     .contains("heap is too small");
             single.node(0).stop();
@@ -357,7 +357,7 @@ class MongoBackupIT {
                         .set(Setting.ENGINE_OPTIONS, "--oplogSize=1 --syncdelay=1")
                         .start();
                 MongoClient engine = Mongo.connectEngine(single.leader())) {
-            BackupClient singleApi = new BackupClient(single.leader().uiPort());
+            BackupClient singleApi = new BackupClient(single.leader().adminPort());
             singleApi.run("/v1/backups", "{'verify':false}");
             MongoCollection<Document> written = engine.getDatabase(name).getCollection("c");
             MongoCollection<Document> oplog = engine.getDatabase("local").getCollection("oplog.rs");
@@ -403,7 +403,7 @@ class MongoBackupIT {
         try (TestCluster single =
                         singleNode().set(Setting.ENGINE_MEMORY, "2GiB").start();
                 MongoClient writer = Mongo.connect(single)) {
-            BackupClient singleApi = new BackupClient(single.leader().uiPort());
+            BackupClient singleApi = new BackupClient(single.leader().adminPort());
             MongoCollection<Document> written = writer.getDatabase(name).getCollection("c");
             written.createIndex(new Document("a", 1));
             written.createIndex(new Document("a", -1));

@@ -73,7 +73,7 @@ class MongoBehindNatIT {
                 .startsWith("lo ");
         assertThat(run("ss", "-Hltn").lines()).singleElement().asString().contains(":" + NetworkNamespace.PORT);
         for (TestNode node : cluster.nodes()) {
-            for (int port : List.of(node.clientPort(), node.uiPort(), node.apiPort(), node.enginePort())) {
+            for (int port : List.of(node.clientPort(), node.adminPort(), node.clusterPort(), node.enginePort())) {
                 assertThat(namespace.reaches(port))
                         .as("port %d of %s", port, node)
                         .isFalse();

@@ -34,7 +34,7 @@ class PostgresApiIT {
         cluster = shared;
         database = created.name();
         cluster.awaitApplied();
-        api = new ApiClient(cluster.follower().uiPort(), ApiClient.basic(cluster.user(), cluster.password()));
+        api = new ApiClient(cluster.follower().adminPort(), ApiClient.basic(cluster.user(), cluster.password()));
     }
 
     private void execute(String sql) throws SQLException {
@@ -107,7 +107,7 @@ class PostgresApiIT {
     @Test
     void readOnlyQueryCannotWriteEvenOnTheLeader() throws Exception {
         execute("CREATE TABLE t (id serial)");
-        api = new ApiClient(cluster.leader().uiPort(), api.authorization());
+        api = new ApiClient(cluster.leader().adminPort(), api.authorization());
         for (String sql : List.of(
                 "INSERT INTO t VALUES (1)",
                 "SELECT nextval('t_id_seq')",
@@ -187,7 +187,7 @@ class PostgresApiIT {
         assertThat(ok(api.get(table("t"))).path("key")).isEmpty();
         try (Connection connection = cluster.leader().connect(database)) {
             Jdbc.execute(connection, "BEGIN; LOCK t");
-            ok(new ApiClient(cluster.leader().uiPort(), api.authorization()).get("/v1/databases"));
+            ok(new ApiClient(cluster.leader().adminPort(), api.authorization()).get("/v1/databases"));
         }
     }
 
@@ -239,7 +239,7 @@ class PostgresApiIT {
         ok(api.send("PUT", "/v1/secrets/mail", "{'value': 'one'}"));
         ok(api.send("PUT", "/v1/secrets/mail", "{'value': 'two'}"));
         api = new ApiClient(
-                cluster.leader().uiPort(), "Bearer " + token.path("token").asText());
+                cluster.leader().adminPort(), "Bearer " + token.path("token").asText());
 
         assertThat(ok(api.get("/v1/secrets/mail")).path("value").asText()).isEqualTo("two");
         ok(query("CREATE TABLE t (id int)", "'write': true"));

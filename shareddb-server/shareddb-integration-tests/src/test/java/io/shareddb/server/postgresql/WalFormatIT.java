@@ -44,7 +44,7 @@ class WalFormatIT {
 
     private final Random random = new Random(Seed.of(1));
 
-    private record Logged(WalPosition gtid, List<ByteBuffer> fragments) implements TransactionRecord {
+    private record Logged(WalPosition transactionId, List<ByteBuffer> fragments) implements TransactionRecord {
         @Override
         public long seq() {
             return 1;
@@ -84,7 +84,7 @@ class WalFormatIT {
         WalPosition written = new WalPosition(end.timeline(), startLsn);
         for (Logged piece : pieces) {
             new WalDirectory(copy).append(WalPiece.open(piece).orElseThrow(), written);
-            written = piece.gtid();
+            written = piece.transactionId();
         }
 
         String dump = dump(major, data, startLsn, end.lsn());
@@ -126,10 +126,10 @@ class WalFormatIT {
         List<Logged> pieces = new ArrayList<>();
         PieceAssembler assembler = new PieceAssembler(wal.history(1), startLsn, (fragment, pieceEnd) -> {
             if (fragment.first()) {
-                pieces.add(new Logged(WalPosition.parse(fragment.gtid()), new ArrayList<>()));
+                pieces.add(new Logged(WalPosition.parse(fragment.transactionId()), new ArrayList<>()));
             }
             Logged piece = pieces.get(pieces.size() - 1);
-            assertThat(piece.gtid().lsn()).isEqualTo(pieceEnd);
+            assertThat(piece.transactionId().lsn()).isEqualTo(pieceEnd);
             assertThat(fragment.eventBytes()).isLessThanOrEqualTo(Fragment.MAX_BYTES);
             piece.fragments().add(fragment.events());
         });
@@ -144,8 +144,9 @@ class WalFormatIT {
     }
 
     private static void assertPieceEndsAfterEachCommit(String dump, List<Logged> pieces) {
-        TreeSet<Long> ends =
-                pieces.stream().map(piece -> piece.gtid().lsn()).collect(Collectors.toCollection(TreeSet::new));
+        TreeSet<Long> ends = pieces.stream()
+                .map(piece -> piece.transactionId().lsn())
+                .collect(Collectors.toCollection(TreeSet::new));
         List<MatchResult> records = DUMPED_RECORD.matcher(dump).results().toList();
         assertThat(records).extracting(record -> record.group(2)).containsAll(COMMITS);
         for (int i = 0; i < records.size() - 1; i++) {

@@ -1,10 +1,10 @@
 package io.shareddb.server.proxy;
 
 import io.netty.channel.EventLoopGroup;
+import io.shareddb.log.io.EventLoops;
 import io.shareddb.protocol.capability.Capabilities;
 import io.shareddb.protocol.capability.Capability;
 import io.shareddb.protocol.handshake.ClientLoginConfig;
-import io.shareddb.protocol.transport.EventLoops;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;

@@ -3,9 +3,9 @@ package io.shareddb.server.proxy;
 import io.shareddb.engine.Credentials;
 import io.shareddb.proxy.config.AddressAllowList;
 import io.shareddb.proxy.config.ProxyConfig;
-import io.shareddb.proxy.mysql.MySqlProxy;
 import io.shareddb.proxy.mysql.auth.Accounts;
 import io.shareddb.proxy.mysql.auth.PeerCredentials;
+import io.shareddb.proxy.mysql.node.MySqlEndpoint;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -21,7 +21,7 @@ final class TestProxy implements AutoCloseable {
     static final PeerCredentials PEER_CREDENTIALS = PeerCredentials.of("the cluster's key", Optional.empty());
 
     final FakeCluster cluster;
-    final MySqlProxy proxy;
+    final MySqlEndpoint proxy;
 
     TestProxy() throws IOException {
         this(config());
@@ -33,7 +33,7 @@ final class TestProxy implements AutoCloseable {
 
     TestProxy(ProxyConfig config, Accounts accounts) throws IOException {
         cluster = new FakeCluster();
-        proxy = MySqlProxy.start(config, cluster, cluster, accounts, PEER_CREDENTIALS);
+        proxy = MySqlEndpoint.start(config, cluster, cluster, accounts, PEER_CREDENTIALS);
     }
 
     /** Starts the proxy of a leader that uses {@code engine}. */

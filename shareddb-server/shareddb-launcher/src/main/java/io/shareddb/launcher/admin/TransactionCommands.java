@@ -111,7 +111,7 @@ final class TransactionCommands {
         @Option(
                 names = "--text",
                 paramLabel = "TEXT",
-                description = "Search for this text in statements, table names and GTIDs.")
+                description = "Search for this text in statements, table names and transaction IDs.")
         private String text = "";
 
         @Option(

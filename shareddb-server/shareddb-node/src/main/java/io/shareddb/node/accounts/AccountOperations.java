@@ -73,7 +73,7 @@ public final class AccountOperations {
         String lastError = "there is no other node";
         for (Member peer : candidates) {
             try {
-                return peers.fetchAccounts(peer.apiAddress(), query)
+                return peers.fetchAccounts(peer.clusterAddress(), query)
                         .toCompletableFuture()
                         .join()
                         .accounts();
@@ -94,7 +94,7 @@ public final class AccountOperations {
             return CompletableFuture.completedFuture(resetPasswordLocally(request));
         }
         return member.member(leader.get())
-                .map(leaderMember -> peers.setPassword(leaderMember.apiAddress(), request))
+                .map(leaderMember -> peers.setPassword(leaderMember.clusterAddress(), request))
                 .orElseGet(() -> CompletableFuture.failedFuture(
                         new OperationException("the leader's address is unknown: " + leader.get())));
     }

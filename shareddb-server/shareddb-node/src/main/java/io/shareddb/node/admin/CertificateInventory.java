@@ -2,8 +2,8 @@ package io.shareddb.node.admin;
 
 import io.shareddb.api.admin.settings.SettingsService.ClientAccess.Certificate;
 import io.shareddb.log.tls.PemFiles;
-import io.shareddb.node.config.AccessConfig.TlsConfig;
-import io.shareddb.node.config.NodeConfig;
+import io.shareddb.node.config.internal.AccessConfig.TlsConfig;
+import io.shareddb.node.config.internal.NodeConfig;
 import io.shareddb.node.layout.NodeLayout;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,8 +2,8 @@ package io.shareddb.node.admin;
 
 import io.shareddb.api.v1.cluster.DiagnosticsEndpoints;
 import io.shareddb.log.io.FailureText;
-import io.shareddb.node.config.NodeConfig;
-import io.shareddb.node.config.Secret;
+import io.shareddb.node.config.internal.NodeConfig;
+import io.shareddb.node.config.internal.Secret;
 import io.shareddb.node.layout.NodeLayout;
 import java.io.IOException;
 import java.io.RandomAccessFile;

@@ -51,7 +51,7 @@ public record PeerRequests(
         return members.get().stream()
                 .filter(member -> member.id().equals(node))
                 .findFirst()
-                .map(member -> client.forward(member.apiAddress(), request))
+                .map(member -> client.forward(member.clusterAddress(), request))
                 .orElseGet(() -> CompletableFuture.failedFuture(
                         new PeerException(PeerException.Reason.UNREACHABLE, node + " is no longer a member")));
     }

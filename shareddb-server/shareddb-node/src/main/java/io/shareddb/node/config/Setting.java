@@ -1,6 +1,5 @@
 package io.shareddb.node.config;
 
-import io.shareddb.engine.spi.EngineProvider;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
@@ -8,8 +7,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
 /**
  * The settings of a node. A constant's name is the environment variable, which may have the prefix {@code SHAREDDB_}.
@@ -481,27 +478,9 @@ public enum Setting {
                 .toList();
     }
 
-    /** Returns the setting that names a file with this setting's value, if there is one. */
-    Optional<Setting> fileSetting() {
-        return ofVariable(name() + "_FILE");
-    }
-
     /** Returns the general default in the syntax of the setting, or an empty string if there is none. */
     public String defaultText() {
         return defaultText;
-    }
-
-    /** Returns the default on the nodes of one engine family. */
-    public String defaultText(EngineProvider family) {
-        return family.settingDefaults().getOrDefault(name(), defaultText);
-    }
-
-    /** Returns the defaults that differ from the general one, by the name of their family. */
-    public SortedMap<String, String> differingDefaults(List<EngineProvider> families) {
-        SortedMap<String, String> defaults = new TreeMap<>();
-        families.forEach(family -> defaults.put(family.name(), defaultText(family)));
-        defaults.values().removeIf(defaultText::equals);
-        return defaults;
     }
 
     /** Returns the description for the help, the web UI and the reference, in complete sentences. */
@@ -541,14 +520,5 @@ public enum Setting {
                 .filter(s -> s.name().equals(name))
                 .findFirst()
                 .or(() -> Optional.ofNullable(FLUX_ALIASES.get(name)));
-    }
-
-    /**
-     * Returns the setting that {@code key} names in a configuration file, if any. The keys {@code cluster-size},
-     * {@code cluster.size} and {@code CLUSTER_SIZE} are equivalent.
-     */
-    static Optional<Setting> ofKey(String key) {
-        String name = key.replace('-', '_').replace('.', '_').toUpperCase(Locale.ROOT);
-        return ofVariable(name);
     }
 }

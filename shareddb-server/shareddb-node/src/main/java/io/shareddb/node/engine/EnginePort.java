@@ -1,8 +1,8 @@
 package io.shareddb.node.engine;
 
 import io.shareddb.log.io.DurableFiles;
-import io.shareddb.node.config.NodeConfig;
-import io.shareddb.node.config.Ports;
+import io.shareddb.node.config.internal.NodeConfig;
+import io.shareddb.node.config.internal.Ports;
 import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.node.layout.PidFile;
 import java.io.IOException;

@@ -19,7 +19,7 @@ import io.shareddb.api.v1.security.TokenEndpoints;
 import io.shareddb.cluster.member.ClusterSecret.Purpose;
 import io.shareddb.engine.admin.Freshness;
 import io.shareddb.engine.metadata.MetadataStore;
-import io.shareddb.node.config.NodeConfig;
+import io.shareddb.node.config.internal.NodeConfig;
 import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.node.lifecycle.Closer;
 import io.shareddb.node.tls.NodeTrust;
@@ -125,7 +125,7 @@ record ApiAccess(ManagementAccess access, List<EndpointGroup> endpoints) {
                     .filter(member ->
                             !member.id().equals(node.service().member().id()))
                     .flatMap(member -> node.peers()
-                            .fetchReport(member.apiAddress())
+                            .fetchReport(member.clusterAddress())
                             .thenApply(report -> Stream.ofNullable(report.secretFingerprint()))
                             .exceptionally(unreachable -> Stream.empty())
                             .toCompletableFuture()

@@ -37,8 +37,9 @@ import io.shareddb.log.archive.LogArchive;
 import io.shareddb.node.admin.Diagnostics;
 import io.shareddb.node.admin.PeerRequests;
 import io.shareddb.node.admin.RuntimeSettings;
-import io.shareddb.node.config.NodeConfig;
 import io.shareddb.node.config.Setting;
+import io.shareddb.node.config.internal.NodeConfig;
+import io.shareddb.node.config.internal.SettingSources;
 import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.node.lifecycle.Closer;
 import io.shareddb.node.member.ClusterMember;
@@ -178,7 +179,8 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
         features.addAll(backupEndpoints);
         features.add(new FluxBackupEndpoints(backupEndpoints));
 
-        features.add(new EngineEndpoints(provider, Setting.DB_USER.defaultText(provider), sqlConnections));
+        features.add(
+                new EngineEndpoints(provider, SettingSources.defaultText(Setting.DB_USER, provider), sqlConnections));
         features.add(new DataEndpoints(sqlConnections, backups::connectionsAt));
         features.addAll(historyEndpoints(node, nodes, sqlConnections));
         features.add(

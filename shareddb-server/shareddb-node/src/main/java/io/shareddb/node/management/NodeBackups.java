@@ -52,7 +52,7 @@ record NodeBackups(ManagementApi.Node node, AdminClient connections) implements 
         return node.members().stream()
                 .filter(member -> member.id().equals(node.service().status().leader()))
                 .mapToLong(leader -> node.peers()
-                        .fetchReport(leader.apiAddress())
+                        .fetchReport(leader.clusterAddress())
                         .thenApply(report -> report.status().committedSeq())
                         .exceptionally(unreachable -> 0L)
                         .toCompletableFuture()

@@ -72,7 +72,7 @@ import io.shareddb.log.transport.EngineTunnel;
 import io.shareddb.log.transport.MemberTunnels;
 import io.shareddb.log.transport.NettyLogTransport;
 import io.shareddb.log.transport.SharedPort;
-import io.shareddb.node.config.NodeConfig;
+import io.shareddb.node.config.internal.NodeConfig;
 import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.node.lifecycle.Closer;
 import java.io.IOException;
@@ -351,7 +351,7 @@ public final class ClusterMember implements AutoCloseable {
                 port.address(),
                 peer -> directory
                         .member(peer)
-                        .map(member -> InetSocketAddress.createUnresolved(member.host(), member.apiPort())),
+                        .map(member -> InetSocketAddress.createUnresolved(member.host(), member.clusterPort())),
                 tls);
     }
 

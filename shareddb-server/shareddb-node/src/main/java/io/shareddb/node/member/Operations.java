@@ -31,7 +31,7 @@ public final class Operations {
 
     /** Transfers the leadership. Forwards the request if another node is the leader. */
     public CompletionStage<TransferResult> transfer(TransferRequest request) {
-        return runOnLeader(() -> transferLocally(request), leader -> peers.transfer(leader.apiAddress(), request));
+        return runOnLeader(() -> transferLocally(request), leader -> peers.transfer(leader.clusterAddress(), request));
     }
 
     /** Transfers the leadership without forwarding the request. Fails if another node is the leader. */
@@ -58,7 +58,7 @@ public final class Operations {
         }
         return target.get().id().equals(localMember.id())
                 ? drainLocally(request)
-                : peers.drain(target.get().apiAddress(), request);
+                : peers.drain(target.get().clusterAddress(), request);
     }
 
     /** Starts or stops draining this node. Fails if the request names another node. */
@@ -77,7 +77,7 @@ public final class Operations {
      * transfers the leadership.
      */
     public CompletionStage<RemoveRequest> remove(RemoveRequest request) {
-        return runOnLeader(() -> removeLocally(request), leader -> peers.remove(leader.apiAddress(), request));
+        return runOnLeader(() -> removeLocally(request), leader -> peers.remove(leader.clusterAddress(), request));
     }
 
     /** Removes a member on the leader. Fails if another node is the leader. */
@@ -96,7 +96,7 @@ public final class Operations {
         RemoveRequest requestById = new RemoveRequest(node.value(), request.force());
         return node.equals(localMember.id())
                 ? member.role().transferLeadership(Optional.empty(), false).thenCompose(leader -> member.member(leader)
-                        .map(newLeader -> peers.remove(newLeader.apiAddress(), requestById))
+                        .map(newLeader -> peers.remove(newLeader.clusterAddress(), requestById))
                         .orElseGet(() -> failWith("the new leader's address is unknown: " + leader)))
                 : member.role()
                         .prepareRemoval()
@@ -110,7 +110,7 @@ public final class Operations {
                 ? member.membershipManager().join(request)
                 : runOnLeader(
                         () -> member.membershipManager().join(request),
-                        leader -> peers.join(leader.apiAddress(), request.asForwarded()));
+                        leader -> peers.join(leader.clusterAddress(), request.asForwarded()));
     }
 
     private <T> CompletionStage<T> runOnLeader(

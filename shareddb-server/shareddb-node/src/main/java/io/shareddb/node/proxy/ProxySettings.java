@@ -1,7 +1,7 @@
 package io.shareddb.node.proxy;
 
-import io.shareddb.node.config.NodeConfig;
-import io.shareddb.node.config.NodeConfig.LimitsConfig;
+import io.shareddb.node.config.internal.NodeConfig;
+import io.shareddb.node.config.internal.NodeConfig.LimitsConfig;
 import io.shareddb.proxy.config.ClientAddresses;
 import io.shareddb.proxy.config.ClientTls;
 import io.shareddb.proxy.config.ProxyConfig;

@@ -1,7 +1,7 @@
 package io.shareddb.node.tls;
 
-import io.shareddb.node.config.AccessConfig.TlsConfig;
-import io.shareddb.node.config.NodeConfig;
+import io.shareddb.node.config.internal.AccessConfig.TlsConfig;
+import io.shareddb.node.config.internal.NodeConfig;
 import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.node.lifecycle.Closer;
 import io.shareddb.proxy.WireProtocol;

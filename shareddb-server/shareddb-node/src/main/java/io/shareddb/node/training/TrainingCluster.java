@@ -4,8 +4,8 @@ import io.shareddb.cluster.member.ClusterSecret;
 import io.shareddb.engine.spi.EngineProvider;
 import io.shareddb.engine.spi.Feature;
 import io.shareddb.node.SharedDbNode;
-import io.shareddb.node.SharedDbNodeBuilder;
 import io.shareddb.node.config.Setting;
+import io.shareddb.node.config.internal.SettingSources;
 import io.shareddb.node.lifecycle.Closer;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -73,7 +73,7 @@ public final class TrainingCluster implements AutoCloseable {
      */
     public void run(Path directory, Map<Setting, String> engineSettings)
             throws IOException, InterruptedException, TimeoutException {
-        SharedDbNodeBuilder builder = SharedDbNode.builder()
+        SharedDbNode.Builder builder = SharedDbNode.builder()
                 .password(password)
                 .set(Setting.ENGINE_FAMILY, family.name())
                 .set(Setting.CLUSTER_SECRET, ClusterSecret.generate(new SecureRandom()))
@@ -96,8 +96,8 @@ public final class TrainingCluster implements AutoCloseable {
     }
 
     private void sendStatements(SharedDbNode node) {
-        String url = "jdbc:" + family.name() + "://" + HOST + ":" + node.clientPort() + "/";
-        try (Connection connection = DriverManager.getConnection(url, Setting.DB_USER.defaultText(family), password);
+        try (Connection connection = DriverManager.getConnection(
+                        node.jdbcUrl(), SettingSources.defaultText(Setting.DB_USER, family), password);
                 Statement statement = connection.createStatement()) {
             for (String sql : STATEMENTS) {
                 statement.execute(sql);

@@ -2,7 +2,7 @@ package io.shareddb.node.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.shareddb.node.config.NodeConfig;
+import io.shareddb.node.config.internal.NodeConfig;
 import io.shareddb.node.layout.NodeLayout;
 import java.io.IOException;
 import java.net.InetAddress;

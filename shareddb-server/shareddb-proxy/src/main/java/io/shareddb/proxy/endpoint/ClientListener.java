@@ -6,7 +6,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
-import io.shareddb.protocol.transport.EventLoops;
+import io.shareddb.log.io.EventLoops;
 import io.shareddb.proxy.config.ProxyConfig;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -2,7 +2,7 @@ package io.shareddb.proxy.endpoint;
 
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
-import io.shareddb.protocol.transport.EventLoops;
+import io.shareddb.log.io.EventLoops;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

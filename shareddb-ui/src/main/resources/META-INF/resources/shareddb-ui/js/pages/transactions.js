@@ -156,7 +156,7 @@ function TransactionDetail({ seq, query, reload }) {
           data.origin?.program && ['Program', visible(data.origin.program)],
           data.origin && ['Leader', data.origin.node],
           ['Size', bytes(data.bytes)],
-          ['GTID', html`<span class="mono">${data.gtid}</span>`],
+          ['Engine ID', html`<span class="mono">${data.transactionId}</span>`],
         ]} />
       `}
     </${Loaded}>

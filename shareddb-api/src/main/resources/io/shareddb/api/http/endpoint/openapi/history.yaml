@@ -12,7 +12,7 @@ paths:
         - {name: key, in: query, description: "The primary key of a row in \"table\": comma-separated values, with bytes in Base64. The items then contain that row's changes.", schema: {type: string}}
         - {name: account, in: query, description: The user name that the client logged in with., schema: {type: string}}
         - {name: kind, in: query, description: The kind of change., schema: {enum: [insert, update, delete, schema]}}
-        - {name: text, in: query, description: "A sequence number, or part of a GTID, table name or statement.", schema: {type: string}}
+        - {name: text, in: query, description: "A sequence number, or part of a transaction ID, table name or statement.", schema: {type: string}}
         - {name: before, in: query, description: The "before" value of the previous page., schema: {$ref: "#/components/schemas/Seq"}}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 50}}
       responses:
@@ -81,11 +81,11 @@ components:
         missing: {type: array, items: {type: string}, description: Nodes that did not report the accounts of their transactions.}
     Transaction:
       type: object
-      required: [seq, at, gtid, bytes, rows, tables, statement, complete, origin]
+      required: [seq, at, transactionId, bytes, rows, tables, statement, complete, origin]
       properties:
         seq: {$ref: "#/components/schemas/Seq"}
         at: {type: string, format: date-time}
-        gtid: {type: string}
+        transactionId: {type: string}
         bytes: {type: integer}
         rows: {type: integer}
         tables:

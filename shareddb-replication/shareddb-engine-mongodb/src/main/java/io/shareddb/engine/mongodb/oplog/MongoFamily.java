@@ -41,6 +41,6 @@ public final class MongoFamily implements EngineFamily {
 
     @Override
     public String describe(TransactionRecord transaction) {
-        return "oplog entry " + transaction.gtid().text();
+        return "oplog entry " + transaction.transactionId().text();
     }
 }

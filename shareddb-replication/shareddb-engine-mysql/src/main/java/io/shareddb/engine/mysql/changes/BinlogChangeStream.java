@@ -153,7 +153,7 @@ public final class BinlogChangeStream implements ChangeStream {
             cachedColumns = 0;
         }
         try {
-            VisibleTable visible = VisibleTable.of(table, engine, transaction.gtid());
+            VisibleTable visible = VisibleTable.of(table, engine, transaction.transactionId());
             schemas.put(name, visible);
             announced.remove(name);
             return visible;

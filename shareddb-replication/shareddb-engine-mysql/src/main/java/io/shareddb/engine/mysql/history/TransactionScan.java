@@ -79,7 +79,7 @@ final class TransactionScan {
         return new TransactionOverview(
                 transaction.seq(),
                 transaction.timestampMillis(),
-                transaction.gtid().text(),
+                transaction.transactionId().text(),
                 transaction.eventBytes(),
                 List.copyOf(counts.values()),
                 statements,

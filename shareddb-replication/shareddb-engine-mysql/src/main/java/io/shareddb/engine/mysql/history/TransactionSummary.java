@@ -35,7 +35,8 @@ public final class TransactionSummary {
      */
     public static String of(TransactionRecord transaction) {
         String content = contentOf(transaction);
-        return "seq=" + transaction.seq() + " gtid=" + transaction.gtid().text() + " bytes=" + transaction.eventBytes()
+        return "seq=" + transaction.seq() + " gtid="
+                + transaction.transactionId().text() + " bytes=" + transaction.eventBytes()
                 + (content.isEmpty() ? "" : ": " + content);
     }
 

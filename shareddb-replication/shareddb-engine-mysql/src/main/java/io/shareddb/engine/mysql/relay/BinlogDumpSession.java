@@ -228,7 +228,7 @@ final class BinlogDumpSession implements Runnable {
             awaitReadyForDdl(events, out);
         }
         awaitAdmission(transaction.seq(), events, out);
-        sentPosition = sentPosition.plus(transaction.gtid());
+        sentPosition = sentPosition.plus(transaction.transactionId());
         unsyncedDdlPosition = isDdl ? sentPosition : unsyncedDdlPosition;
         if (merge) {
             mergeable.add(transaction);

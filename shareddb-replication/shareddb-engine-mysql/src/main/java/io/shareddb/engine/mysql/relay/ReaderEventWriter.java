@@ -96,7 +96,7 @@ final class ReaderEventWriter {
             fileStartMillis = transaction.timestampMillis();
         }
         if (start.executed()
-                .filter(executed -> executed.contains(transaction.gtid()))
+                .filter(executed -> executed.contains(transaction.transactionId()))
                 .isPresent()) {
             skippedTransactions = true;
             return;

@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
-import io.shareddb.protocol.transport.EventLoops;
+import io.shareddb.log.io.EventLoops;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 

@@ -10,7 +10,7 @@ import io.shareddb.log.InMemoryReplicatedLog;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.archive.LeadershipListener;
 import io.shareddb.log.archive.LogArchive;
-import io.shareddb.protocol.transport.EventLoops;
+import io.shareddb.log.io.EventLoops;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

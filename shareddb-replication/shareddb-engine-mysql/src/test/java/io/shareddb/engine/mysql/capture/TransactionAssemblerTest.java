@@ -72,7 +72,7 @@ class TransactionAssemblerTest {
         endTransaction();
         assertThat(fragments).hasSize(1);
         Fragment fragment = fragments.get(0);
-        assertThat(List.of(fragment.first(), fragment.last(), fragment.gtid(), fragment.timestampMillis()))
+        assertThat(List.of(fragment.first(), fragment.last(), fragment.transactionId(), fragment.timestampMillis()))
                 .isEqualTo(List.<Object>of(true, true, "0-1-5", 77L));
         assertThat(content()).isEqualTo(ByteBufUtil.getBytes(Unpooled.wrappedBuffer(one, two)));
         assertThat(completed).hasSize(1);

@@ -112,7 +112,7 @@ class EventCursorTest {
         }
 
         @Override
-        public TransactionId gtid() {
+        public TransactionId transactionId() {
             return new MariaDbFlavor().parseTransactionId("0-1-1");
         }
 

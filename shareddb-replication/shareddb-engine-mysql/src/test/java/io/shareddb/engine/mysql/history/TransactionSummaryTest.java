@@ -66,7 +66,7 @@ class TransactionSummaryTest {
         }
 
         @Override
-        public TransactionId gtid() {
+        public TransactionId transactionId() {
             throw new UnsupportedOperationException();
         }
 

@@ -96,7 +96,7 @@ class EventStreamTest {
         }
 
         @Override
-        public TransactionId gtid() {
+        public TransactionId transactionId() {
             return FLAVOR.parseTransactionId("0-1-1");
         }
 

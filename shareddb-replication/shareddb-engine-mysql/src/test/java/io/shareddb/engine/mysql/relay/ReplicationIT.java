@@ -413,7 +413,7 @@ class ReplicationIT {
             TransactionRecord next = cursor.next(Duration.ZERO);
             while (next != null) {
                 assertThat(next.seq()).isEqualTo(expected);
-                assertThat(next.gtid().text()).matches(".*[-:]" + expected);
+                assertThat(next.transactionId().text()).matches(".*[-:]" + expected);
                 expected++;
                 next = cursor.next(Duration.ZERO);
             }

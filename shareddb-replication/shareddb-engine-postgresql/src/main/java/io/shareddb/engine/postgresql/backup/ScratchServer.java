@@ -163,7 +163,7 @@ public final class ScratchServer implements ScratchInstance {
                     throw new IOException("cannot read transaction " + seq);
                 }
                 apply(transaction, end);
-                end = (WalPosition) transaction.gtid();
+                end = (WalPosition) transaction.transactionId();
                 progress.accept(seq);
             }
         }

@@ -43,6 +43,7 @@ public final class PostgresFamily implements EngineFamily {
 
     @Override
     public String describe(TransactionRecord transaction) {
-        return "seq=" + transaction.seq() + " position=" + transaction.gtid().text();
+        return "seq=" + transaction.seq() + " position="
+                + transaction.transactionId().text();
     }
 }

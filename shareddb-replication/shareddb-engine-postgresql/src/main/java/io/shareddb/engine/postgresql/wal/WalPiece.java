@@ -52,7 +52,7 @@ public final class WalPiece {
         DataInputStream in = new DataInputStream(new TransactionInput(transaction));
         byte kind = in.readByte();
         return switch (kind) {
-            case KIND -> Optional.of(new WalPiece(in, (WalPosition) transaction.gtid()));
+            case KIND -> Optional.of(new WalPiece(in, (WalPosition) transaction.transactionId()));
             case DataImage.KIND -> Optional.empty();
             default -> throw new IOException("transaction " + transaction.seq() + " has the unknown kind " + kind);
         };

@@ -7,7 +7,7 @@ import java.util.List;
  *
  * @param seq the sequence number
  * @param timestampMillis the commit time on the leader, in milliseconds since 1970
- * @param gtid the transaction id assigned by the engine that executed the transaction
+ * @param transactionId the transaction id assigned by the engine that executed the transaction
  * @param bytes the size of the transaction in the log
  * @param tables the tables with changed rows, in the order of their first change
  * @param statements the statements that are logged as text, such as DDL; may be truncated
@@ -16,7 +16,7 @@ import java.util.List;
 public record TransactionOverview(
         long seq,
         long timestampMillis,
-        String gtid,
+        String transactionId,
         long bytes,
         List<TableCounts> tables,
         List<LoggedStatement> statements,

@@ -100,7 +100,7 @@ public record HistoryFilter(Optional<String> table, Optional<Kind> kind, Optiona
     private static boolean containsText(TransactionOverview transaction, String substring) {
         String wanted = substring.toLowerCase(Locale.ROOT);
         return String.valueOf(transaction.seq()).equals(wanted)
-                || transaction.gtid().toLowerCase(Locale.ROOT).contains(wanted)
+                || transaction.transactionId().toLowerCase(Locale.ROOT).contains(wanted)
                 || transaction.tables().stream()
                         .anyMatch(table -> table.name().toLowerCase(Locale.ROOT).contains(wanted))
                 || transaction.statements().stream()

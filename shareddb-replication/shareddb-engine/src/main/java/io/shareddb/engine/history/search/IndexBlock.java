@@ -191,7 +191,7 @@ final class IndexBlock {
             out.writeLong(table.deleted());
         }
         out.writeLong(overview.timestampMillis());
-        out.writeUTF(overview.gtid());
+        out.writeUTF(overview.transactionId());
         out.writeLong(overview.bytes());
         out.writeBoolean(overview.complete());
     }

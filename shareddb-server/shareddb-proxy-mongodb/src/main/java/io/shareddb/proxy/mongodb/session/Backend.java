@@ -12,7 +12,7 @@ import io.shareddb.engine.mongodb.wire.BsonCursor;
 import io.shareddb.engine.mongodb.wire.Message;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
-import io.shareddb.protocol.transport.EventLoops;
+import io.shareddb.log.io.EventLoops;
 import io.shareddb.proxy.mongodb.auth.Identity;
 import io.shareddb.proxy.mongodb.auth.LoginReplay;
 import io.shareddb.proxy.mongodb.command.ProxyError;

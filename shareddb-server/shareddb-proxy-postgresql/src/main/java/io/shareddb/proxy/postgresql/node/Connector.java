@@ -11,7 +11,7 @@ import io.shareddb.engine.postgresql.wire.BackendMessages;
 import io.shareddb.engine.postgresql.wire.Fields;
 import io.shareddb.engine.postgresql.wire.MalformedMessageException;
 import io.shareddb.engine.postgresql.wire.StartupPacket;
-import io.shareddb.protocol.transport.SocketConnector;
+import io.shareddb.log.io.SocketConnector;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.postgresql.auth.PeerChallenge;
 import io.shareddb.proxy.postgresql.link.FatalException;

@@ -3,7 +3,7 @@ package io.shareddb.proxy.postgresql.node;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import io.shareddb.engine.postgresql.wire.MessageWriter;
-import io.shareddb.protocol.transport.EventLoops;
+import io.shareddb.log.io.EventLoops;
 import io.shareddb.proxy.Topology;
 import io.shareddb.proxy.WireProtocol;
 import io.shareddb.proxy.postgresql.link.Frame;

@@ -1,0 +1,407 @@
+package io.shareddb.proxy.mysql.execution;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.proxy.CommitGate;
+import io.shareddb.proxy.core.NodeMemory;
+import io.shareddb.proxy.core.PoisonQueryGuard;
+import io.shareddb.proxy.mysql.auth.PeerCredentials;
+import io.shareddb.proxy.mysql.backend.Backend;
+import io.shareddb.proxy.mysql.backend.BackendPool;
+import io.shareddb.proxy.mysql.backend.ConnectionRole;
+import io.shareddb.proxy.mysql.backend.EngineConnector;
+import io.shareddb.proxy.mysql.client.AppliedWatermark;
+import io.shareddb.proxy.mysql.client.ClientConnection;
+import io.shareddb.proxy.mysql.client.IdleReaper;
+import io.shareddb.proxy.mysql.client.OneShotQueries;
+import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.policy.FailurePolicy;
+import io.shareddb.proxy.mysql.wire.ProxyErrors;
+import io.shareddb.proxy.stats.ProxyCounter;
+import io.shareddb.proxy.stats.StatementStatistics;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs those commands of a session that need an engine. Each command becomes an {@link Execution}. This class wires up
+ * the {@link ExecutionSteps}, and receives the events of the response and of the session's backends. Event loop only.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel, which ends the session.
+public final class CommandExecutor implements Backend.Owner {
+    private static final Logger log = LoggerFactory.getLogger(CommandExecutor.class);
+
+    private final Session session;
+    private final ClientConnection client;
+    private final StatementRecorder recorder;
+    private final CurrentExecution active;
+    private final TransactionTokens tokens;
+    private final CommitAttribution attribution;
+    private final ConnectionLossHandler lossHandler;
+    private final ExecutionSteps steps;
+    private final Shared shared;
+
+    /**
+     * The objects that the executors of one proxy share.
+     *
+     * @param checkExecutor checks long statements outside the event loops
+     */
+    public record Shared(
+            CommitGate gate,
+            AppliedWatermark watermark,
+            BackendPool pool,
+            IdleReaper idleReaper,
+            EngineConnector connector,
+            PeerCredentials peers,
+            OneShotQueries queries,
+            PoisonQueryGuard poisonQueries,
+            StatementStatistics statistics,
+            NodeMemory memory,
+            Executor checkExecutor) {}
+
+    public CommandExecutor(Session session, Shared shared) {
+        this.session = session;
+        this.shared = shared;
+        this.client = session.client();
+        this.recorder = new StatementRecorder(session, shared.statistics());
+        this.active = new CurrentExecution(session, recorder);
+        this.tokens = new TransactionTokens(session, active, this);
+        this.attribution = new CommitAttribution(session);
+        this.lossHandler = new ConnectionLossHandler(session, shared.poisonQueries(), active, tokens, recorder);
+        ResponseEvents events = new ResponseEvents();
+        this.steps = new ExecutionSteps(
+                session,
+                active,
+                lossHandler,
+                new EnginePath(session, active, events, tokens, attribution, shared.gate(), shared.queries()),
+                new ForwardingPath(session, active, events, shared.poisonQueries()),
+                listener ->
+                        new BackendFactory(session, shared.pool(), shared.connector(), shared.peers(), this, listener),
+                shared.pool(),
+                shared.idleReaper(),
+                shared.watermark());
+    }
+
+    public CurrentExecution active() {
+        return active;
+    }
+
+    public StatementRecorder recorder() {
+        return recorder;
+    }
+
+    /** Returns whether a command is in progress, or the last one still blocks the next. */
+    public boolean isBusy() {
+        return active.current() != null || client.isBusy();
+    }
+
+    /**
+     * Returns whether a {@code COMMIT} with a token awaits its response, which is needed even if the client has
+     * disconnected.
+     */
+    public boolean isCommitting() {
+        return tokens.isCommitting();
+    }
+
+    /** Starts executing {@code request}, which this method owns. */
+    public void start(Request request) {
+        if (client.isClosed()) {
+            request.release();
+            return;
+        }
+        active.begin(request);
+        Optional<ErrPacket> refusal =
+                request instanceof ClientCommand command ? checkAdmission(command) : Optional.empty();
+        if (refusal.isPresent()) {
+            active.fail(refusal.get());
+        } else {
+            steps.advance();
+        }
+    }
+
+    /** Returns an error if the command is suspected of crashing engines, or would retain too much memory. */
+    private Optional<ErrPacket> checkAdmission(ClientCommand command) {
+        PoisonQueryGuard guard = shared.poisonQueries();
+        OptionalLong fingerprint = guard.isEmpty() ? OptionalLong.empty() : command.fingerprint();
+        Optional<Duration> blocked =
+                fingerprint.isEmpty() ? Optional.empty() : guard.checkBlocked(fingerprint.getAsLong());
+        return blocked.isPresent()
+                ? blocked.map(ProxyErrors::poisonQuery)
+                : session.memory().checkRetainLimit(command.retainedBytes(), ProxyErrors::sessionMemoryFull);
+    }
+
+    /** Receives and checks the long statement that is waiting in the command stream, and then executes it. */
+    public void receiveLong(int command, int textOffset, LongStatementCheck check) {
+        active.receive(new LongStatement(
+                session,
+                shared.memory().longStatements(),
+                shared.checkExecutor(),
+                this::start,
+                command,
+                textOffset,
+                check));
+    }
+
+    private void retry(Execution execution) {
+        execution.restartWaitTimer();
+        client.channel().eventLoop().execute(steps::advance);
+    }
+
+    /** Consumes bytes of a long command or of a file. This method owns {@code bytes}. */
+    public void forwardChunk(ByteBuf bytes) {
+        active.longStatement()
+                .filter(LongStatement::isReceiving)
+                .ifPresentOrElse(statement -> statement.receive(bytes), () -> streamChunk(bytes));
+    }
+
+    /** Handles the end of a long command or of a file from the client. */
+    public void endOfChunks() {
+        active.longStatement()
+                .filter(LongStatement::isReceiving)
+                .ifPresentOrElse(LongStatement::onReceived, this::endOfStream);
+    }
+
+    private void streamChunk(ByteBuf bytes) {
+        ResponseListener response = active.inFlight();
+        if (response == null) {
+            bytes.release();
+            return;
+        }
+        Channel engine = response.backend().channel();
+        response.backend().write(bytes);
+        if (!engine.isWritable()) {
+            session.channel().config().setAutoRead(false);
+        }
+    }
+
+    private void endOfStream() {
+        client.updateAutoRead();
+        ResponseListener response = active.inFlight();
+        Request request = active.current();
+        if (response == null) {
+            ErrPacket error = active.takeRefusal();
+            if (error != null) {
+                if (request != null && !request.hasResponse()) {
+                    client.finish();
+                } else {
+                    client.reply(error);
+                }
+            }
+        } else if (!response.request().hasResponse()) {
+            active.endInFlight();
+            client.finish();
+        } else {
+            response.stream().setRequestSequence(client.commands().lastSequence());
+        }
+    }
+
+    /** Releases the backends if the session does not depend on them. */
+    public void releaseBackends() {
+        steps.releaseBackends();
+    }
+
+    /** Reacts to a change of the node's role or of the leader. */
+    public void roleChanged() {
+        if (!client.isClosed()) {
+            steps.roleChanged(session.cluster().role());
+            session.nextCommand(); // The backend that blocked the next command may be closed now.
+        }
+    }
+
+    /** Releases the backends and cancels any attempt to open one, because the session is being reset. */
+    public void reset() {
+        releaseOrCloseBackends(areBackendsReusable());
+        steps.reset();
+        attribution.reset();
+    }
+
+    /** Returns whether the backends are idle and hold no state that would survive a reset. */
+    public boolean areBackendsReusable() {
+        return active.inFlight() == null
+                && !client.isKilled()
+                && !client.commands().isForwarding()
+                && session.state().isClean();
+    }
+
+    /** Cancels the response in flight, and closes the backends or returns them to the pool. */
+    public void close(boolean reusable) {
+        active.stopTimer();
+        ResponseListener executing = active.inFlight();
+        active.endInFlight();
+        releaseOrCloseBackends(reusable);
+        if (executing != null) {
+            executing.stream().cancel();
+        }
+    }
+
+    private void releaseOrCloseBackends(boolean reusable) {
+        tokens.release();
+        if (reusable) {
+            session.backends().releaseAllTo(shared.pool());
+        } else {
+            session.backends().closeAll();
+        }
+    }
+
+    /** Kills the session. If a backend is executing a command, the session closes when the command completes. */
+    public void kill() {
+        if (client.isClosed()) {
+            return;
+        }
+        client.markKilled();
+        if (active.inFlight() != null) {
+            return;
+        }
+        if (active.current() != null) {
+            // The error replaces the response that the client is waiting for.
+            client.refuseAndClose(ProxyErrors.killed());
+        } else {
+            client.refuseAndClose(ProxyErrors.killed(), 0);
+        }
+    }
+
+    /** Resumes the response if the client's channel is writable again. */
+    public void clientWritabilityChanged() {
+        boolean writable = client.channel().isWritable();
+        if (writable) {
+            session.memory().responseDrained();
+        }
+        ResponseListener response = active.inFlight();
+        if (response != null
+                && writable
+                && !response.isHeld()) { // Data that follows a held OK must stay in the engine.
+            response.backend().channel().config().setAutoRead(true);
+        }
+        session.nextCommand();
+    }
+
+    /**
+     * Pauses reading the response while the client's channel is not writable. The buffered bytes count against a
+     * budget.
+     */
+    private void pauseIfClientIsSlow() {
+        if (client.channel().isWritable() || !client.channel().isActive()) {
+            return;
+        }
+        ResponseListener response = active.inFlight();
+        if (response != null) {
+            response.backend().channel().config().setAutoRead(false);
+        }
+        if (!session.memory().responseStalled()) {
+            session.metrics().increment(ProxyCounter.SLOW_READERS_CUT);
+            log.warn(
+                    "closing session {}: responses for slow clients fill a quarter of the operator's heap",
+                    session.id());
+            client.channel().close();
+        }
+    }
+
+    @Override
+    public void lost(Backend backend) {
+        if (backend.route().role() == ConnectionRole.READER) {
+            shared.watermark().engineLost();
+        }
+        lossHandler.onBackendLost(backend);
+        steps.advance();
+        session.nextCommand();
+    }
+
+    @Override
+    public void readComplete(Backend backend) {
+        client.flush();
+        if (!client.isWithholding()) {
+            pauseIfClientIsSlow();
+        }
+    }
+
+    @Override
+    public void writabilityChanged(Backend backend) {
+        ResponseListener response = active.inFlight();
+        if (backend.channel().isWritable() && response != null && response.backend() == backend) {
+            if (client.commands().isForwarding()) {
+                client.channel().config().setAutoRead(true);
+            }
+            active.longStatement().filter(LongStatement::isSending).ifPresent(statement -> statement.sendTo(backend));
+        }
+        session.nextCommand();
+    }
+
+    @Override
+    public void killed(Backend backend) {
+        kill();
+    }
+
+    /** Handles the events of the response in flight. */
+    private final class ResponseEvents implements ResponseListener.Events {
+        @Override
+        public void relay(ByteBuf packets) {
+            if (!client.channel().isWritable()) {
+                client.flush();
+                pauseIfClientIsSlow();
+            }
+            client.relay(packets);
+        }
+
+        @Override
+        public void failed(ErrPacket error) {
+            tokens.onError(error);
+        }
+
+        @Override
+        public void completed(ResponseListener response) {
+            PoisonQueryGuard guard = shared.poisonQueries();
+            if (!guard.isEmpty()
+                    && (!response.failed() || response.backend().route().local())) {
+                response.request().fingerprint().ifPresent(guard::recordCompletion);
+            }
+            recorder.recordCompletion(response);
+            if (active.inFlight() != response) {
+                return;
+            }
+            active.endInFlight();
+            tokens.onCompleted(response);
+            if (active.isPartlySent()) {
+                // The engine rejected a partly sent long command, so the stream is out of sync.
+                client.close();
+                return;
+            }
+            active.beginTracking();
+            client.withhold();
+            if (response.mayHaveChangedSession()) {
+                new SessionVariableTracker(session, response, client::finishWithheld).track(response);
+            } else {
+                client.finishWithheld();
+            }
+        }
+
+        @Override
+        public void needsLeader(ResponseListener refused) {
+            session.metrics().increment(ProxyCounter.REROUTED_STATEMENTS);
+            active.endInFlight();
+            refused.execution().markRefusedLocally();
+            retry(refused.execution());
+        }
+
+        @Override
+        public void notExecuted(ResponseListener refused) {
+            if (lossHandler.notExecuted(refused)) {
+                retry(refused.execution());
+            }
+        }
+
+        @Override
+        public void abandon(ResponseListener response, FailurePolicy.Outcome outcome) {
+            lossHandler.abort(response, outcome);
+        }
+
+        @Override
+        public void disconnect(ResponseListener response) {
+            recorder.recordFailure(response.request());
+            client.close();
+        }
+    }
+}

@@ -1,0 +1,298 @@
+package io.shareddb.proxy.mysql.execution;
+
+import io.shareddb.log.io.FailureText;
+import io.shareddb.log.position.TransactionId;
+import io.shareddb.protocol.capability.Capability;
+import io.shareddb.protocol.capability.StatusFlag;
+import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.protocol.packet.OkPacket;
+import io.shareddb.proxy.CommitGate;
+import io.shareddb.proxy.mysql.backend.Backend;
+import io.shareddb.proxy.mysql.backend.ConnectionRole;
+import io.shareddb.proxy.mysql.client.OneShotQueries;
+import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.policy.CommitPolicy;
+import io.shareddb.proxy.mysql.policy.FailurePolicy.Outcome;
+import io.shareddb.proxy.mysql.sql.Statement;
+import io.shareddb.proxy.mysql.wire.ProxyErrors;
+import io.shareddb.proxy.stats.ProxyCounter;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Follows a response of this node's engine. On the leader, it applies the commit gate: it holds an OK until the Raft
+ * log has the transaction. Event loop only.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // The event loop outlives the session.
+final class EngineResponseListener extends ResponseListener {
+    private static final Logger log = LoggerFactory.getLogger(EngineResponseListener.class);
+    private static final long POLL_MILLIS = 20;
+
+    private enum Resolution {
+        COMMITTED,
+        DROPPED,
+        UNKNOWN
+    }
+
+    private final CommitGate gate;
+    private final CommitAttribution attribution;
+    private final OneShotQueries queries;
+    private boolean hasResult;
+    private boolean hasCommitted;
+    // True if the current OK is held until the new global settings are replicated.
+    private boolean mustReplicateGlobals;
+    private @Nullable TransactionId heldGtid;
+    private long heldNanos;
+    private long delayNanos; // The minimum time for which flow control holds the current OK.
+    private boolean moreResults; // True if further results follow the current OK.
+    private boolean throttled;
+    private boolean resolving;
+
+    EngineResponseListener(
+            Session session,
+            Events events,
+            Execution execution,
+            ClientCommand request,
+            Backend backend,
+            CommitGate gate,
+            CommitAttribution attribution,
+            OneShotQueries queries) {
+        super(session, events, execution, request, backend);
+        this.gate = gate;
+        this.attribution = attribution;
+        this.queries = queries;
+    }
+
+    @Override
+    public boolean isOnlyThrottled() {
+        return throttled && !moreResults;
+    }
+
+    @Override
+    boolean isHeld() {
+        return heldGtid != null;
+    }
+
+    @Override
+    long heldNanos() {
+        return heldNanos;
+    }
+
+    @Override
+    long seqToReport() {
+        boolean requested = session.isPeer()
+                || (hasCommitted
+                        && session.state().tracked().seq()
+                        && session.capabilities().has(Capability.SESSION_TRACK));
+        return requested && backend.route().role() == ConnectionRole.WRITER
+                ? session.cluster().history().committedSeq()
+                : 0;
+    }
+
+    @Override
+    boolean interceptError(ErrPacket error, boolean nothingForwarded) {
+        if (backend.route().role() == ConnectionRole.READER
+                && nothingForwarded
+                && requiresLeader(error)
+                && !request.large()) {
+            backend.endResponse();
+            events.needsLeader(this);
+            return true;
+        }
+        return false;
+    }
+
+    @Override
+    boolean mayRelease(OkPacket ok, @Nullable String gtid, long seq) {
+        if (!hasResult && backend.route().role() == ConnectionRole.WRITER) {
+            attribution.onExecuted(request);
+        }
+        hasResult = true;
+        moreResults = ok.status().has(StatusFlag.MORE_RESULTS);
+        Statement statement = request.statement();
+        mustReplicateGlobals =
+                (statement.has(Statement.Effect.SETS_GLOBALS) || statement.has(Statement.Effect.CHANGES_EVENTS))
+                        && !moreResults;
+        if (gtid != null && recordCommit(gtid, seq) == CommitPolicy.Check.AWAIT_LOG) {
+            hasCommitted = true;
+            session.countAsWriter();
+            if (!checkCommittedOrHold(gtid)) {
+                if (moreResults) { // After the last result, the engine is silent anyway.
+                    backend.channel().config().setAutoRead(false);
+                }
+                return false;
+            }
+        }
+        if (mustReplicateGlobals) {
+            replicateVariables();
+            return false;
+        }
+        return true;
+    }
+
+    /** Holds the OK of {@code SET GLOBAL} or of a change to scheduled events until the new values are replicated. */
+    private void replicateVariables() {
+        backend.channel().config().setAutoRead(false);
+        session.cluster()
+                .replicateVariables()
+                .thenComposeAsync(
+                        recorded -> broadcastVariables(), backend.channel().eventLoop())
+                .whenComplete((done, failure) -> backend.channel().eventLoop().execute(() -> {
+                    if (isDetached()) {
+                        return; // The client or the backend has disconnected.
+                    }
+                    backend.channel().config().setAutoRead(true);
+                    if (failure != null) {
+                        log.warn(
+                                "global variables were set, but are not yet stored for all engines: {}",
+                                FailureText.of(failure));
+                    }
+                    boolean isLeader = session.cluster().role().writable();
+                    applyStep(CommitPolicy.onVariablesStored(failure == null, isLeader));
+                }));
+    }
+
+    /**
+     * Asks the other nodes to apply the new global variables, because the client's next session may start on any node.
+     * A lagging node applies them later without being asked.
+     */
+    private CompletionStage<Void> broadcastVariables() {
+        if (!request.statement().has(Statement.Effect.SETS_GLOBALS)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        long seq = session.cluster().history().committedSeq();
+        return queries.broadcast(session, "SHOW SHAREDDB VARIABLES " + seq, OneShotQueries.PEER_TIMEOUT)
+                .thenRun(() -> {});
+    }
+
+    /**
+     * Returns whether the Raft log has committed the GTID, and otherwise holds the OK until it has. This is the
+     * leader's part of the guarantee that no client sees a commit that is missing from the log.
+     */
+    private boolean checkCommittedOrHold(String text) {
+        TransactionId gtid = session.engine().parseGtid(text);
+        delayNanos = mustReplicateGlobals ? 0 : gate.reserveDelayNanos();
+        if (delayNanos == 0 && gate.isCommitted(gtid)) {
+            session.metrics().increment(ProxyCounter.PASSED_COMMITS);
+            session.metrics().recordGateWait(0);
+            attribution.onCommitted(gtid);
+            return true;
+        }
+        long holdStartNanos = System.nanoTime();
+        heldGtid = gtid;
+        session.metrics().increment(ProxyCounter.HELD_COMMITS);
+        gate.whenCommitted(gtid).whenComplete((committed, failure) -> backend.channel()
+                .eventLoop()
+                .execute(() -> onCommitResult(gtid, holdStartNanos, failure == null && committed)));
+        return false;
+    }
+
+    private void onCommitResult(TransactionId gtid, long holdStartNanos, boolean committed) {
+        if (committed) {
+            attribution.onCommitted(gtid);
+        }
+        heldNanos = System.nanoTime() - holdStartNanos;
+        session.metrics().recordGateWait(heldNanos);
+        if (committed && delayNanos > heldNanos) {
+            throttled = true;
+            session.metrics().increment(ProxyCounter.THROTTLED_COMMITS);
+            backend.channel().eventLoop().schedule(() -> endHold(true), delayNanos - heldNanos, TimeUnit.NANOSECONDS);
+        } else {
+            endHold(committed);
+        }
+    }
+
+    private void endHold(boolean committed) {
+        if (isDetached() || resolving) {
+            return; // The client or the backend has disconnected.
+        }
+        applyStep(CommitPolicy.onLogResult(committed, mustReplicateGlobals));
+    }
+
+    private void applyStep(CommitPolicy.Step step) {
+        switch (step) {
+            case RELEASE -> {
+                heldGtid = null;
+                throttled = false;
+                backend.channel().config().setAutoRead(true);
+                stream().release();
+                session.client().flush();
+            }
+            case STORE_VARIABLES -> {
+                heldGtid = null;
+                replicateVariables();
+            }
+            case RESOLVE -> resolve();
+            case REPORT_UNKNOWN -> events.abandon(this, Outcome.UNKNOWN);
+        }
+    }
+
+    /**
+     * Polls the log for the outcome, because the epoch ended or the engine was lost before the log committed the
+     * transaction. The outcome is certain once the log contains the transaction, or once a later epoch has finalized
+     * the history without it. In the second case, every node discards the transaction.
+     */
+    @Override
+    void resolve() {
+        TransactionId gtid = heldGtid;
+        if (gtid == null || resolving) {
+            return;
+        }
+        resolving = true;
+        pollOutcome(
+                gtid,
+                System.nanoTime() + session.config().timeouts().leaderWait().toNanos());
+    }
+
+    private void pollOutcome(TransactionId gtid, long deadlineNanos) {
+        long decidingEpoch = gate.decidingEpoch(); // Read the epoch first, so that a negative isCommitted is final.
+        if (gate.isCommitted(gtid)) {
+            onResolved(Resolution.COMMITTED);
+        } else if (decidingEpoch > backend.route().epoch()) {
+            onResolved(Resolution.DROPPED);
+        } else if (System.nanoTime() - deadlineNanos >= 0) {
+            onResolved(Resolution.UNKNOWN);
+        } else {
+            session.channel()
+                    .eventLoop()
+                    .schedule(() -> pollOutcome(gtid, deadlineNanos), POLL_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void onResolved(Resolution result) {
+        if (isDetached()) {
+            stream().cancel(); // The client has disconnected.
+            return;
+        }
+        if (result != Resolution.UNKNOWN) {
+            session.metrics().increment(ProxyCounter.RESOLVED_COMMITS);
+        }
+        boolean globalsNotStored = mustReplicateGlobals && result == Resolution.COMMITTED;
+        switch (globalsNotStored ? Resolution.UNKNOWN : result) {
+            case COMMITTED -> {
+                heldGtid = null;
+                stream().release();
+                session.client().flush();
+                if (!isDetached()) { // The response had further results, which will never arrive.
+                    events.abandon(this, Outcome.UNKNOWN);
+                }
+            }
+            case DROPPED -> events.abandon(this, Outcome.ROLLED_BACK);
+            case UNKNOWN -> events.abandon(this, Outcome.UNKNOWN);
+        }
+    }
+
+    /**
+     * Returns whether the command must be retried on the leader: it writes, or the session must first change its
+     * expired password, which happens on the leader.
+     */
+    private static boolean requiresLeader(ErrPacket error) {
+        return error.number() == ProxyErrors.READ_ONLY_TRANSACTION
+                || error.number() == ProxyErrors.OPTION_PREVENTS_STATEMENT
+                || ProxyErrors.isPasswordExpired(error);
+    }
+}

@@ -1,0 +1,221 @@
+package io.shareddb.proxy.mysql.node;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelPipeline;
+import io.shareddb.log.tls.RefusalLog;
+import io.shareddb.protocol.auth.Credential;
+import io.shareddb.protocol.auth.LoginSecret;
+import io.shareddb.protocol.capability.ServerStatus;
+import io.shareddb.protocol.handshake.Authenticator;
+import io.shareddb.protocol.handshake.LoginAttempt;
+import io.shareddb.protocol.handshake.ServerLogin;
+import io.shareddb.protocol.handshake.ServerLoginConfig;
+import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.protocol.packet.OkPacket;
+import io.shareddb.protocol.packet.SqlException;
+import io.shareddb.protocol.wire.PayloadDecoder;
+import io.shareddb.protocol.wire.PayloadEncoder;
+import io.shareddb.protocol.wire.SequenceCounter;
+import io.shareddb.proxy.config.ProxyConfig;
+import io.shareddb.proxy.core.NodeMemory;
+import io.shareddb.proxy.endpoint.SessionTable;
+import io.shareddb.proxy.mysql.auth.Accounts;
+import io.shareddb.proxy.mysql.auth.Authentication;
+import io.shareddb.proxy.mysql.auth.ClientCapabilities;
+import io.shareddb.proxy.mysql.auth.SessionLogin;
+import io.shareddb.proxy.mysql.client.ProxyNode;
+import io.shareddb.proxy.mysql.client.SessionRegistry;
+import io.shareddb.proxy.mysql.cluster.LocalEngine;
+import io.shareddb.proxy.mysql.session.ProxySession;
+import io.shareddb.proxy.mysql.wire.ProxyErrors;
+import io.shareddb.proxy.stats.ProxyCounter;
+import io.shareddb.proxy.stats.ProxyMetrics;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Handles the login of one client. It checks the address, the connection limits and the password, opens the first
+ * backend and then passes the channel to {@link ProxySession}. Event loop only.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel, which ends the session.
+final class HandshakeHandler implements Authenticator {
+    /** The server version to announce until an engine's version is known. */
+    private static final String FALLBACK_VERSION = "11.4.5-MariaDB-log";
+
+    private static final RefusalLog REFUSALS =
+            new RefusalLog(LoggerFactory.getLogger(HandshakeHandler.class), System::nanoTime);
+
+    private final ProxyNode node;
+    private final Authentication auth;
+    private final SessionRegistry sessions;
+    private final NodeMemory memory;
+    private final ProxySession.Factory sessionFactory;
+    private Accounts.@Nullable Entry entry;
+    private @Nullable ProxySession session;
+
+    HandshakeHandler(
+            ProxyNode node,
+            Authentication auth,
+            SessionRegistry sessions,
+            NodeMemory memory,
+            ProxySession.Factory sessionFactory) {
+        this.node = node;
+        this.auth = auth;
+        this.sessions = sessions;
+        this.memory = memory;
+        this.sessionFactory = sessionFactory;
+    }
+
+    /** Sends the greeting to the client of {@code channel}, or rejects the client if a connection limit is reached. */
+    void accept(Channel channel) {
+        ProxyMetrics metrics = node.metrics();
+        metrics.increment(ProxyCounter.CONNECTIONS);
+        Optional<InetAddress> unknownAddress = SessionTable.unknownAddress(
+                ((InetSocketAddress) channel.remoteAddress()).getAddress(), node.config(), node.cluster());
+        if (!sessions.hasRoom(node.config().limits(), unknownAddress)) {
+            metrics.increment(ProxyCounter.REFUSED_CONNECTIONS);
+            channel.pipeline().addLast(new io.netty.channel.ChannelInboundHandlerAdapter() {
+                @Override
+                public void channelActive(io.netty.channel.ChannelHandlerContext ctx) {
+                    ctx.writeAndFlush(PayloadEncoder.frame(
+                                    ctx.alloc(), ProxyErrors.tooManyConnections(), new SequenceCounter()))
+                            .addListener(ChannelFutureListener.CLOSE);
+                }
+            });
+            return;
+        }
+        long id = sessions.nextId(node.cluster().nodeNumber());
+        ProxySession proxySession = sessionFactory.create(id, channel);
+        session = proxySession;
+        sessions.add(proxySession.handle(), unknownAddress);
+        channel.closeFuture().addListener(closed -> proxySession.channelClosed());
+        String version = node.engine().lastKnown().map(LocalEngine::version).orElse(FALLBACK_VERSION);
+        ServerLoginConfig config = new ServerLoginConfig(
+                version,
+                id,
+                ClientCapabilities.offered(version.contains("MariaDB")),
+                io.shareddb.protocol.capability.Collation.UTF8MB4_GENERAL_CI,
+                ServerStatus.AUTOCOMMIT,
+                io.shareddb.protocol.auth.NativePassword.NAME,
+                node.config().tls().context(),
+                node.config().timeouts().handshake(),
+                1 << 24,
+                attempt -> ClientCapabilities.compression(attempt, memory.decompressionKilobytes()));
+        ServerLogin.addTo(channel.pipeline(), config, this, auth.authWorker(), auth.random())
+                .session()
+                .whenComplete((attempt, failure) -> {
+                    if (failure == null) {
+                        installSession(channel, proxySession);
+                    }
+                });
+    }
+
+    private static void installSession(Channel channel, ProxySession session) {
+        ChannelPipeline pipeline = channel.pipeline();
+        pipeline.addLast(session);
+        pipeline.remove(PayloadEncoder.class);
+        pipeline.remove(PayloadDecoder.class);
+    }
+
+    @Override
+    public CompletionStage<Optional<Credential>> credential(LoginAttempt attempt) {
+        InetAddress address = address(attempt);
+        Optional<String> peerKey = peerKey(attempt);
+        if (peerKey.isPresent()) {
+            return CompletableFuture.completedFuture(peerKey.map(Credential.PlainPassword::new));
+        }
+        // The API has already admitted its caller.
+        boolean fromApi = auth.api().isApiLogin(attempt.login().attributes());
+        if (!fromApi && !node.config().clients().allows(address)) {
+            REFUSALS.warn(
+                    "this node",
+                    attempt.host(),
+                    "the client at " + attempt.host(),
+                    "its address is not in ALLOWED_CLIENTS");
+            return refuse(ProxyErrors.addressRefused(attempt.host()));
+        }
+        if (!fromApi && node.config().tls().required() && !attempt.encrypted()) {
+            return refuse(ProxyErrors.tlsRequired());
+        }
+        ProxyConfig.Limits limits = node.config().limits();
+        if (sessions.clientCount() >= limits.maxConnections()) {
+            return refuse(ProxyErrors.tooManyConnections());
+        }
+        int clientsFromAddress = sessions.clientCount(address);
+        if (limits.maxPerAddress() > 0 && clientsFromAddress >= limits.maxPerAddress()) {
+            return refuse(ProxyErrors.tooManyFromAddress(attempt.user(), clientsFromAddress));
+        }
+        Optional<Accounts.Entry> clusterAccount =
+                auth.clusterAccount(attempt.user(), attempt.login().attributes());
+        CompletionStage<Optional<Accounts.Entry>> account = clusterAccount.isPresent()
+                ? CompletableFuture.completedFuture(clusterAccount)
+                : (fromApi ? auth.accounts().forAnyNode() : auth.accounts()).find(attempt.user(), address);
+        CompletableFuture<Boolean> delayed = new CompletableFuture<>();
+        Duration delay = auth.failedLogins().remainingDelay(address, attempt.user());
+        if (delay.isZero()) {
+            delayed.complete(true);
+        } else {
+            delayed.completeOnTimeout(true, delay.toNanos(), TimeUnit.NANOSECONDS);
+        }
+        return account.thenCombine(delayed, (found, waited) -> {
+            entry = found.orElse(null); // This write happens before the event loop resumes the login.
+            return found.map(Accounts.Entry::credential);
+        });
+    }
+
+    private InetAddress address(LoginAttempt attempt) {
+        return auth.api()
+                .clientAddress(attempt.login().attributes(), ((InetSocketAddress) attempt.peer()).getAddress());
+    }
+
+    private boolean isPeer(LoginAttempt attempt) {
+        return peerKey(attempt).isPresent();
+    }
+
+    private Optional<String> peerKey(LoginAttempt attempt) {
+        return auth.peers().keyOf(attempt.user(), attempt.login().attributes());
+    }
+
+    private <T> CompletionStage<T> refuse(ErrPacket error) {
+        node.metrics().increment(ProxyCounter.REFUSED_CONNECTIONS);
+        return CompletableFuture.failedFuture(new SqlException(error));
+    }
+
+    @Override
+    public CompletionStage<OkPacket> accept(LoginAttempt attempt, Optional<LoginSecret> presented) {
+        Accounts.Entry found = entry;
+        ProxySession proxySession = session;
+        InetAddress address = address(attempt);
+        Optional<SessionLogin.Principal> principal = isPeer(attempt)
+                ? auth.peers().principal(attempt.user(), attempt.login().attributes())
+                : presented.flatMap(secret -> Optional.ofNullable(found)
+                        .map(accountEntry -> new SessionLogin.Principal(
+                                accountEntry.account(), secret, address, attempt.encrypted())));
+        if (principal.isEmpty() || proxySession == null) {
+            return CompletableFuture.failedFuture(new SqlException(Authenticator.accessDenied(attempt)));
+        }
+        auth.failedLogins().recordSuccess(address, attempt.user());
+        if (found != null) {
+            found.onVerified().accept(principal.get().secret());
+        }
+        return proxySession.starter().open(attempt, principal.get(), isPeer(attempt));
+    }
+
+    @Override
+    public CompletionStage<ErrPacket> reject(LoginAttempt attempt) {
+        ProxySession proxySession = session;
+        if (proxySession == null) {
+            return CompletableFuture.completedFuture(Authenticator.accessDenied(attempt));
+        }
+        InetAddress address = address(attempt);
+        return proxySession.starter().denyLogin(address, attempt.user(), () -> Authenticator.accessDenied(attempt));
+    }
+}

@@ -1,0 +1,212 @@
+package io.shareddb.proxy.mysql.node;
+
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.backup.RestoreFence;
+import io.shareddb.engine.history.NodeHistory;
+import io.shareddb.engine.mysql.client.AdminSession;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
+import io.shareddb.engine.mysql.flavor.MySqlProcess;
+import io.shareddb.engine.mysql.history.LoggedStatements;
+import io.shareddb.engine.mysql.managed.ManagedEngine;
+import io.shareddb.engine.role.RoleView;
+import io.shareddb.log.ReadDemand;
+import io.shareddb.log.archive.LogArchive;
+import io.shareddb.proxy.CommittedHistory;
+import io.shareddb.proxy.ProxyHost;
+import io.shareddb.proxy.mysql.accounts.EngineAccounts;
+import io.shareddb.proxy.mysql.cluster.ClusterAccess;
+import io.shareddb.proxy.mysql.cluster.LocalEngine;
+import io.shareddb.proxy.mysql.programs.StoredPrograms;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import javax.sql.DataSource;
+
+/** Derives the MySQL proxy's view of the cluster from its node. Thread-safe and non-blocking. */
+final class HostedClusterAccess implements ClusterAccess {
+    /** The maximum time that a check of an account waits for this node's engine to apply account changes. */
+    private static final Duration ACCOUNT_SYNC_TIMEOUT = Duration.ofSeconds(2);
+
+    private final ProxyHost host;
+    // A client may log in to any node right after an account change, so that change must not wait for a batch.
+    private final LoggedStatements statements =
+            new LoggedStatements(() -> history().expedite(ReadDemand.WAITING));
+    private final StoredPrograms programs = new StoredPrograms(this::adminDataSource, this::awaitApplied);
+
+    // This node has not examined the transactions up to this one, so any of them may have changed accounts.
+    private volatile long unobservedSeq;
+
+    HostedClusterAccess(ProxyHost host) {
+        this.host = host;
+        statements.addDdlListener(ddl -> programs.onDdlCommitted(ddl.seq(), ddl.sql()));
+        host.onChange(role -> {
+            if (!role.writable()) {
+                programs.invalidate(); // The engine may be reseeded before it leads again.
+            }
+        });
+    }
+
+    /** Starts to look for DDL and account changes in the transactions that {@code archive} commits. */
+    void observe(LogArchive archive) {
+        archive.addObserver(statements);
+        unobservedSeq = archive.committed().seq();
+    }
+
+    @Override
+    public long accountsSeq() {
+        return Math.max(unobservedSeq, statements.accountsSeq());
+    }
+
+    @Override
+    public Optional<StoredPrograms> programs() {
+        return Optional.of(programs);
+    }
+
+    @Override
+    public CompletionStage<Void> replicateVariables() {
+        return host.replicateVariables();
+    }
+
+    @Override
+    public CompletionStage<Void> adoptVariables(Duration timeout) {
+        return host.adoptVariables(timeout);
+    }
+
+    @Override
+    public Optional<LocalEngine> engine() {
+        return host.localServer()
+                .flatMap(server -> withEngine((engine, access) -> new LocalEngine(
+                        address(engine, access),
+                        server.port(),
+                        access.socket(),
+                        engine.flavor().sessions().greetingVersion(server.version()),
+                        Optional.of(access.account()),
+                        engine.flavor())));
+    }
+
+    @Override
+    public Optional<LocalEngine> remoteEngine() {
+        return host.remoteServer().flatMap(server -> ManagedEngine.flavors().stream()
+                .filter(flavor -> flavor.name().equals(server.family()))
+                .findFirst()
+                .map(flavor -> new LocalEngine(
+                        "",
+                        0,
+                        Optional.empty(),
+                        flavor.sessions().greetingVersion(server.version()),
+                        Optional.empty(),
+                        flavor)));
+    }
+
+    /** Returns the source of this node's database accounts, or empty if the engine is not running. */
+    Optional<EngineAccounts.Source> accounts() {
+        return withEngine((engine, access) -> new EngineAccounts.Source(
+                access.administration(),
+                engine.flavor().accounts(),
+                address(engine, access),
+                accountSyncStatement(engine)));
+    }
+
+    /**
+     * Returns a statement that waits until a follower's engine has applied the latest account change, or empty if no
+     * wait is needed.
+     */
+    private Optional<String> accountSyncStatement(MySqlProcess engine) {
+        return hasCurrentAccounts()
+                ? Optional.empty()
+                : Optional.of(
+                        engine.flavor().sessions().awaitAppliedQuery(history().position(), ACCOUNT_SYNC_TIMEOUT));
+    }
+
+    private boolean awaitApplied(AdminSession session, long seq) {
+        CommittedHistory history = history();
+        if (role().writable() || seq <= history.appliedSeq()) {
+            return true;
+        }
+        history.expedite(ReadDemand.WAITING);
+        boolean published = seq <= history.committedSeq();
+        String sql =
+                engine().orElseThrow().flavor().sessions().awaitAppliedQuery(history.position(), ACCOUNT_SYNC_TIMEOUT);
+        return "0".equals(session.values(sql).get(0).get(0)) && published;
+    }
+
+    private Optional<DataSource> adminDataSource() {
+        return withEngine((engine, access) -> access.administration());
+    }
+
+    private <T> Optional<T> withEngine(BiFunction<MySqlProcess, EngineAccess, T> function) {
+        return host.runningEngine().map(MySqlProcess::of).flatMap(engine -> tryAccess(engine)
+                .map(access -> function.apply(engine, access)));
+    }
+
+    private static Optional<EngineAccess> tryAccess(MySqlProcess engine) {
+        try {
+            return Optional.of(engine.access());
+        } catch (EngineException e) { // The engine has just stopped.
+            return Optional.empty();
+        }
+    }
+
+    private static String address(MySqlProcess engine, EngineAccess access) {
+        return engine.isManaged() ? "127.0.0.1" : access.host();
+    }
+
+    @Override
+    public RoleView role() {
+        return host.role();
+    }
+
+    @Override
+    public Optional<InetSocketAddress> leaderEndpoint() {
+        return host.leaderEndpoint();
+    }
+
+    @Override
+    public List<InetSocketAddress> otherEndpoints() {
+        return host.otherEndpoints();
+    }
+
+    @Override
+    public int nodeNumber() {
+        return host.nodeNumber();
+    }
+
+    @Override
+    public CommittedHistory history() {
+        return host.history();
+    }
+
+    @Override
+    public Optional<NodeHistory> nodeHistory() {
+        return host.nodeHistory();
+    }
+
+    @Override
+    public Optional<LogArchive> archive() {
+        return host.archive();
+    }
+
+    @Override
+    public Optional<RestoreFence> restoreFence() {
+        return host.restoreFence();
+    }
+
+    @Override
+    public Optional<String> writeRefusalReason() {
+        return host.writeRefusalReason();
+    }
+
+    @Override
+    public Optional<Duration> readRefusalDuration() {
+        return host.readRefusalDuration();
+    }
+
+    @Override
+    public Registration onChange(Consumer<RoleView> listener) {
+        return host.onChange(listener);
+    }
+}

@@ -1,0 +1,235 @@
+package io.shareddb.proxy.mysql.node;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.shareddb.engine.EngineProcess;
+import io.shareddb.engine.mysql.flavor.MySqlProcess;
+import io.shareddb.engine.mysql.restore.MySqlRestoreEngine;
+import io.shareddb.engine.role.Clients;
+import io.shareddb.engine.role.RoleView;
+import io.shareddb.protocol.auth.AuthWorker;
+import io.shareddb.proxy.ClientEndpoint;
+import io.shareddb.proxy.CommitGate;
+import io.shareddb.proxy.SessionMonitor;
+import io.shareddb.proxy.Topology;
+import io.shareddb.proxy.config.ProxyConfig;
+import io.shareddb.proxy.core.ApiLogin;
+import io.shareddb.proxy.core.FailedLogins;
+import io.shareddb.proxy.core.NodeMemory;
+import io.shareddb.proxy.core.PoisonQueryGuard;
+import io.shareddb.proxy.endpoint.ClientListener;
+import io.shareddb.proxy.endpoint.SessionClients;
+import io.shareddb.proxy.mysql.auth.Accounts;
+import io.shareddb.proxy.mysql.auth.Authentication;
+import io.shareddb.proxy.mysql.auth.PeerCredentials;
+import io.shareddb.proxy.mysql.backend.BackendPool;
+import io.shareddb.proxy.mysql.backend.EngineConnector;
+import io.shareddb.proxy.mysql.client.AppliedWatermark;
+import io.shareddb.proxy.mysql.client.IdleReaper;
+import io.shareddb.proxy.mysql.client.OneShotQueries;
+import io.shareddb.proxy.mysql.client.ProxyNode;
+import io.shareddb.proxy.mysql.client.SessionHandle;
+import io.shareddb.proxy.mysql.client.SessionRegistry;
+import io.shareddb.proxy.mysql.cluster.ClusterAccess;
+import io.shareddb.proxy.mysql.cluster.EngineCache;
+import io.shareddb.proxy.mysql.execution.CommandExecutor;
+import io.shareddb.proxy.mysql.session.ProxySession;
+import io.shareddb.proxy.mysql.sql.SessionPin;
+import io.shareddb.proxy.mysql.sql.StatementDigest;
+import io.shareddb.proxy.stats.ProxyMetrics;
+import io.shareddb.proxy.stats.StatementStatistics;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * The MySQL endpoint of a node. Thread-safe.
+ *
+ * <pre>
+ * try (MySqlEndpoint proxy = MySqlEndpoint.start(
+ *         config, cluster, gate, Accounts.single(credentials), PeerCredentials.of(key))) {
+ *     proxy.port();
+ * }
+ * </pre>
+ */
+public final class MySqlEndpoint implements ClientEndpoint {
+    private static final int MAX_DIGESTS = 1_000;
+
+    private final AtomicReference<ProxyConfig> config;
+    private final ProxyNode node;
+    private final Authentication auth;
+    private final SessionRegistry sessions;
+    private final BackendPool pool;
+    private final AppliedWatermark watermark;
+    private final StatementStatistics statistics =
+            new StatementStatistics(MAX_DIGESTS, StatementDigest::of, System::currentTimeMillis);
+    private final NodeMemory memory = new NodeMemory(Runtime.getRuntime().maxMemory());
+    private final ProxySession.Factory sessionFactory;
+    private final ClientListener listener;
+    private final ExecutorService authExecutor = newAuthExecutor();
+    private final Topology.Registration registration;
+
+    private MySqlEndpoint(
+            ProxyConfig initial, ClusterAccess cluster, CommitGate gate, Accounts accounts, PeerCredentials peers) {
+        SecureRandom random = new SecureRandom();
+        this.config = new AtomicReference<>(initial);
+        this.node = new ProxyNode(
+                config::get, cluster, new EngineCache(cluster), new ProxyMetrics(SessionPin.Reason.labels()));
+        this.auth = new Authentication(
+                accounts,
+                peers,
+                ApiLogin.create(random),
+                new FailedLogins(System::nanoTime),
+                new AuthWorker(authExecutor),
+                random);
+        this.sessions = new SessionRegistry(random);
+        this.pool = new BackendPool(initial.timeouts().engineIdle().dividedBy(2), node.metrics(), cluster::accountsSeq);
+        this.watermark =
+                new AppliedWatermark(cluster.history(), initial.timeouts().ownWriteWait());
+        IdleReaper idleReaper = new IdleReaper(initial, sessions, pool);
+        EngineConnector connector = new EngineConnector();
+        CommandExecutor.Shared shared = new CommandExecutor.Shared(
+                gate,
+                watermark,
+                pool,
+                idleReaper,
+                connector,
+                peers,
+                new OneShotQueries(node, connector, peers),
+                new PoisonQueryGuard(System::nanoTime),
+                statistics,
+                memory,
+                newCheckExecutor());
+        this.sessionFactory = new ProxySession.Factory(node, auth, sessions, shared);
+        this.listener = new ClientListener(initial, sessions);
+        idleReaper.start(listener.loops());
+        this.registration = cluster.onChange(this::roleChanged);
+    }
+
+    /**
+     * Creates a proxy and opens its port. The caller closes the proxy.
+     *
+     * @throws IOException if the address is not available; the message names it
+     */
+    public static MySqlEndpoint start(
+            ProxyConfig config, ClusterAccess cluster, CommitGate gate, Accounts accounts, PeerCredentials peers)
+            throws IOException {
+        MySqlEndpoint proxy = create(config, cluster, gate, accounts, peers);
+        try {
+            proxy.listen();
+            return proxy;
+        } catch (IOException | RuntimeException e) {
+            proxy.close();
+            throw e;
+        }
+    }
+
+    /** Creates a proxy whose port stays closed until {@link #listen}. */
+    public static MySqlEndpoint create(
+            ProxyConfig config, ClusterAccess cluster, CommitGate gate, Accounts accounts, PeerCredentials peers) {
+        return new MySqlEndpoint(config, cluster, gate, accounts, peers);
+    }
+
+    private static ExecutorService newAuthExecutor() {
+        ThreadPoolExecutor executor = new ThreadPoolExecutor(
+                1,
+                1,
+                10,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(1000),
+                new DefaultThreadFactory("proxy-auth", true));
+        executor.allowCoreThreadTimeOut(true);
+        return executor;
+    }
+
+    @Override
+    public void listen() throws IOException {
+        listener.listen(channel -> new HandshakeHandler(node, auth, sessions, memory, sessionFactory).accept(channel));
+    }
+
+    /**
+     * Creates the executor for statement checks. A single thread bounds their heap usage, and the memory budget for
+     * long statements bounds the queue.
+     */
+    private static Executor newCheckExecutor() {
+        return new ThreadPoolExecutor(
+                0, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), new DefaultThreadFactory("proxy-check", true));
+    }
+
+    private void roleChanged(RoleView view) {
+        pool.clear();
+        if (!view.writable()) {
+            // Reads must see the commits that this node acknowledged as leader.
+            watermark.recordSeen(node.cluster().history().committedSeq());
+        }
+        if (!view.readable()) {
+            watermark.engineLost();
+        }
+        sessions.forEach(SessionHandle::roleChanged);
+    }
+
+    @Override
+    public void reconfigure(ProxyConfig other) {
+        config.updateAndGet(
+                previous -> previous.with(other.limits()).with(other.timeouts()).with(other.consistency()));
+    }
+
+    @Override
+    public int port() {
+        return listener.port();
+    }
+
+    /** Returns the credentials with which this node's management API logs in to this proxy. */
+    public ApiLogin apiLogin() {
+        return auth.api();
+    }
+
+    @Override
+    public Clients clients() {
+        return new SessionClients(sessions, node.metrics()) {
+            @Override
+            public void beforeWrites(EngineProcess engine) {
+                node.cluster()
+                        .restoreFence()
+                        .ifPresent(fence -> fence.setUnfinished(MySqlRestoreEngine.hasUnfinishedRestore(
+                                MySqlProcess.of(engine).access())));
+            }
+        };
+    }
+
+    @Override
+    public SessionMonitor monitor() {
+        return new MySqlSessionMonitor(sessions, auth.accounts());
+    }
+
+    @Override
+    public StatementStatistics statistics() {
+        return statistics;
+    }
+
+    @Override
+    public ProxyMetrics metrics() {
+        return node.metrics();
+    }
+
+    @Override
+    public int clientCount() {
+        return sessions.clientCount();
+    }
+
+    /** Returns the number of client and peer sessions, including those that are still logging in. */
+    public int sessionCount() {
+        return sessions.all().size();
+    }
+
+    @Override
+    public void close() {
+        registration.close();
+        listener.close();
+        authExecutor.shutdownNow();
+    }
+}
