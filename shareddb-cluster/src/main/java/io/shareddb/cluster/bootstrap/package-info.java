@@ -6,7 +6,9 @@
  *  └───── accepts the plan of the lowest id, or of a formed cluster that lists it ──┘
  * </pre>
  */
+@ApiStatus.Internal
 @NullMarked
 package io.shareddb.cluster.bootstrap;
 
+import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.NullMarked;

@@ -9,7 +9,9 @@
  * <p>The new id keeps the lost nodes out, because Raft logs with different cluster ids do not communicate. The new
  * cluster also reports the ids that it replaces, so nodes of the old cluster learn that they were left out.
  */
+@ApiStatus.Internal
 @NullMarked
 package io.shareddb.cluster.recovery;
 
+import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.NullMarked;

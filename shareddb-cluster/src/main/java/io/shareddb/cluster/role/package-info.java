@@ -32,7 +32,9 @@
  * <p>This package uses {@code loop}, {@code health}, {@code reconcile} and {@code tuning}. None of them uses this
  * package.
  */
+@ApiStatus.Internal
 @NullMarked
 package io.shareddb.cluster.role;
 
+import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.NullMarked;

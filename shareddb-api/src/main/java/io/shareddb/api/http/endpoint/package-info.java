@@ -4,7 +4,9 @@
  * return a {@link io.shareddb.api.http.endpoint.Response}. {@link io.shareddb.api.http.endpoint.EndpointHandler} takes
  * care of access control, forwarding to other nodes, errors and JSON.
  */
+@ApiStatus.Internal
 @NullMarked
 package io.shareddb.api.http.endpoint;
 
+import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.NullMarked;

@@ -4,7 +4,9 @@
  * that state. Storage, encryption, the schedule and the choice of a backup are the same for all families, and belong to
  * the management API.
  */
+@ApiStatus.Internal
 @NullMarked
 package io.shareddb.engine.backup;
 
+import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.NullMarked;

@@ -10,7 +10,9 @@
  * {@code docs/explanation/adr/0002-microraft-core-with-our-transport-and-files.md} lists each fault with its workaround
  * and its test in {@code MicroRaftWorkaroundsTest}.
  */
+@ApiStatus.Internal
 @NullMarked
 package io.shareddb.log.raft;
 
+import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.NullMarked;

@@ -3,7 +3,9 @@
  * manifest. The manifest is written last and deleted first, so every listed backup is complete. Start at
  * {@link BackupCatalog}.
  */
+@ApiStatus.Internal
 @NullMarked
 package io.shareddb.api.admin.backup.store;
 
+import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.NullMarked;

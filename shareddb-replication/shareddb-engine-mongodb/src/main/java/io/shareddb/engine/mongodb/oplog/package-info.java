@@ -1,5 +1,7 @@
 /** Positions in the oplog, and the capture that archives it in the cluster's log. */
+@ApiStatus.Internal
 @NullMarked
 package io.shareddb.engine.mongodb.oplog;
 
+import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.NullMarked;

@@ -11,7 +11,9 @@
  * <p>After a failure, the current leader executes the journal. {@link Restore} reads the earlier state from a scratch
  * engine, whereas {@link LogRollback} derives it from the log alone.
  */
+@ApiStatus.Internal
 @NullMarked
 package io.shareddb.engine.mysql.restore;
 
+import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.NullMarked;

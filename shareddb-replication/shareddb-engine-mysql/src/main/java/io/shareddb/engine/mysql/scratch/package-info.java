@@ -3,7 +3,9 @@
  * {@link ScratchEngine}, and {@link LogReplay} applies the transactions that follow the dump. Backup verification,
  * restores and branches all use scratch engines.
  */
+@ApiStatus.Internal
 @NullMarked
 package io.shareddb.engine.mysql.scratch;
 
+import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.NullMarked;

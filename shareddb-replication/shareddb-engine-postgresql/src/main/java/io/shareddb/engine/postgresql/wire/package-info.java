@@ -7,7 +7,9 @@
  *
  * @see <a href="https://www.postgresql.org/docs/current/protocol-message-formats.html">Message formats</a>
  */
+@ApiStatus.Internal
 @NullMarked
 package io.shareddb.engine.postgresql.wire;
 
+import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.NullMarked;
