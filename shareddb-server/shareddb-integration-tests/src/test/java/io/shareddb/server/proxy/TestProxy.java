@@ -11,14 +11,15 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.Optional;
+import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 
 /** A proxy backed by a {@link FakeCluster}. */
 final class TestProxy implements AutoCloseable {
-    static final PeerCredentials PEER_CREDENTIALS = PeerCredentials.of("the cluster's key", Optional.empty());
+    static final PeerCredentials PEER_CREDENTIALS =
+            new PeerCredentials("the cluster's key", List.of("the cluster's key"));
 
     final FakeCluster cluster;
     final MySqlEndpoint proxy;

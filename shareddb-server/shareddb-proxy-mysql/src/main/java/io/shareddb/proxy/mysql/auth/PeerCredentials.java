@@ -24,6 +24,9 @@ public record PeerCredentials(String key, List<String> accepted) {
     /** The user name of every peer. No client account has this name. */
     public static final String USER = WireProtocol.PEER_USER;
 
+    /** The credentials of a proxy without a cluster, which admit no peer. */
+    public static final PeerCredentials NONE = new PeerCredentials("", List.of());
+
     /** The connection attribute with the user name of the peer's client. */
     static final String ACCOUNT_ATTRIBUTE = "shareddb_account";
 
@@ -52,16 +55,6 @@ public record PeerCredentials(String key, List<String> accepted) {
 
     public PeerCredentials {
         accepted = List.copyOf(accepted);
-    }
-
-    /**
-     * Returns the credentials of a node with {@code key}.
-     *
-     * @param previous a second key with which peers may also log in
-     */
-    public static PeerCredentials of(String key, Optional<String> previous) {
-        return new PeerCredentials(
-                key, previous.map(other -> List.of(key, other)).orElse(List.of(key)));
     }
 
     /** Returns the key that {@code user} must authenticate with, or empty if the login is not a peer's. */

@@ -1,6 +1,7 @@
 package io.shareddb.proxy.mysql.cluster;
 
 import io.shareddb.proxy.Topology;
+import io.shareddb.proxy.mysql.listener.StatementListener;
 import io.shareddb.proxy.mysql.programs.StoredPrograms;
 import java.util.Optional;
 
@@ -29,6 +30,11 @@ public interface ClusterAccess extends Topology {
 
     /** Returns the stored programs of this node's engine; empty if they are not analyzed. */
     default Optional<StoredPrograms> programs() {
+        return Optional.empty();
+    }
+
+    /** Returns the listener of the application that embeds the proxy; empty on a cluster node. */
+    default Optional<StatementListener> statementListener() {
         return Optional.empty();
     }
 }

@@ -1,13 +1,24 @@
 package io.shareddb.proxy.mysql.cluster;
 
+import io.netty.util.NetUtil;
+import io.shareddb.engine.Credentials;
+import io.shareddb.engine.mysql.flavor.MySqlFlavor;
+import io.shareddb.engine.mysql.managed.ManagedEngine;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.role.RoleView;
+import io.shareddb.engine.sql.Jdbc;
 import io.shareddb.log.NodeId;
+import io.shareddb.log.io.FailureText;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.position.TransactionId;
 import io.shareddb.proxy.CommitGate;
 import io.shareddb.proxy.CommittedHistory;
+import io.shareddb.proxy.mysql.listener.StatementListener;
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -27,12 +38,48 @@ public final class SingleEngine implements ClusterAccess, CommitGate {
             new RoleView(NodeState.LEADING, "", EPOCH, Optional.of(new NodeId("single")), true, true, false);
 
     private final LocalEngine engine;
+    private final Optional<StatementListener> listener;
     private final CommittedHistory history;
 
-    /** Creates the view of {@code engine}, which the caller starts, stops and keeps writable. */
-    public SingleEngine(LocalEngine engine) {
+    private SingleEngine(LocalEngine engine, Optional<StatementListener> listener) {
         this.engine = engine;
+        this.listener = listener;
         this.history = new EmptyHistory(engine.flavor().parsePosition(""));
+    }
+
+    /**
+     * Logs in to a server to find its flavor and version. Blocks.
+     *
+     * @throws IOException if the login fails
+     */
+    public static SingleEngine probe(String host, int port, Credentials account, Optional<StatementListener> listener)
+            throws IOException {
+        String address = NetUtil.toSocketAddressString(host, port);
+        String url = "jdbc:mysql://" + address + "/?sslMode=DISABLED&allowPublicKeyRetrieval=true"
+                + "&connectTimeout=5000&socketTimeout=5000";
+        String version;
+        try (Connection connection = DriverManager.getConnection(url, account.user(), account.password())) {
+            version = Jdbc.query(connection, row -> row.getString(1), "SELECT VERSION()")
+                    .get(0);
+        } catch (SQLException e) {
+            throw new IOException("cannot log in to " + address + " as " + account.user() + ": " + rootMessage(e), e);
+        }
+        MySqlFlavor flavor = ManagedEngine.flavors().stream()
+                .filter(candidate -> candidate.product().equals(version.contains("MariaDB") ? "MariaDB" : "MySQL"))
+                .findFirst()
+                .orElseThrow();
+        String greeting = flavor.sessions().greetingVersion(version);
+        return new SingleEngine(
+                new LocalEngine(host, port, Optional.empty(), greeting, Optional.of(account), flavor), listener);
+    }
+
+    private static String rootMessage(Throwable failure) {
+        return failure.getCause() == null ? FailureText.of(failure) : rootMessage(failure.getCause());
+    }
+
+    @Override
+    public Optional<StatementListener> statementListener() {
+        return listener;
     }
 
     @Override

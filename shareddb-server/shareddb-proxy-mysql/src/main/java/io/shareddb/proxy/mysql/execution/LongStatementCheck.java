@@ -10,6 +10,7 @@ import io.shareddb.proxy.mysql.sql.StatementClassifier;
 import io.shareddb.proxy.mysql.sql.TrackerChange;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Applies the checks for ordinary statements to a {@link LongStatement}. The text is read with a cursor, so memory use
@@ -19,9 +20,14 @@ import java.util.Optional;
  *     the leader
  * @param backslashEscapes false under {@code NO_BACKSLASH_ESCAPES}
  * @param multiStatements whether the client may send several statements in one query
+ * @param listenerCheck returns the refusal of an embedder's listener
  */
 public record LongStatementCheck(
-        Optional<StatementPolicy> policy, ClientCharset charset, boolean backslashEscapes, boolean multiStatements) {
+        Optional<StatementPolicy> policy,
+        ClientCharset charset,
+        boolean backslashEscapes,
+        boolean multiStatements,
+        Function<CharSequence, Optional<ErrPacket>> listenerCheck) {
 
     private static final StatementPolicy.Refusal UNCHECKED_DDL = new StatementPolicy.Refusal(
             "DDL in a text of more than 1 MB", "other nodes might get a different result; send it in smaller parts");
@@ -37,7 +43,7 @@ public record LongStatementCheck(
     Result check(CharSequence text) {
         CharSequence sql = charset.hideTrailingBytesInView(text);
         return new Result(
-                refusal(sql).map(ProxyErrors::refused),
+                listenerCheck.apply(text).or(() -> refusal(sql).map(ProxyErrors::refused)),
                 StatementClassifier.classifyLong(sql, backslashEscapes, multiStatements),
                 InsertIdUsage.isMentionedIn(sql));
     }

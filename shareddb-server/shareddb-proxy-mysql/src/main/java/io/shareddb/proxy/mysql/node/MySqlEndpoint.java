@@ -46,16 +46,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
-/**
- * The MySQL endpoint of a node. Thread-safe.
- *
- * <pre>
- * try (MySqlEndpoint proxy = MySqlEndpoint.start(
- *         config, cluster, gate, Accounts.single(credentials), PeerCredentials.of(key))) {
- *     proxy.port();
- * }
- * </pre>
- */
+/** The MySQL endpoint of a node or of an embedded proxy. Thread-safe. */
 public final class MySqlEndpoint implements ClientEndpoint {
     private static final int MAX_DIGESTS = 1_000;
 

@@ -8,6 +8,7 @@ import io.netty.buffer.Unpooled;
 import io.shareddb.engine.mysql.flavor.StatementPolicy;
 import io.shareddb.protocol.capability.Capability;
 import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.protocol.packet.SqlException;
 import io.shareddb.protocol.relay.CommandStream;
 import io.shareddb.protocol.relay.ProtocolErrors;
 import io.shareddb.protocol.relay.ResponseStream.ResponseType;
@@ -41,6 +42,7 @@ import io.shareddb.proxy.mysql.sql.TrackerChange;
 import io.shareddb.proxy.mysql.state.PreparedStatement;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -99,8 +101,11 @@ final class CommandParser {
     /** Parses a complete command. This method takes ownership of {@code packet}. */
     Plan parse(int command, ByteBuf packet) {
         return switch (command) {
-            case CommandCode.QUERY -> query(packet);
-            case CommandCode.STMT_PREPARE -> prepare(packet);
+            case CommandCode.QUERY -> askListener(packet, false, this::query);
+            case CommandCode.STMT_PREPARE -> {
+                session.state().prepared().clearLast();
+                yield askListener(packet, true, this::prepare);
+            }
             case CommandCode.STMT_EXECUTE, CommandCode.STMT_BULK_EXECUTE -> execute(command, packet);
             case CommandCode.STMT_FETCH -> fetch(packet);
             case CommandCode.STMT_RESET -> resetStatement(packet);
@@ -134,6 +139,26 @@ final class CommandParser {
                                 : ProxyErrors.refusedCommand(commandName));
             }
         };
+    }
+
+    private Optional<ListenerCall> listenerCall() {
+        return session.cluster().statementListener().map(listener -> ListenerCall.of(listener, session));
+    }
+
+    /** Applies the decision of an embedder's listener, and lets {@code planner} take the resulting packet. */
+    private Plan askListener(ByteBuf packet, boolean prepared, Function<ByteBuf, Plan> planner) {
+        Optional<ListenerCall> call = listenerCall();
+        Optional<String> text = call.flatMap(any -> StatementText.of(packet, HEADER_BYTES, session.capabilities()));
+        if (text.isEmpty()) {
+            return planner.apply(packet);
+        }
+        String decided;
+        try {
+            decided = call.get().decide(text.get(), prepared);
+        } catch (SqlException e) {
+            return reject(packet, e.error());
+        }
+        return planner.apply(StatementText.replace(packet, text.get(), decided));
     }
 
     private static Plan reject(ByteBuf packet, ErrPacket error) {
@@ -324,7 +349,6 @@ final class CommandParser {
     }
 
     private Plan prepare(ByteBuf received) {
-        session.state().prepared().clearLast();
         Optional<String> text = StatementText.of(received, HEADER_BYTES, session.capabilities());
         if (text.isEmpty()) {
             received.release();
@@ -365,6 +389,7 @@ final class CommandParser {
             prepared.clearLongData();
             return Plan.reject(ProxyErrors.rolledBack());
         }
+        listenerCall().ifPresent(call -> call.reportExecution(prepared.text()));
         trackCursor(command, packet, HEADER_BYTES);
         boolean includesTypes = prepared.recordTypes(command, packet, HEADER_BYTES);
         ClientCommand request = new ClientCommand(
@@ -488,6 +513,7 @@ final class CommandParser {
                 if (prepared == null || prepared.isLongDataLost()) {
                     return Plan.fatal(ProxyErrors.unknownPrepared(statementId(head, 1), "mysqld_stmt_execute"));
                 }
+                listenerCall().ifPresent(call -> call.reportExecution(prepared.text()));
                 trackCursor(command, head, 0);
                 ClientCommand request = new ClientCommand(command, prepared.statement(), ResponseType.EXECUTION, null)
                         .withPrepared(prepared)
@@ -522,12 +548,14 @@ final class CommandParser {
                 .lastKnown()
                 .filter(any -> !isRowReplay(prefix.get()))
                 .map(engine -> engine.flavor().statements());
+        Optional<ListenerCall> call = listenerCall();
         LongStatementCheck check = new LongStatementCheck(
                 policy,
                 session.state().charset(),
                 backslashEscapes(),
                 session.capabilities().has(Capability.MULTI_STATEMENTS)
-                        || session.state().pins().isPinnedBy(SessionPin.Reason.PROTOCOL_OPTION));
+                        || session.state().pins().isPinnedBy(SessionPin.Reason.PROTOCOL_OPTION),
+                text -> call.flatMap(found -> found.checkLong(text, command == CommandCode.STMT_PREPARE)));
         return new Plan.ReceiveLong(command, head.readableBytes() - prefix.get().length(), check);
     }
 

@@ -1,6 +1,6 @@
 package io.shareddb.proxy.mysql.session;
 
-import io.shareddb.engine.mysql.sql.ClientCharset;
+import io.shareddb.protocol.capability.CharacterSet;
 import io.shareddb.protocol.capability.Collation;
 import io.shareddb.protocol.handshake.LoginAttempt;
 import io.shareddb.protocol.packet.ErrPacket;
@@ -155,7 +155,7 @@ public final class SessionStarter {
         session.resetState();
         SessionState state = session.state();
         formerDefaults.ifPresent(state::assumeDefaults);
-        session.login().ifPresent(login -> state.charset(ClientCharset.ofCollation(login.collation())));
+        session.login().ifPresent(login -> state.characterSet(CharacterSet.ofCollation(login.collation())));
         state.position().advanceMinSeq(Math.max(session.cluster().history().committedSeq(), watermark.seenSeq()));
         state.variables().database(database);
         if (session.isReadOnly()) {

@@ -1,6 +1,7 @@
 package io.shareddb.proxy.mysql.state;
 
 import io.shareddb.engine.mysql.sql.ClientCharset;
+import io.shareddb.protocol.capability.CharacterSet;
 import io.shareddb.protocol.capability.ServerStatus;
 import io.shareddb.protocol.capability.StatusFlag;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
@@ -25,6 +26,7 @@ public final class SessionState {
     private final Pins pins = new Pins(variables);
     private final ReadPosition position = new ReadPosition();
     private final LostState lost = new LostState();
+    private CharacterSet characterSet = CharacterSet.UTF8;
     private ClientCharset charset = ClientCharset.PLAIN;
     private boolean hiddenState;
     private boolean peerSetting;
@@ -73,14 +75,20 @@ public final class SessionState {
         return charset;
     }
 
-    public void charset(ClientCharset newCharset) {
-        charset = newCharset;
+    /** Returns the character set that {@link #charset} summarizes. */
+    public CharacterSet characterSet() {
+        return characterSet;
+    }
+
+    public void characterSet(CharacterSet newSet) {
+        characterSet = newSet;
+        charset = ClientCharset.of(newSet.name());
     }
 
     /** Records the new value that the engine has reported for {@code variable}. */
     public void onVariableChanged(String variable, String value) {
         if (variable.equals("character_set_client")) {
-            charset = ClientCharset.of(value);
+            characterSet(CharacterSet.named(value));
         }
     }
 

@@ -4,15 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.protocol.auth.LoginSecret;
 import java.net.InetAddress;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class PeerCredentialsTest {
-    private final PeerCredentials beforeRotation = PeerCredentials.of("old key", Optional.empty());
-    private final PeerCredentials afterStep1 = PeerCredentials.of("old key", Optional.of("new key"));
-    private final PeerCredentials afterStep2 = PeerCredentials.of("new key", Optional.of("old key"));
-    private final PeerCredentials afterStep3 = PeerCredentials.of("new key", Optional.empty());
+    private final PeerCredentials beforeRotation = new PeerCredentials("old key", List.of("old key"));
+    private final PeerCredentials afterStep1 = new PeerCredentials("old key", List.of("old key", "new key"));
+    private final PeerCredentials afterStep2 = new PeerCredentials("new key", List.of("new key", "old key"));
+    private final PeerCredentials afterStep3 = new PeerCredentials("new key", List.of("new key"));
 
     private static Map<String, String> sentBy(PeerCredentials peer) {
         Accounts.Account account = new Accounts.Account("app", Optional.empty(), false);

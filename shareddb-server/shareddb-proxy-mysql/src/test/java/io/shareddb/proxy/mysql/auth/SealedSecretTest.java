@@ -33,14 +33,14 @@ class SealedSecretTest {
 
     @Test
     void peerAttributesCarryThePrincipal() {
-        PeerCredentials peers = PeerCredentials.of("key", Optional.empty());
+        PeerCredentials peers = new PeerCredentials("key", List.of("key"));
         Accounts.Account account = new Accounts.Account("app", Optional.of("app@10.%"), true);
         SessionLogin.Principal principal =
                 new SessionLogin.Principal(account, SECRETS.get(1), InetAddress.getLoopbackAddress(), true);
         Map<String, String> attributes = peers.attributes(principal);
         assertThat(attributes.toString()).doesNotContain("secret'").doesNotContain("sëcret");
         assertThat(peers.principal(PeerCredentials.USER, attributes)).contains(principal);
-        assertThat(PeerCredentials.of("other", Optional.empty()).principal(PeerCredentials.USER, attributes))
+        assertThat(new PeerCredentials("other", List.of("other")).principal(PeerCredentials.USER, attributes))
                 .isEmpty();
         assertThat(peers.principal(PeerCredentials.USER, Map.of())).isEmpty();
     }

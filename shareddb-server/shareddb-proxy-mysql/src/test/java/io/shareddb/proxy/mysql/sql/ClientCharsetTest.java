@@ -58,7 +58,7 @@ class ClientCharsetTest {
 
     @Test
     void charsetIsDerivedFromLoginCollation() {
-        assertThat(ClientCharset.ofCollation(1)).isEqualTo(ClientCharset.BIG5);
-        assertThat(ClientCharset.ofCollation(45)).isEqualTo(ClientCharset.PLAIN);
+        assertThat(ClientCharset.of("big5")).isEqualTo(ClientCharset.BIG5);
+        assertThat(ClientCharset.of("utf8mb4")).isEqualTo(ClientCharset.PLAIN);
     }
 }
