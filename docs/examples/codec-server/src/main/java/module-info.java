@@ -1,0 +1,3 @@
+module org.example.codec {
+    requires io.shareddb.protocol;
+}
