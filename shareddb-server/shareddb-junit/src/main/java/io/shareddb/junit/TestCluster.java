@@ -1,11 +1,13 @@
 package io.shareddb.junit;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.engine.spi.EngineProvider;
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.FileTrees;
 import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Processes;
+import io.shareddb.node.config.ConfigException;
 import io.shareddb.node.config.Setting;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -79,9 +81,17 @@ public final class TestCluster implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(shutdownHook); // Engines would otherwise outlive an interrupted run.
     }
 
+    /** Creates only the selected family, because the drivers of the others need not be on the class path. */
     private static TestFamily familyNamed(String name) {
-        return switch (name) {
-            case "", "mysql" -> new MySqlTestFamily();
+        EngineProvider provider;
+        try {
+            provider = EngineProvider.find(name);
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException(List.of(
+                    "ENGINE_FAMILY: " + (name.isEmpty() ? "not set" : name) + " (expected: " + e.getMessage() + ")"));
+        }
+        return switch (provider.name()) {
+            case "mysql" -> new MySqlTestFamily();
             case "postgresql" -> new PostgresTestFamily();
             case "mongodb" -> new MongoTestFamily();
             default ->

@@ -25,7 +25,7 @@ public interface WireProtocol {
                 return protocol;
             }
         }
-        throw new IllegalStateException("the class path has no proxy for the engine family " + family);
+        throw new IllegalStateException("the class path lacks io.shareddb:shareddb-proxy-" + family);
     }
 
     /** Returns the {@linkplain io.shareddb.engine.spi.EngineProvider#name name} of the engine family. */

@@ -60,6 +60,11 @@ public final class PostgresProvider implements EngineProvider {
     }
 
     @Override
+    public String defaultDatabase() {
+        return "postgres";
+    }
+
+    @Override
     public int defaultPort() {
         return DEFAULT_PORT;
     }

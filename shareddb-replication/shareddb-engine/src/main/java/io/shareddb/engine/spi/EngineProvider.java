@@ -44,9 +44,6 @@ public interface EngineProvider {
      * @throws IllegalArgumentException if no provider matches; the message says what was expected
      */
     static EngineProvider select(List<EngineProvider> providers, String name) {
-        if (providers.isEmpty()) {
-            throw new IllegalArgumentException("an engine module on the class path, such as shareddb-engine-mysql");
-        }
         for (EngineProvider provider : providers) {
             if (name.isEmpty()
                     ? providers.size() == 1 || provider.isDefault()
@@ -54,9 +51,16 @@ public interface EngineProvider {
                 return provider;
             }
         }
+        if (List.of("mysql", "postgresql", "mongodb").contains(name)) {
+            throw new IllegalArgumentException("a dependency on io.shareddb:shareddb-proxy-" + name);
+        }
         List<String> names =
                 providers.stream().map(EngineProvider::name).sorted().toList();
-        throw new IllegalArgumentException("one of the families on the class path: " + String.join(", ", names));
+        throw new IllegalArgumentException(
+                names.isEmpty()
+                        ? "a dependency on io.shareddb:shareddb-proxy-mysql, shareddb-proxy-postgresql"
+                                + " or shareddb-proxy-mongodb"
+                        : "one of the families on the class path: " + String.join(", ", names));
     }
 
     /** Returns the name by which the setting {@code ENGINE_FAMILY} selects this provider, such as {@code mysql}. */
@@ -89,6 +93,11 @@ public interface EngineProvider {
      */
     default String clientCommand(String host, int port, String user, Optional<String> password) {
         return user + "@" + host + ":" + port;
+    }
+
+    /** Returns the database for a client that needs no particular one, or an empty string if it may select none. */
+    default String defaultDatabase() {
+        return "";
     }
 
     /** Returns the optional features that the family implements. */

@@ -50,7 +50,7 @@ class EngineProviderTest {
 
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> EngineProvider.select(providers, ""))
-                .withMessage("an engine module on the class path, such as shareddb-engine-mysql");
+                .withMessageStartingWith("a dependency on io.shareddb:shareddb-proxy-mysql");
     }
 
     /** Loads the providers of a class path whose only service file lists {@code types}. */

@@ -6,6 +6,7 @@ import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Poll;
+import io.shareddb.node.NodeRole;
 import io.shareddb.node.SharedDbNode;
 import io.shareddb.node.config.Setting;
 import io.shareddb.server.examples.EmbeddedNode;
@@ -17,8 +18,10 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,17 +53,21 @@ class EmbeddedIT {
     void twoNodesRunInOneJvmAndLeaveNothingBehind() throws Exception {
         Set<Thread> before = Thread.getAllStackTraces().keySet();
         int port = FreePorts.allocate(8);
+        List<NodeRole> roles = new CopyOnWriteArrayList<>();
         try (SharedDbNode one = startNode("one", port, port);
                 SharedDbNode two = startNode("two", port + 4, port)) {
+            one.onRoleChange(roles::add);
             one.awaitReady(Duration.ofMinutes(3));
             two.awaitReady(Duration.ofMinutes(3));
+            Poll.until("one node leads and one follows", Duration.ofMinutes(1), () -> EnumSet.of(one.role(), two.role())
+                    .equals(EnumSet.of(NodeRole.LEADER, NodeRole.FOLLOWER)));
             Poll.until("the initial database is on both nodes", Duration.ofMinutes(1), () -> {
-                try (Connection first = connect(one, "first");
-                        Connection second = connect(two, "first")) {
+                try (Connection first = connect(one);
+                        Connection second = connect(two)) {
                     return first.isValid(1) && second.isValid(1);
                 }
             });
-            try (Connection connection = connect(one, "first");
+            try (Connection connection = connect(one);
                     Statement statement = connection.createStatement()) {
                 statement.execute("CREATE TABLE t (v INT PRIMARY KEY)");
                 statement.execute("INSERT INTO t VALUES (42)");
@@ -69,7 +76,7 @@ class EmbeddedIT {
                 }
             }
             Poll.until("the other node reads the data", Duration.ofMinutes(1), () -> {
-                try (Connection connection = connect(two, "first");
+                try (Connection connection = connect(two);
                         Statement statement = connection.createStatement()) {
                     return Engines.column(statement, "SELECT v FROM t").equals(List.of("42"));
                 }
@@ -79,6 +86,7 @@ class EmbeddedIT {
                 () -> "the threads have ended: " + leakedThreads(before),
                 Duration.ofSeconds(30),
                 () -> leakedThreads(before).isEmpty());
+        assertThat(roles).containsAnyOf(NodeRole.LEADER, NodeRole.FOLLOWER).endsWith(NodeRole.NONE);
         assertThat(ProcessHandle.current()
                         .children()
                         .map(child -> child.info().commandLine().orElse("")))
@@ -109,9 +117,8 @@ class EmbeddedIT {
                 .start();
     }
 
-    private static Connection connect(SharedDbNode node, String database) throws SQLException {
-        String url = "jdbc:mysql://127.0.0.1:" + node.clientPort() + "/" + database
-                + "?sslMode=DISABLED&allowPublicKeyRetrieval=true&socketTimeout=30000";
+    private static Connection connect(SharedDbNode node) throws SQLException {
+        String url = node.jdbcUrl() + "?sslMode=DISABLED&allowPublicKeyRetrieval=true&socketTimeout=30000";
         return DriverManager.getConnection(url, "root", PASSWORD);
     }
 

@@ -20,7 +20,7 @@ public final class EmbeddedNode {
                 .ports(firstPort, firstPort + 1, firstPort + 2)
                 .start()) {
             node.awaitReady(Duration.ofMinutes(2));
-            return query("jdbc:mysql://127.0.0.1:" + node.clientPort() + "/");
+            return query(node.jdbcUrl());
         }
     }
 

@@ -480,7 +480,7 @@ public final class NodeRuntime implements AutoCloseable {
         InetAddress host = bound.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : bound;
         return "jdbc:" + family.name() + "://"
                 + NetUtil.toSocketAddressString(NetUtil.toAddressString(host), clientPort()) + "/"
-                + config.access().initialDatabase().orElse("");
+                + config.access().initialDatabase().orElse(family.defaultDatabase());
     }
 
     /** Returns a stage that completes with the cause when the node fails permanently and must be closed. */

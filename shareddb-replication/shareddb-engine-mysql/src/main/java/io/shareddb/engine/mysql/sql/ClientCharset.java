@@ -1,6 +1,5 @@
 package io.shareddb.engine.mysql.sql;
 
-import io.shareddb.protocol.capability.CharacterSet;
 import java.util.BitSet;
 
 /**
@@ -40,15 +39,6 @@ public enum ClientCharset {
             case "gb18030" -> GB18030;
             default -> PLAIN;
         };
-    }
-
-    /**
-     * Returns the character set of a login.
-     *
-     * @param id the collation id
-     */
-    public static ClientCharset ofCollation(int id) {
-        return of(CharacterSet.ofCollation(id).name());
     }
 
     /**
