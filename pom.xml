@@ -1,7 +1,8 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd"
+         child.project.url.inherit.append.path="false">
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>io.shareddb</groupId>
@@ -16,6 +17,17 @@
       <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
     </license>
   </licenses>
+  <url>${publisher.url}</url>
+  <scm child.scm.url.inherit.append.path="false" child.scm.connection.inherit.append.path="false">
+    <url>${publisher.scm.url}</url>
+    <connection>${publisher.scm.connection}</connection>
+  </scm>
+  <developers>
+    <developer>
+      <name>${publisher.developer.name}</name>
+      <email>${publisher.developer.email}</email>
+    </developer>
+  </developers>
 
   <modules>
     <module>shareddb-protocol</module>
@@ -31,6 +43,14 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
+
+    <!-- The publisher supplies these values for a release. CONTRIBUTING.md describes them. -->
+    <publisher.url/>
+    <publisher.scm.url/>
+    <publisher.scm.connection/>
+    <publisher.developer.name/>
+    <publisher.developer.email/>
+    <publisher.key/>
 
     <!-- Libraries, each with its reason. -->
     <netty.version>4.2.18.Final</netty.version> <!-- event loops, buffers, TLS: the wire of every port but HTTP -->
@@ -462,6 +482,29 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <resource>
+        <directory>${maven.multiModuleProjectDirectory}</directory>
+        <targetPath>META-INF</targetPath>
+        <includes>
+          <include>LICENSE</include>
+          <include>NOTICE</include>
+        </includes>
+      </resource>
+    </resources>
+    <plugins>
+      <plugin>
+        <!-- The published POMs have no parent. See the profile "staging". -->
+        <artifactId>maven-deploy-plugin</artifactId>
+        <inherited>false</inherited>
+        <configuration>
+          <skip>true</skip>
+        </configuration>
+      </plugin>
+    </plugins>
     <pluginManagement>
       <plugins>
         <plugin>
@@ -544,6 +587,8 @@
             <failOnWarnings>true</failOnWarnings>
             <quiet>true</quiet>
             <notimestamp>true</notimestamp>
+            <detectOfflineLinks>false</detectOfflineLinks> <!-- The project's URL does not serve Javadoc. -->
+            <legacyMode>true</legacyMode> <!-- Uses the class path, so that a module's exports hide no package. -->
           </configuration>
         </plugin>
         <plugin>
@@ -554,6 +599,30 @@
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>license-maven-plugin</artifactId>
           <version>2.5.0</version>
+        </plugin>
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>flatten-maven-plugin</artifactId>
+          <version>1.8.0</version> <!-- the last that runs on Maven 3.8 -->
+          <configuration>
+            <flattenMode>ossrh</flattenMode>
+            <updatePomFile>true</updatePomFile>
+            <outputDirectory>${project.build.directory}</outputDirectory>
+            <flattenedPomFilename>published-pom.xml</flattenedPomFilename>
+          </configuration>
+        </plugin>
+        <plugin>
+          <groupId>org.cyclonedx</groupId>
+          <artifactId>cyclonedx-maven-plugin</artifactId>
+          <version>2.9.3</version>
+          <configuration>
+            <includeProvidedScope>false</includeProvidedScope>
+            <outputFormat>json</outputFormat>
+          </configuration>
+        </plugin>
+        <plugin>
+          <artifactId>maven-gpg-plugin</artifactId>
+          <version>3.2.8</version>
         </plugin>
         <plugin>
           <artifactId>maven-enforcer-plugin</artifactId>
@@ -761,7 +830,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Adds the jars of sources and Javadoc. In shareddb-launcher, it also builds the distribution. -->
+      <!-- Adds sources, Javadoc and a CycloneDX SBOM to each module. The launcher also builds the distribution. -->
       <id>release</id>
       <build>
         <plugins>
@@ -777,13 +846,161 @@
             </executions>
           </plugin>
           <plugin>
+            <!-- Maven Central requires a Javadoc jar even from a module without a supported package. -->
+            <artifactId>maven-resources-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>javadoc-notices</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>copy-resources</goal>
+                </goals>
+                <configuration>
+                  <outputDirectory>${project.build.directory}/reports/apidocs</outputDirectory>
+                  <resources>
+                    <resource>
+                      <directory>${maven.multiModuleProjectDirectory}/.mvn/javadoc</directory>
+                    </resource>
+                    <resource>
+                      <directory>${maven.multiModuleProjectDirectory}</directory>
+                      <targetPath>META-INF</targetPath>
+                      <includes>
+                        <include>LICENSE</include>
+                        <include>NOTICE</include>
+                      </includes>
+                    </resource>
+                  </resources>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
             <artifactId>maven-javadoc-plugin</artifactId>
             <executions>
               <execution>
-                <id>javadoc</id>
+                <id>supported-javadoc</id>
                 <goals>
                   <goal>jar</goal>
                 </goals>
+                <configuration>
+                  <!-- The supported packages. -->
+                  <sourceFileIncludes>
+                    <include>io/shareddb/protocol/**/*.java</include>
+                    <include>io/shareddb/proxy/mysql/*.java</include>
+                    <include>io/shareddb/proxy/mysql/listener/*.java</include>
+                    <include>io/shareddb/node/*.java</include>
+                    <include>io/shareddb/node/config/*.java</include>
+                    <include>io/shareddb/junit/*.java</include>
+                  </sourceFileIncludes>
+                  <sourceFileExcludes>
+                    <exclude>io/shareddb/protocol/relay/**</exclude>
+                  </sourceFileExcludes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>sbom</id>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Deploys into a directory. Each POM is flattened: it has resolved values, no parent and no test dependency. -->
+      <id>staging</id>
+      <properties>
+        <maven.install.skip>true</maven.install.skip>
+        <staging.directory>${maven.multiModuleProjectDirectory}/target/staging</staging.directory>
+        <altDeploymentRepository>shareddb-staging::file:${staging.directory}</altDeploymentRepository>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>flatten-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>published-pom</id>
+                <phase>verify</phase> <!-- after the jar, which would otherwise be rebuilt each time -->
+                <goals>
+                  <goal>flatten</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Requires the publisher's properties, and signs the files. It follows "staging" to sign the flattened POMs. -->
+      <id>signed</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>publisher</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <requireProperty>
+                      <property>publisher.url</property>
+                      <regex>https?://.+</regex>
+                      <regexMessage>Pass -Dpublisher.url=URL, the project's home page.</regexMessage>
+                    </requireProperty>
+                    <requireProperty>
+                      <property>publisher.scm.url</property>
+                      <regex>https?://.+</regex>
+                      <regexMessage>Pass -Dpublisher.scm.url=URL, the repository's web page.</regexMessage>
+                    </requireProperty>
+                    <requireProperty>
+                      <property>publisher.scm.connection</property>
+                      <regex>scm:git:.+</regex>
+                      <regexMessage>Pass -Dpublisher.scm.connection=scm:git:URL, the clone address.</regexMessage>
+                    </requireProperty>
+                    <requireProperty>
+                      <property>publisher.developer.name</property>
+                      <regex>.+</regex>
+                      <regexMessage>Pass -Dpublisher.developer.name=NAME, the maintainer or the team.</regexMessage>
+                    </requireProperty>
+                    <requireProperty>
+                      <property>publisher.developer.email</property>
+                      <regex>.+@.+</regex>
+                      <regexMessage>Pass -Dpublisher.developer.email=ADDRESS, their email address.</regexMessage>
+                    </requireProperty>
+                    <requireProperty>
+                      <property>publisher.key</property>
+                      <regex>.+</regex>
+                      <regexMessage>Pass -Dpublisher.key=ID, the GnuPG key that signs the release.</regexMessage>
+                    </requireProperty>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-gpg-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>sign</id>
+                <goals>
+                  <goal>sign</goal>
+                </goals>
+                <configuration>
+                  <keyname>${publisher.key}</keyname>
+                </configuration>
               </execution>
             </executions>
           </plugin>

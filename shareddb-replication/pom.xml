@@ -14,6 +14,10 @@
   <name>Shared DB: replication modules</name>
   <description>The replicated log and the engine families</description>
 
+  <properties>
+    <maven.deploy.skip>true</maven.deploy.skip>
+  </properties>
+
   <modules>
     <module>shareddb-log</module>
     <module>shareddb-engine</module>

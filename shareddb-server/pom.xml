@@ -12,7 +12,11 @@
   <artifactId>shareddb-server</artifactId>
   <packaging>pom</packaging>
   <name>Shared DB: server modules</name>
-  <description>The proxy, the node, the launcher and the JUnit extension</description>
+  <description>The proxy, the node, the launcher, the JUnit extension and the BOM</description>
+
+  <properties>
+    <maven.deploy.skip>true</maven.deploy.skip>
+  </properties>
 
   <modules>
     <module>shareddb-proxy</module>
@@ -22,5 +26,6 @@
     <module>shareddb-node</module>
     <module>shareddb-launcher</module>
     <module>shareddb-junit</module>
+    <module>shareddb-bom</module>
   </modules>
 </project>

@@ -190,7 +190,6 @@
           <plugin>
             <groupId>org.cyclonedx</groupId>
             <artifactId>cyclonedx-maven-plugin</artifactId>
-            <version>2.9.1</version>
             <executions>
               <execution>
                 <id>image-sbom</id>
@@ -199,8 +198,6 @@
                 </goals>
                 <configuration>
                   <projectType>application</projectType>
-                  <includeProvidedScope>false</includeProvidedScope>
-                  <outputFormat>json</outputFormat>
                   <skipAttach>true</skipAttach>
                 </configuration>
               </execution>
@@ -232,6 +229,66 @@
                   <sortArtifactByName>false</sortArtifactByName>
                   <fileTemplate>${project.basedir}/src/assembly/third-party.ftl</fileTemplate>
                   <outputDirectory>${project.build.directory}</outputDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>license-files</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>unpack-dependencies</goal>
+                </goals>
+                <configuration>
+                  <includeScope>runtime</includeScope>
+                  <includes>**/*LICENSE*,**/NOTICE*,**/THIRD-PARTY*</includes>
+                  <useSubDirectoryPerArtifact>true</useSubDirectoryPerArtifact>
+                  <outputDirectory>${project.build.directory}/licenses/libraries</outputDirectory>
+                </configuration>
+              </execution>
+              <execution>
+                <!-- Many jars contain no license text. The CycloneDX library has the texts of the SPDX list. -->
+                <id>license-texts</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>unpack</goal>
+                </goals>
+                <configuration>
+                  <artifactItems>
+                    <artifactItem>
+                      <groupId>org.cyclonedx</groupId>
+                      <artifactId>cyclonedx-core-java</artifactId>
+                      <version>9.0.5</version>
+                    </artifactItem>
+                  </artifactItems>
+                  <includes>
+                    licenses/0BSD.txt, licenses/Apache-2.0.txt, licenses/BSD-2-Clause.txt, licenses/BSD-3-Clause.txt,
+                    licenses/CC0-1.0.txt, licenses/EPL-2.0.txt, licenses/GPL-2.0-only.txt, licenses/ICU.txt,
+                    licenses/LGPL-2.1-only.txt, licenses/MIT.txt, licenses/OpenSSL.txt, licenses/PostgreSQL.txt,
+                    licenses/Unicode-DFS-2016.txt, licenses/Universal-FOSS-exception-1.0.txt, licenses/Zlib.txt
+                  </includes>
+                  <outputDirectory>${project.build.directory}</outputDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>distribution-sbom</id>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+                <configuration>
+                  <projectType>application</projectType>
+                  <includeProvidedScope>true</includeProvidedScope> <!-- the engines -->
+                  <outputName>sbom.cdx</outputName>
+                  <skipAttach>true</skipAttach>
                 </configuration>
               </execution>
             </executions>

@@ -24,6 +24,8 @@
         <include>shareddb-server.jar</include>
         <include>operator.jvm</include>
         <include>THIRD-PARTY.txt</include>
+        <include>sbom.cdx.json</include>
+        <include>licenses/**</include>
         <include>lib/**</include>
         <include>engines/**</include>
       </includes>
@@ -36,10 +38,14 @@
       <includes>
         <include>CHANGELOG.md</include>
         <include>LICENSE</include>
+        <include>NOTICE</include>
         <include>README.md</include>
         <include>SECURITY.md</include>
         <include>docs/**</include>
       </includes>
+      <excludes>
+        <exclude>**/target/**</exclude>
+      </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
