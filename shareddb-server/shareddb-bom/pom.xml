@@ -125,7 +125,7 @@
             </goals>
             <configuration>
               <pomElements>
-                <dependencyManagement>interpolate</dependencyManagement>
+                <dependencyManagement>extended_interpolate</dependencyManagement>
                 <dependencies>remove</dependencies>
               </pomElements>
             </configuration>
