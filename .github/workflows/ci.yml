@@ -1,0 +1,49 @@
+name: CI
+
+on:
+  pull_request:
+  push:
+    branches: [main]
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  build:
+    runs-on: ubuntu-24.04
+    # .ci/run installs Debian's packages as root. Ubuntu has Chromium only as a snap.
+    container:
+      image: node:22-bookworm
+      options: --init --shm-size=9g # --init reaps the engines that the tests kill
+    timeout-minutes: 90
+    env:
+      LANG: C.UTF-8
+    steps:
+      - uses: actions/checkout@v5
+      - name: Install the JDK and Maven
+        run: |
+          apt-get update -q
+          apt-get install -q -y --no-install-recommends openjdk-17-jdk-headless maven procps
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - uses: actions/cache@v4
+        with:
+          path: /root/.m2/repository
+          key: maven-${{ hashFiles('**/pom.xml') }}
+          restore-keys: maven-
+      - run: .ci/run
+      - name: Keep the test reports
+        if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: test-reports
+          retention-days: 14
+          path: |
+            target/*.log
+            **/target/*-reports/
