@@ -92,7 +92,7 @@
 
     <!-- Build. -->
     <errorprone.version>2.42.0</errorprone.version> <!-- the last that runs on JDK 17 -->
-    <nullaway.version>0.14.4</nullaway.version>
+    <nullaway.version>0.12.15</nullaway.version>
     <palantir.version>2.80.0</palantir.version>
     <spotless.version>3.11.0</spotless.version>
 
