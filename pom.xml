@@ -902,6 +902,14 @@
                   <sourceFileExcludes>
                     <exclude>io/shareddb/protocol/relay/**</exclude>
                   </sourceFileExcludes>
+                  <additionalDependencies>
+                    <!-- The module's own jar supplies the internal classes that the supported ones use. -->
+                    <additionalDependency>
+                      <groupId>${project.groupId}</groupId>
+                      <artifactId>${project.artifactId}</artifactId>
+                      <version>${project.version}</version>
+                    </additionalDependency>
+                  </additionalDependencies>
                 </configuration>
               </execution>
             </executions>
