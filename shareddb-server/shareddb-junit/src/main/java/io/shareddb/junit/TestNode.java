@@ -126,8 +126,12 @@ public final class TestNode {
         return "http://" + host() + ":" + adminPort();
     }
 
-    /** Returns the locations of the node's files. */
-    public NodeLayout layout() {
+    /** Returns the node's data directory. */
+    public Path directory() {
+        return layout.directory();
+    }
+
+    NodeLayout layout() {
         return layout;
     }
 

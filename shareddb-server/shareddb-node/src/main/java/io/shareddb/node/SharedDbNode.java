@@ -50,8 +50,18 @@ public final class SharedDbNode implements AutoCloseable {
             new LinkedBlockingQueue<>(MAX_PENDING_CALLBACKS),
             task -> DaemonThreads.create("shareddb-role-listener", task),
             new ThreadPoolExecutor.DiscardOldestPolicy());
-    private final List<Consumer<NodeRole>> listeners = new ArrayList<>(); // guarded by this
-    private NodeRole role = NodeRole.NONE; // guarded by this
+    private final List<Consumer<Role>> listeners = new ArrayList<>(); // guarded by this
+    private Role role = Role.NONE; // guarded by this
+
+    /** The part that a node currently plays for its clients. */
+    public enum Role {
+        /** The node's engine executes the cluster's writes. */
+        LEADER,
+        /** The node follows a leader and forwards its clients' writes there. A witness has this role too. */
+        FOLLOWER,
+        /** The node is starting, changing its role, repairing its engine or waiting for a leader, or it is closed. */
+        NONE
+    }
 
     private SharedDbNode(NodeConfig config) throws IOException {
         runtime = NodeRuntime.start(config, view -> changeRole(roleOf(view)));
@@ -97,7 +107,7 @@ public final class SharedDbNode implements AutoCloseable {
      * Returns the node's role. A leader that is cut off learns of its successor with a delay, so the role is not a
      * lock. The cluster itself never acknowledges a commit of a deposed leader.
      */
-    public synchronized NodeRole role() {
+    public synchronized Role role() {
         return role;
     }
 
@@ -105,26 +115,26 @@ public final class SharedDbNode implements AutoCloseable {
      * Calls {@code listener} with the current role, and then with each new one. All listeners of a node run in order
      * on one thread that does no other work, so they may block and use the database. The node logs their exceptions.
      */
-    public synchronized void onRoleChange(Consumer<NodeRole> listener) {
+    public synchronized void onRoleChange(Consumer<Role> listener) {
         listeners.add(listener);
         announce(role, listener);
     }
 
-    private static NodeRole roleOf(RoleView view) {
+    private static Role roleOf(RoleView view) {
         if (view.writable()) {
-            return NodeRole.LEADER;
+            return Role.LEADER;
         }
-        return view.state() == NodeState.FOLLOWING && view.leader().isPresent() ? NodeRole.FOLLOWER : NodeRole.NONE;
+        return view.state() == NodeState.FOLLOWING && view.leader().isPresent() ? Role.FOLLOWER : Role.NONE;
     }
 
-    private synchronized void changeRole(NodeRole next) {
+    private synchronized void changeRole(Role next) {
         if (next != role && !callbacks.isShutdown()) {
             role = next;
             listeners.forEach(listener -> announce(next, listener));
         }
     }
 
-    private void announce(NodeRole next, Consumer<NodeRole> listener) {
+    private void announce(Role next, Consumer<Role> listener) {
         callbacks.execute(() -> {
             try {
                 listener.accept(next);
@@ -152,13 +162,13 @@ public final class SharedDbNode implements AutoCloseable {
 
     /**
      * Transfers the leadership, lets clients finish, and stops the engine. Blocks for a few seconds. Listeners receive
-     * {@link NodeRole#NONE} last, possibly after this method has returned. Idempotent.
+     * {@link Role#NONE} last, possibly after this method has returned. Idempotent.
      */
     @Override
     public void close() {
         runtime.close();
         synchronized (this) {
-            changeRole(NodeRole.NONE);
+            changeRole(Role.NONE);
             callbacks.shutdown();
         }
     }

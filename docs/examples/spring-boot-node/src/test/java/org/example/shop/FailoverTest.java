@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.shareddb.node.NodeRole;
 import io.shareddb.node.SharedDbNode;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,7 +65,7 @@ class FailoverTest {
 
     private Optional<ConfigurableApplicationContext> findLeader() {
         return instances.stream()
-                .filter(instance -> instance.getBean(SharedDbNode.class).role() == NodeRole.LEADER)
+                .filter(instance -> instance.getBean(SharedDbNode.class).role() == SharedDbNode.Role.LEADER)
                 .findFirst();
     }
 

@@ -1,5 +1,6 @@
 package io.shareddb.server.chaos;
 
+import io.shareddb.server.endtoend.Layout;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.FileTrees;
@@ -227,7 +228,7 @@ final class FaultInjector {
     private void whileDown(int node, FileDamage damage) throws IOException {
         cluster.node(node).kill();
         try {
-            damage.apply(cluster.node(node).layout());
+            damage.apply(Layout.of(cluster.node(node)));
         } finally {
             start(node);
         }

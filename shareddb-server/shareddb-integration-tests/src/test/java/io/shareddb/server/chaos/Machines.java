@@ -1,5 +1,6 @@
 package io.shareddb.server.chaos;
 
+import io.shareddb.server.endtoend.Layout;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.shareddb.junit.TestCluster;
@@ -88,7 +89,7 @@ final class Machines implements AutoCloseable {
     }
 
     private void mountDisk(TestNode node) throws IOException {
-        SmallDisk.mount(node.layout().directory(), file(node, "disk"), DISK_MEGABYTES)
+        SmallDisk.mount(node.directory(), file(node, "disk"), DISK_MEGABYTES)
                 .ifPresent(disk -> {
                     disks.put(node.index(), disk);
                     node.set(Setting.DISK_WARN, "1GB")
@@ -137,7 +138,7 @@ final class Machines implements AutoCloseable {
             List<Long> remaining = ProcessHandle.allProcesses()
                     .map(ProcessHandle::pid)
                     .filter(pid ->
-                            Processes.commandLineContains(pid, node.layout().directory()))
+                            Processes.commandLineContains(pid, node.directory()))
                     .toList();
             remaining.forEach(Processes::killTree);
             return remaining.isEmpty();
@@ -173,10 +174,10 @@ final class Machines implements AutoCloseable {
     /** Deletes the nodes' files after {@link #close}. Keeps the operators' logs, which explain long pauses. */
     void deleteFiles() throws IOException {
         for (TestNode node : cluster.nodes()) {
-            if (Files.exists(node.layout().operatorLog())) {
-                Files.move(node.layout().operatorLog(), file(node, "log"));
+            if (Files.exists(Layout.of(node).operatorLog())) {
+                Files.move(Layout.of(node).operatorLog(), file(node, "log"));
             }
-            FileTrees.delete(node.layout().directory());
+            FileTrees.delete(node.directory());
             Files.deleteIfExists(file(node, "disk"));
         }
     }

@@ -168,7 +168,7 @@ class AdoptionIT {
 
     @Test
     void newNodeWithAForeignEngineDirectoryIsRefused() throws Exception {
-        Path data = Files.createDirectories(cluster.node(0).layout().data());
+        Path data = Files.createDirectories(Layout.of(cluster.node(0)).data());
         Files.writeString(data.resolve("ibdata1"), "precious");
         cluster.node(0).start();
         assertThatThrownBy(cluster::awaitReady)

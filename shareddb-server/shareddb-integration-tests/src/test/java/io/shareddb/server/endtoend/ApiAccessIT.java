@@ -181,7 +181,7 @@ class ApiAccessIT {
                     .contains(SECRET_VALUE));
             assertThat(send(node.index(), "GET", "/v1/cluster", "", bearer).statusCode())
                     .isEqualTo(403);
-            assertThat(Files.readString(node.layout().operatorLog()))
+            assertThat(Files.readString(Layout.of(node).operatorLog()))
                     .doesNotContain(SECRET_VALUE)
                     .doesNotContain(token.path("token").asText());
         }
@@ -534,7 +534,7 @@ class ApiAccessIT {
                         + "' INTO TABLE stolen.t"))
                 .hasMessageContaining("secure-file-priv");
 
-        Path allowed = Files.writeString(cluster.node(leader).layout().files().resolve("rows.txt"), "a row\n");
+        Path allowed = Files.writeString(Layout.of(cluster.node(leader)).files().resolve("rows.txt"), "a row\n");
         execute("LOAD DATA INFILE '" + allowed + "' INTO TABLE stolen.t");
         assertThat(countRows("stolen.t")).isEqualTo("1");
     }

@@ -191,7 +191,7 @@ class BackupIT {
         assertThat(preview.contains("the restore needs no backup")).as(preview).isEqualTo(fromLogOnly);
         backups.rollBack(seq, "inverted");
         assertStateOnAllNodes("inverted", expected);
-        assertThat(Files.readString(cluster.leader().layout().operatorLog()))
+        assertThat(Files.readString(Layout.of(cluster.leader()).operatorLog()))
                 .doesNotContain("reported warnings for values");
     }
 
@@ -341,7 +341,7 @@ class BackupIT {
     void damagedBackupIsSkippedAndFailsVerification() throws Exception {
         createDatabaseWithRows("damaged");
         JsonNode backup = backups.run("/v1/backups", "{'node':'node1'}");
-        Path file = cluster.node(0).layout().dumps().resolve(backup.path("file").asText());
+        Path file = Layout.of(cluster.node(0)).dumps().resolve(backup.path("file").asText());
         Files.write(file, Arrays.copyOf(Files.readAllBytes(file), 300));
         execute("DROP TABLE t");
         backups.rollBack(backup.path("seq").asText(), "damaged");
@@ -398,7 +398,7 @@ class BackupIT {
         });
         assertThat(queryValue("SELECT COUNT(*) FROM information_schema.schemata WHERE schema_name LIKE 'shareddb_%'"))
                 .isEqualTo("0");
-        assertThat(leader.layout().scratch()).isEmptyDirectory();
+        assertThat(Layout.of(leader).scratch()).isEmptyDirectory();
     }
 
     @Test

@@ -50,7 +50,7 @@ class CommandLineIT {
         supportBundleHasNoSecrets(cluster);
         nodesAreManaged();
         cluster.node(2).stop(); // The node was removed, so it must rejoin with an empty directory.
-        FileTrees.delete(cluster.node(2).layout().directory());
+        FileTrees.delete(cluster.node(2).directory());
     }
 
     private void queriesPrintTheirResults() throws IOException, InterruptedException {

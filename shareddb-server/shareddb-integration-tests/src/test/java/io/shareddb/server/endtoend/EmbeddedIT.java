@@ -6,7 +6,6 @@ import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Poll;
-import io.shareddb.node.NodeRole;
 import io.shareddb.node.SharedDbNode;
 import io.shareddb.node.config.Setting;
 import io.shareddb.server.examples.EmbeddedNode;
@@ -53,14 +52,14 @@ class EmbeddedIT {
     void twoNodesRunInOneJvmAndLeaveNothingBehind() throws Exception {
         Set<Thread> before = Thread.getAllStackTraces().keySet();
         int port = FreePorts.allocate(8);
-        List<NodeRole> roles = new CopyOnWriteArrayList<>();
+        List<SharedDbNode.Role> roles = new CopyOnWriteArrayList<>();
         try (SharedDbNode one = startNode("one", port, port);
                 SharedDbNode two = startNode("two", port + 4, port)) {
             one.onRoleChange(roles::add);
             one.awaitReady(Duration.ofMinutes(3));
             two.awaitReady(Duration.ofMinutes(3));
             Poll.until("one node leads and one follows", Duration.ofMinutes(1), () -> EnumSet.of(one.role(), two.role())
-                    .equals(EnumSet.of(NodeRole.LEADER, NodeRole.FOLLOWER)));
+                    .equals(EnumSet.of(SharedDbNode.Role.LEADER, SharedDbNode.Role.FOLLOWER)));
             Poll.until("the initial database is on both nodes", Duration.ofMinutes(1), () -> {
                 try (Connection first = connect(one);
                         Connection second = connect(two)) {
@@ -86,7 +85,7 @@ class EmbeddedIT {
                 () -> "the threads have ended: " + leakedThreads(before),
                 Duration.ofSeconds(30),
                 () -> leakedThreads(before).isEmpty());
-        assertThat(roles).containsAnyOf(NodeRole.LEADER, NodeRole.FOLLOWER).endsWith(NodeRole.NONE);
+        assertThat(roles).containsAnyOf(SharedDbNode.Role.LEADER, SharedDbNode.Role.FOLLOWER).endsWith(SharedDbNode.Role.NONE);
         assertThat(ProcessHandle.current()
                         .children()
                         .map(child -> child.info().commandLine().orElse("")))

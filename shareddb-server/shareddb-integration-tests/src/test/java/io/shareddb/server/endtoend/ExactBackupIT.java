@@ -194,7 +194,7 @@ class ExactBackupIT {
         JsonNode backup = db.backups().run("/v1/backups", "{'node':'node1'}");
         db.execute("DROP TABLE dropped", "ALTER TABLE `al``tered` ADD n INT", "DELETE FROM patched WHERE id = 2");
         Path manifest =
-                cluster.node(0).layout().dumps().resolve(backup.path("id").asText() + ".json");
+                Layout.of(cluster.node(0)).dumps().resolve(backup.path("id").asText() + ".json");
         String intact = Files.readString(manifest);
 
         Files.writeString(manifest, intact.replace(backup.path("sha256").asText(), "0".repeat(64)));

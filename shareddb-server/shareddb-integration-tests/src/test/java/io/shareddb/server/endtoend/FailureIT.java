@@ -216,7 +216,7 @@ class FailureIT {
                 "the operator exits with code 5",
                 RECOVERY_TIMEOUT,
                 () -> node.lastExitCode().orElse(0) == 5);
-        assertThat(Files.readString(node.layout().operatorLog()))
+        assertThat(Files.readString(Layout.of(node).operatorLog()))
                 .contains("the Raft log of " + node.name(), "File too large");
     }
 
@@ -245,7 +245,7 @@ class FailureIT {
             long engine = follower.enginePid();
             Processes.suspend(operator); // Keeps the operator from restarting its engine immediately.
             Processes.kill(engine);
-            FileTrees.delete(follower.layout().data());
+            FileTrees.delete(Layout.of(follower).data());
             Processes.kill(operator);
             Processes.resume(operator);
             cluster.awaitReady();

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Poll;
-import io.shareddb.node.NodeRole;
 import io.shareddb.node.SharedDbNode;
 import io.shareddb.node.config.Setting;
 import java.io.IOException;
@@ -84,7 +83,7 @@ class FirstStartIT {
         }
 
         try (SharedDbNode node = builder.start()) {
-            Poll.until("the node leads", Duration.ofMinutes(2), () -> node.role() == NodeRole.LEADER);
+            Poll.until("the node leads", Duration.ofMinutes(2), () -> node.role() == SharedDbNode.Role.LEADER);
             assertThat(query(node, "root", "SHOW TABLES")).containsExactly("t");
             assertThat(node.isReady()).isFalse();
             assertThatThrownBy(() -> node.awaitReady(Duration.ZERO))

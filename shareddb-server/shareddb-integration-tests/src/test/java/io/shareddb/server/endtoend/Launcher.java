@@ -51,6 +51,6 @@ public final class Launcher {
 
     /** Runs a management command against {@code node}. */
     public static Outcome run(TestNode node, String... arguments) throws IOException, InterruptedException {
-        return run(node.layout().directory().resolveSibling("."), Map.of("SHAREDDB_URL", node.url()), arguments);
+        return run(node.directory().resolveSibling("."), Map.of("SHAREDDB_URL", node.url()), arguments);
     }
 }

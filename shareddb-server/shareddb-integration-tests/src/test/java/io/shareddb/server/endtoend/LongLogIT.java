@@ -35,12 +35,12 @@ class LongLogIT {
                 }
             }
             Path firstSegment = Path.of("00000000000000000001.segment");
-            assertThat(cluster.node(0).layout().log().resolve(firstSegment)).exists();
+            assertThat(Layout.of(cluster.node(0)).log().resolve(firstSegment)).exists();
 
             TestNode newNode = cluster.addNode().start();
 
             cluster.assertEnginesEqual();
-            assertThat(newNode.layout().log().resolve(firstSegment)).doesNotExist();
+            assertThat(Layout.of(newNode).log().resolve(firstSegment)).doesNotExist();
         }
     }
 }

@@ -128,7 +128,7 @@ class MembershipIT {
             TestNode lost = cluster.follower();
             String formerId = lost.status().path("memberId").asText();
             lost.kill();
-            FileTrees.delete(lost.layout().directory());
+            FileTrees.delete(lost.directory());
             lost.start();
             Poll.until(
                     () -> "the node rejoins with a new id; " + cluster.describe(),
@@ -159,7 +159,7 @@ class MembershipIT {
                 statement.execute("INSERT INTO survivors (writer, number) VALUES (99, 1)");
             }
             leader.stop(); // The node must rejoin with an empty directory.
-            FileTrees.delete(leader.layout().directory());
+            FileTrees.delete(leader.directory());
         }
     }
 }

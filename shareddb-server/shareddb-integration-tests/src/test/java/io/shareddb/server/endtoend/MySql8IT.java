@@ -43,7 +43,7 @@ class MySql8IT {
                 writers.awaitAcknowledged(20, TIMEOUT);
                 for (TestNode node : cluster.nodes()) {
                     node.stop();
-                    Folders.delete(node.layout().directory());
+                    Folders.delete(node.directory());
                 }
                 cluster.startNodes();
                 cluster.awaitReady();

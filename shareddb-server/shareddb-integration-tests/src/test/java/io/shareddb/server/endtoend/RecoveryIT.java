@@ -66,7 +66,7 @@ class RecoveryIT {
         List<String> arguments = new ArrayList<>(List.of("cluster", "recover"));
         arguments.addAll(List.of(extraArguments));
         return Launcher.run(
-                survivor.layout().directory().resolveSibling("."),
+                survivor.directory().resolveSibling("."),
                 survivor.environment(),
                 arguments.toArray(String[]::new));
     }
@@ -99,7 +99,7 @@ class RecoveryIT {
         List<Integer> acknowledged = writeUntilFailure(leader, () -> lost.forEach(TestNode::kill));
         assertThat(acknowledged).hasSizeGreaterThan(200);
         for (TestNode node : lost) {
-            Files.move(node.layout().directory(), cluster.directory().resolve("lost-" + node.name()));
+            Files.move(node.directory(), cluster.directory().resolve("lost-" + node.name()));
         }
 
         assertReportsLostQuorum(survivor);
@@ -143,7 +143,7 @@ class RecoveryIT {
                 cluster.addNode().set(Setting.NODE_NAME, lost.get(0).name());
         Files.move(
                 cluster.directory().resolve("lost-" + staleNode.name()),
-                staleNode.layout().directory());
+                staleNode.directory());
         staleNode.start();
         staleNode.await(
                 "is rejected by the cluster",

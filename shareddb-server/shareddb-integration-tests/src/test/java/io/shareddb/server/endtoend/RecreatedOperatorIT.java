@@ -128,7 +128,7 @@ class RecreatedOperatorIT {
     private static void stopAndWipe(TestNode node) {
         node.stop();
         try {
-            Folders.delete(node.layout().directory());
+            Folders.delete(node.directory());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

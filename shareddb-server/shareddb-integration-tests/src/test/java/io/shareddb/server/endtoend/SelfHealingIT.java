@@ -80,7 +80,7 @@ class SelfHealingIT {
         Poll.until(
                 "the former log is deleted",
                 RECOVERY_TIMEOUT,
-                () -> !Files.exists(cluster.node(node).layout().retiredLog()));
+                () -> !Files.exists(Layout.of(cluster.node(node)).retiredLog()));
     }
 
     /** Asserts that no acknowledged row is missing and that all engines hold the same data. */
@@ -99,7 +99,7 @@ class SelfHealingIT {
             int node = cluster.follower().index();
             String formerId = memberId(node);
             damageAndRestart(
-                    index -> DamagedFiles.flipBitInLog(cluster.node(index).layout()), node);
+                    index -> DamagedFiles.flipBitInLog(Layout.of(cluster.node(index))), node);
             awaitNewMemberId(node, formerId);
             assertRecovered(writers);
         }
@@ -115,7 +115,7 @@ class SelfHealingIT {
             int node = cluster.leader().index();
             String formerId = memberId(node);
             damageAndRestart(
-                    index -> FileTrees.delete(cluster.node(index).layout().log()), node);
+                    index -> FileTrees.delete(Layout.of(cluster.node(index)).log()), node);
             awaitNewMemberId(node, formerId);
             assertRecovered(writers);
         }
@@ -136,11 +136,11 @@ class SelfHealingIT {
             damageAndRestart(
                     node -> {
                         List<Path> segments =
-                                DamagedFiles.segments(cluster.node(node).layout());
+                                DamagedFiles.segments(Layout.of(cluster.node(node)));
                         Path newest = segments.get(segments.size() - 1);
                         Files.copy(newest, backupPath(newest), StandardCopyOption.REPLACE_EXISTING);
                         damaged[node] =
-                                DamagedFiles.flipBitInLog(cluster.node(node).layout());
+                                DamagedFiles.flipBitInLog(Layout.of(cluster.node(node)));
                     },
                     nodes);
             for (int node : nodes) {
@@ -181,10 +181,10 @@ class SelfHealingIT {
             writers.awaitAcknowledged(100, RECOVERY_TIMEOUT);
             int node = cluster.follower().index();
             String formerId = memberId(node);
-            Path log = cluster.node(node).layout().operatorLog();
+            Path log = Layout.of(cluster.node(node)).operatorLog();
             int logLength = Files.readString(log).length();
             damageAndRestart(
-                    index -> DamagedFiles.truncateTablespace(cluster.node(index).layout()), node);
+                    index -> DamagedFiles.truncateTablespace(Layout.of(cluster.node(index))), node);
             Poll.until(
                     () -> "the node reports that its engine failed to start; " + cluster.describe(),
                     RECOVERY_TIMEOUT,
@@ -212,7 +212,7 @@ class SelfHealingIT {
             // The suspended node will still receive the entries in its socket buffer, so a later segment must be
             // deleted too.
             write(connection, 0, 300);
-            List<Path> written = DamagedFiles.segments(leader.layout());
+            List<Path> written = DamagedFiles.segments(Layout.of(leader));
             // A segment's name is the zero-padded index of its first entry.
             Path lastReceivableSegment = written.get(written.size() - 1).getFileName();
             write(connection, 300, 1_800);
@@ -221,7 +221,7 @@ class SelfHealingIT {
                         () -> "old segments are deleted; " + cluster.describe(),
                         RECOVERY_TIMEOUT,
                         () -> node == suspended
-                                || DamagedFiles.segments(node.layout())
+                                || DamagedFiles.segments(Layout.of(node))
                                                 .get(0)
                                                 .getFileName()
                                                 .compareTo(lastReceivableSegment)

@@ -421,7 +421,7 @@ class SmokeIT {
             fourth.await("is removed", status -> status.path("reason").asText().contains("was removed"));
         } finally {
             fourth.stop();
-            FileTrees.delete(fourth.layout().directory()); // Otherwise the next 'shareddb up' would start the node.
+            FileTrees.delete(fourth.directory()); // Otherwise the next 'shareddb up' would start the node.
         }
     }
 

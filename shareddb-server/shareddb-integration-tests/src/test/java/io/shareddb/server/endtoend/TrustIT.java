@@ -24,12 +24,12 @@ class TrustIT {
                     "both nodes log the reason",
                     Duration.ofSeconds(60),
                     () -> hasLineContaining(
-                                    untrustedNode.layout().operatorLog(),
+                                    Layout.of(untrustedNode).operatorLog(),
                                     "127.0.0.1:" + node.clusterPort(),
                                     "its certificate (CN=" + node.name() + " of CN=shareddb authority",
                                     ADVICE)
                             && hasLineContaining(
-                                    node.layout().operatorLog(),
+                                    Layout.of(node).operatorLog(),
                                     node.name() + " has no connection with a peer at 127.0.0.1:",
                                     "it rejects this node's certificate",
                                     ADVICE));

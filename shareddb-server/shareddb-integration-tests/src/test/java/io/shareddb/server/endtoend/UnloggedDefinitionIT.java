@@ -57,7 +57,7 @@ class UnloggedDefinitionIT {
             }
 
             node.stop();
-            FileTrees.delete(node.layout().data()); // The node now restores its data from the log alone.
+            FileTrees.delete(Layout.of(node).data()); // The node now restores its data from the log alone.
             node.start();
             cluster.awaitHealthy();
             try (Connection connection = node.connect("alone");

@@ -76,7 +76,7 @@ class WitnessIT {
         }
         insert(witness, 0, 50);
         assertRows(witness, 50);
-        assertThat(Files.exists(witness.layout().data()))
+        assertThat(Files.exists(Layout.of(witness).data()))
                 .as("an engine's files")
                 .isFalse();
 
@@ -112,7 +112,7 @@ class WitnessIT {
                     .isEqualTo(MySqlContent.read(second))
                     .containsKey("table `pair`.`numbers`");
         }
-        String log = Files.readString(witness.layout().operatorLog());
+        String log = Files.readString(Layout.of(witness).operatorLog());
         assertThat(log)
                 .as("the witness was elected because its log was the longest")
                 .contains("transfers leadership to");

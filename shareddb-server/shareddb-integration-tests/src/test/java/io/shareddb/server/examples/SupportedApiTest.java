@@ -56,7 +56,7 @@ class SupportedApiTest {
 
     @Test
     void fewTypesAreSupported() {
-        System.out.println("supported types: " + supported.size());
+        
         assertThat(supported).hasSizeBetween(1, MAX_TYPES);
     }
 

@@ -1,5 +1,6 @@
 package io.shareddb.server.mongodb;
 
+import io.shareddb.server.endtoend.Layout;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import io.shareddb.junit.TestCluster;
@@ -27,6 +28,6 @@ public final class Mongo {
 
     /** Connects directly to the node's engine, with the operator's privileges and the read concern {@code local}. */
     public static MongoClient connectEngine(TestNode node) {
-        return MongoEngines.connect(node.layout().directory(), node.enginePort());
+        return MongoEngines.connect(node.directory(), node.enginePort());
     }
 }

@@ -1,5 +1,6 @@
 package io.shareddb.server.mongodb;
 
+import io.shareddb.server.endtoend.Layout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -199,10 +200,10 @@ class MongoApiIT {
                             .first())
                     .isNotNull();
         }
-        String key = Files.readString(leader.layout().directory().resolve("engine.key"))
+        String key = Files.readString(leader.directory().resolve("engine.key"))
                 .split("'", -1)[1];
 
-        assertThat(leader.layout().engineLog()).content().contains("confidential");
+        assertThat(Layout.of(leader).engineLog()).content().contains("confidential");
         assertThat(api.get("/v1/nodes/" + leader.name() + "/diagnostics").text())
                 .contains("Slow query")
                 .doesNotContain("confidential", key);
@@ -231,7 +232,7 @@ class MongoApiIT {
 
     private String resetPassword(Path directory, String user, String password) throws Exception {
         Path file = Files.writeString(directory.resolve("password"), password);
-        Path node = follower.layout().directory();
+        Path node = follower.directory();
         return Launcher.run(
                         directory,
                         "account",

@@ -1,5 +1,6 @@
 package io.shareddb.server.mongodb;
 
+import io.shareddb.server.endtoend.Layout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.client.MongoClient;
@@ -49,7 +50,7 @@ class MongoMembersIT {
         ReplicaSet set = new ReplicaSet(cluster);
         set.add(cluster.leader(), "before");
         TestNode reseeded = cluster.follower();
-        Path marker = Files.createFile(reseeded.layout().data().resolve("marker"));
+        Path marker = Files.createFile(Layout.of(reseeded).data().resolve("marker"));
         ReplicaSet.run(reseeded, "node", "reseed", reseeded.name(), "--yes", "--wait");
         assertThat(marker).doesNotExist();
 

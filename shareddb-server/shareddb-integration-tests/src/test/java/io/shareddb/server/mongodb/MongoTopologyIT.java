@@ -1,5 +1,6 @@
 package io.shareddb.server.mongodb;
 
+import io.shareddb.server.endtoend.Layout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.ReadPreference;
@@ -46,7 +47,7 @@ class MongoTopologyIT {
             set.assertEverywhere("before");
             for (TestNode lost : cluster.nodes().subList(1, 3)) {
                 lost.kill();
-                FileTrees.delete(lost.layout().directory());
+                FileTrees.delete(lost.directory());
             }
             survivor.await(
                     "reports the lost quorum",
@@ -108,7 +109,7 @@ class MongoTopologyIT {
             ReplicaSet set = new ReplicaSet(cluster);
             set.add(cluster.leader(), "kept");
             TestNode founder = cluster.node(0);
-            for (Path lost : List.of(founder.layout().data(), founder.layout().directory())) {
+            for (Path lost : List.of(Layout.of(founder).data(), founder.directory())) {
                 founder.kill();
                 FileTrees.delete(lost);
                 founder.start();
@@ -118,7 +119,7 @@ class MongoTopologyIT {
 
             founder.kill();
             overwriteOplog(cluster);
-            Path marker = Files.createFile(founder.layout().data().resolve("marker"));
+            Path marker = Files.createFile(Layout.of(founder).data().resolve("marker"));
             founder.start();
             set.assertEverywhere("kept");
             assertThat(marker).doesNotExist();
@@ -138,9 +139,9 @@ class MongoTopologyIT {
             set.add(leader, "acknowledged");
             leader.kill();
             emptied.kill();
-            FileTrees.delete(emptied.layout().data());
+            FileTrees.delete(Layout.of(emptied).data());
             Path leftover = Files.writeString(
-                    Files.createDirectory(emptied.layout().data()).resolve("mongod.lock"), "1");
+                    Files.createDirectory(Layout.of(emptied).data()).resolve("mongod.lock"), "1");
 
             assertThat(Launcher.run(cluster.directory(), emptied.environment(), "cluster", "recover")
                             .output())
@@ -151,7 +152,7 @@ class MongoTopologyIT {
                     "loses its election",
                     status -> status.path("reason").asText().contains("did not become"));
             assertThat(emptied.state()).isEqualTo("RESEEDING");
-            assertThat(emptied.layout().data()).isDirectoryNotContaining(file -> !file.equals(leftover));
+            assertThat(Layout.of(emptied).data()).isDirectoryNotContaining(file -> !file.equals(leftover));
 
             leader.start();
             set.assertEverywhere("acknowledged");

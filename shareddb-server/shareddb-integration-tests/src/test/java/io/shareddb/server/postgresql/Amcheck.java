@@ -1,5 +1,6 @@
 package io.shareddb.server.postgresql;
 
+import io.shareddb.server.endtoend.Layout;
 import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.postgresql.server.Sql;
 import io.shareddb.junit.TestCluster;
@@ -26,7 +27,7 @@ public final class Amcheck {
         cluster.awaitApplied();
         List<String> findings = new ArrayList<>();
         for (TestNode node : cluster.nodes()) {
-            PostgresSocket socket = PostgresSocket.of(node.layout().data());
+            PostgresSocket socket = PostgresSocket.of(Layout.of(node).data());
             List<String> command = new ArrayList<>(List.of(
                     PostgresPrograms.find(PostgresPrograms.EMBEDDED, "pg_amcheck")
                             .toString(),

@@ -1,5 +1,6 @@
 package io.shareddb.server.postgresql;
 
+import io.shareddb.server.endtoend.Layout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -112,7 +113,7 @@ final class Divergences {
         EngineVersion version =
                 EngineVersion.parse(node.status().at("/engine/version").asText());
         ServerHome home = new ServerHome(
-                new Programs(program.resolveSibling(""), version), node.layout().directory());
+                new Programs(program.resolveSibling(""), version), node.directory());
         node.stop();
         home.createSockets();
         Postmaster server =

@@ -1,5 +1,6 @@
 package io.shareddb.server.postgresql;
 
+import io.shareddb.server.endtoend.Layout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -40,7 +41,7 @@ class PostgresAdoptionIT {
     void clusterAdoptsADataDirectoryAndRejectsLaterWritesByHand() throws Exception {
         try (TestCluster cluster = builder().nodes(3).build()) {
             try (PlainServer server =
-                            new PlainServer(MAJOR, cluster.node(1).layout().directory());
+                            new PlainServer(MAJOR, cluster.node(1).directory());
                     Connection connection = server.connect("dba")) {
                 Sql.execute(
                         connection,
@@ -71,8 +72,8 @@ class PostgresAdoptionIT {
             // Without a promotion, the server stays on the cluster's timeline, and appears to be merely behind.
             TestNode follower = cluster.follower();
             follower.stop();
-            Files.delete(follower.layout().data().resolve("standby.signal"));
-            try (PlainServer server = new PlainServer(MAJOR, follower.layout().directory());
+            Files.delete(Layout.of(follower).data().resolve("standby.signal"));
+            try (PlainServer server = new PlainServer(MAJOR, follower.directory());
                     Connection connection = server.connect("dba")) {
                 Sql.execute(connection, "INSERT INTO public.t VALUES ('by hand')");
             }
@@ -91,7 +92,7 @@ class PostgresAdoptionIT {
                     .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                     .configureBlocking(false);
             try (PlainServer server =
-                            new PlainServer(MAJOR, cluster.node(0).layout().directory());
+                            new PlainServer(MAJOR, cluster.node(0).directory());
                     Connection connection = server.connect("dba")) {
                 Sql.execute(
                         connection,

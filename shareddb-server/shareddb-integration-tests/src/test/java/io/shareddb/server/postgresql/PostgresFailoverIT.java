@@ -1,5 +1,6 @@
 package io.shareddb.server.postgresql;
 
+import io.shareddb.server.endtoend.Layout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -100,7 +101,7 @@ class PostgresFailoverIT {
 
     /** A standby logs this message if its relay has split a record within a page. */
     private static long countInvalidRecords(TestNode node) throws IOException {
-        return Files.readAllLines(node.layout().engineLog(), StandardCharsets.ISO_8859_1).stream()
+        return Files.readAllLines(Layout.of(node).engineLog(), StandardCharsets.ISO_8859_1).stream()
                 .filter(line -> line.contains("incorrect resource manager data checksum"))
                 .count();
     }

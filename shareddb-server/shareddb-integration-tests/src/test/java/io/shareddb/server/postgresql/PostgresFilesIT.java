@@ -1,5 +1,6 @@
 package io.shareddb.server.postgresql;
 
+import io.shareddb.server.endtoend.Layout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.engine.postgresql.wal.ControlFile;
@@ -34,7 +35,7 @@ class PostgresFilesIT {
         TestNode former = cluster.leader();
         Repairs before = Repairs.of(former);
         former.stop();
-        appendIncompleteRecord(former.layout().data());
+        appendIncompleteRecord(Layout.of(former).data());
         notes.add(cluster.leader(), "after");
         former.start();
 
@@ -72,7 +73,7 @@ class PostgresFilesIT {
         TestNode follower = cluster.follower();
         Repairs before = Repairs.of(follower);
         follower.stop();
-        Path data = follower.layout().data();
+        Path data = Layout.of(follower).data();
         Files.move(data, data.resolveSibling("incoming.complete"));
         follower.start();
         notes.add(cluster.leader(), "after");
@@ -84,7 +85,7 @@ class PostgresFilesIT {
     @Test
     void logIsRotatedWhileTheEngineRuns() throws Exception {
         TestNode leader = cluster.leader();
-        Path log = leader.layout().engineLog();
+        Path log = Layout.of(leader).engineLog();
         notes.execute(leader, "DO $$ BEGIN RAISE LOG '%', repeat('x', 9 << 20); END $$");
         Poll.until("the log is rotated", Notes.TIMEOUT, () -> Files.size(log) < 2 << 20);
         notes.execute(leader, "DO $$ BEGIN RAISE LOG 'after the rotation'; END $$");

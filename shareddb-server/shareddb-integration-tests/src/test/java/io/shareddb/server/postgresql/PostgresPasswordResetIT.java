@@ -1,5 +1,6 @@
 package io.shareddb.server.postgresql;
 
+import io.shareddb.server.endtoend.Layout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -57,7 +58,7 @@ class PostgresPasswordResetIT {
 
     private Launcher.Outcome reset(Path directory, String role, String password) throws Exception {
         Path file = Files.writeString(directory.resolve("password"), password);
-        Path node = cluster.follower().layout().directory();
+        Path node = cluster.follower().directory();
         return Launcher.run(
                 directory, "account", "reset-password", "--dir=" + node, "--user=" + role, "--password-file=" + file);
     }

@@ -1,5 +1,6 @@
 package io.shareddb.server.postgresql;
 
+import io.shareddb.server.endtoend.Layout;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -344,7 +345,7 @@ class PostgresProxyIT {
     @Test
     void passwordResetFindsARoleWithAnAtSign() throws IOException {
         client.succeed("CREATE USER \"ada@example.org\"");
-        PasswordInbox inbox = new PasswordInbox(follower.layout());
+        PasswordInbox inbox = new PasswordInbox(Layout.of(follower));
         inbox.submit(new PasswordRequest("ada", "example.org", "new"));
         Poll.until("the node responds", TIMEOUT, () -> inbox.pollResponse().isPresent());
         assertThat(logIn(Map.of("user", "ada@example.org", "database", "postgres"), "new"))

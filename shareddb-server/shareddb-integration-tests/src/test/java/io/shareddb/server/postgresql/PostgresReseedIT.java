@@ -1,5 +1,6 @@
 package io.shareddb.server.postgresql;
 
+import io.shareddb.server.endtoend.Layout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.junit.TestCluster;
@@ -67,7 +68,7 @@ class PostgresReseedIT {
         try (RowWriters writers = notes.startWriters()) {
             TestNode follower = cluster.follower();
             follower.kill();
-            FileTrees.delete(follower.layout().data());
+            FileTrees.delete(Layout.of(follower).data());
             follower.start();
             cluster.awaitReady();
             writers.stopAndVerify();
@@ -84,7 +85,7 @@ class PostgresReseedIT {
         cluster.awaitApplied();
         List<Path> segments = new ArrayList<>();
         for (TestNode source : List.of(leader, cluster.follower())) { // A follower can fetch entries from any node.
-            segments.addAll(DamagedFiles.segments(source.layout()));
+            segments.addAll(DamagedFiles.segments(Layout.of(source)));
         }
         Poll.until("all nodes have deleted the segments that the follower needs", Notes.TIMEOUT, () -> {
             notes.execute(leader, WRITE_WAL);

@@ -1,5 +1,6 @@
 package io.shareddb.server.postgresql;
 
+import io.shareddb.server.endtoend.Layout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.junit.NodeMode;
@@ -99,9 +100,9 @@ class PostgresTopologyIT {
             stopped.stop();
             assertThat(cluster.switchover()).isSameAs(raised);
             notes.add(raised, "raised");
-            Path wal = stopped.layout().data().resolve("pg_wal");
+            Path wal = Layout.of(stopped).data().resolve("pg_wal");
             FileTrees.delete(wal);
-            Folders.copy(raised.layout().data().resolve("pg_wal"), wal);
+            Folders.copy(Layout.of(raised).data().resolve("pg_wal"), wal);
             Repairs before = Repairs.of(stopped);
             stopped.start();
 
@@ -149,7 +150,7 @@ class PostgresTopologyIT {
             leader.start();
 
             notes.assertEverywhere("missed by the follower", "missed by the leader");
-            assertThat(witness.layout().data()).doesNotExist();
+            assertThat(Layout.of(witness).data()).doesNotExist();
         }
     }
 
@@ -163,7 +164,7 @@ class PostgresTopologyIT {
             for (TestNode node : cluster.nodes()) {
                 if (node != survivor) {
                     node.kill();
-                    FileTrees.delete(node.layout().directory());
+                    FileTrees.delete(node.directory());
                 }
             }
             LeaderlessAccess.assertOnlyTheLocalTokenAdministers(survivor, "postgres");

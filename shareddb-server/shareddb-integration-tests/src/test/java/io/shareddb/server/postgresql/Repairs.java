@@ -1,5 +1,6 @@
 package io.shareddb.server.postgresql;
 
+import io.shareddb.server.endtoend.Layout;
 import io.shareddb.junit.TestNode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,7 +11,7 @@ record Repairs(long rewinds, long reseeds) {
     static final Repairs NONE = new Repairs(0, 0);
 
     static Repairs of(TestNode node) throws IOException {
-        List<String> log = Files.readAllLines(node.layout().operatorLog());
+        List<String> log = Files.readAllLines(Layout.of(node).operatorLog());
         return new Repairs(
                 count(log, "engine rewound"), count(log, "loaded: form=") + count(log, "installs the database"));
     }

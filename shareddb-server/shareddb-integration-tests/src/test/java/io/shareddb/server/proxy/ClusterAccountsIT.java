@@ -1,5 +1,6 @@
 package io.shareddb.server.proxy;
 
+import io.shareddb.server.endtoend.Layout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -111,7 +112,7 @@ class ClusterAccountsIT {
         awaitLogin(ROOT, false);
         awaitLogin(ADMIN, true);
 
-        PasswordInbox inbox = new PasswordInbox(cluster.node(0).layout());
+        PasswordInbox inbox = new PasswordInbox(Layout.of(cluster.node(0)));
         inbox.submit(new PasswordRequest("root", "%", ROOT.password()));
         long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
         Optional<PasswordInbox.ResetResponse> response = inbox.pollResponse();
