@@ -1,16 +1,18 @@
 /*
- * A wrong time of day for one process and what it starts, through LD_PRELOAD. The file named by WRONG_CLOCK_FILE holds eight bytes, a signed
+ * A wrong time of day for one process and what it starts, through LD_PRELOAD. The file named by LD_WRONG_CLOCK_FILE holds eight bytes, a signed
  * number of seconds in the machine's byte order, that is added to every look at the time of day; whoever writes it sets all these clocks at
  * once. Clocks that measure how long something takes are not touched, and waits until a time of day are given to the system in its own time.
- * Not changed: the times of files, which the system itself sets.
+ * Not changed: the times of files, which the system itself sets, and the clock of mongod.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
+#include <errno.h>
 #include <fcntl.h>
 #include <pthread.h>
 #include <semaphore.h>
 #include <stdint.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/mman.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
@@ -28,7 +30,7 @@ static int (*system_mutex_timedlock)(pthread_mutex_t *, const struct timespec *)
 static int (*system_sem_timedwait)(sem_t *, const struct timespec *);
 
 __attribute__((constructor)) static void open_clock(void) {
-    const char *path = getenv("WRONG_CLOCK_FILE");
+    const char *path = strcmp(program_invocation_short_name, "mongod") == 0 ? NULL : getenv("LD_WRONG_CLOCK_FILE");
     int file = path == NULL ? -1 : open(path, O_RDONLY | O_CLOEXEC);
     if (file >= 0) {
         void *shared = mmap(NULL, sizeof(int64_t), PROT_READ, MAP_SHARED, file, 0);

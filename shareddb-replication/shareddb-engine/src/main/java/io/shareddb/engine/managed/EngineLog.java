@@ -4,13 +4,12 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.slf4j.LoggerFactory;
 
 /** Rotates and reads the error log of an engine. */
 public final class EngineLog {
@@ -20,16 +19,6 @@ public final class EngineLog {
     private static final Pattern ERROR_LEVEL = Pattern.compile("ERROR|FATAL|PANIC|\"s\":\"[EF]\"");
 
     private EngineLog() {}
-
-    /**
-     * Appends {@code .1} to the name of a log that has grown too large, replacing any file of that name. Called before
-     * the engine starts.
-     */
-    public static void rotate(Path file) throws IOException {
-        if (Files.isRegularFile(file) && Files.size(file) > MAX_BYTES) {
-            Files.move(file, file.resolveSibling(file.getFileName() + ".1"), StandardCopyOption.REPLACE_EXISTING);
-        }
-    }
 
     /**
      * Returns the last lines for use in an error message. If the end of the log contains errors, returns only those.
@@ -52,13 +41,19 @@ public final class EngineLog {
         }
     }
 
-    /** Rotates the log of a running engine, which must have opened it for appending. Concurrent lines may be lost. */
-    public static void rotateOpen(Path file) throws IOException {
+    /**
+     * Moves the end of a log that has grown too large to the file with the suffix {@code .1}, and empties the log. A
+     * running engine must have opened the log for appending. Concurrent lines may be lost.
+     */
+    static void rotate(Path file) {
         if (file.toFile().length() > MAX_BYTES) {
-            try (RandomAccessFile log = new RandomAccessFile(file.toFile(), "rw");
+            try (RandomAccessFile current = new RandomAccessFile(file.toFile(), "rw");
                     FileOutputStream previous = new FileOutputStream(file + ".1")) {
-                log.getChannel().transferTo(log.length() - MAX_BYTES, MAX_BYTES, previous.getChannel());
-                log.setLength(0);
+                current.getChannel()
+                        .transferTo(Math.max(0, current.length() - MAX_BYTES), MAX_BYTES, previous.getChannel());
+                current.setLength(0);
+            } catch (IOException e) {
+                LoggerFactory.getLogger(EngineLog.class).debug("cannot rotate {}", file, e);
             }
         }
     }

@@ -47,7 +47,8 @@ final class NodeClock {
 
     /** Returns the environment variables that make a process and its children use this clock. */
     Map<String, String> environment() {
-        return Map.of("LD_PRELOAD", library.toString(), "WRONG_CLOCK_FILE", offsetFile.toString());
+        // Engines inherit the variables with the prefix LD_.
+        return Map.of("LD_PRELOAD", library.toString(), "LD_WRONG_CLOCK_FILE", offsetFile.toString());
     }
 
     /**

@@ -7,8 +7,8 @@ import io.shareddb.engine.EngineFamily;
 import io.shareddb.engine.EngineVersion;
 import io.shareddb.engine.ReplicaSetEngine;
 import io.shareddb.engine.ReplicaSetProcess;
+import io.shareddb.engine.managed.ChildProcess;
 import io.shareddb.engine.managed.EngineFiles;
-import io.shareddb.engine.managed.EngineLog;
 import io.shareddb.engine.managed.LastGoodOptions;
 import io.shareddb.engine.managed.ServerOption;
 import io.shareddb.engine.managed.SocketDirectory;
@@ -185,7 +185,7 @@ public final class ManagedMongo implements ReplicaSetProcess, DataDirectory {
 
     @Override
     public CompletionStage<Integer> whenExited() {
-        return server().process().onExit().thenApply(Process::exitValue);
+        return server().process().whenExited();
     }
 
     @Override
@@ -197,8 +197,8 @@ public final class ManagedMongo implements ReplicaSetProcess, DataDirectory {
     public long pid() {
         return started()
                 .map(Mongod::process)
-                .filter(Process::isAlive)
-                .map(Process::pid)
+                .filter(ChildProcess::isAlive)
+                .map(ChildProcess::pid)
                 .orElse(0L);
     }
 
@@ -221,18 +221,12 @@ public final class ManagedMongo implements ReplicaSetProcess, DataDirectory {
     @Override
     public void sync() {}
 
-    /** Also limits the size of the engine's log, because the node calls this method periodically. */
     @Override
     public void killIfDataIsLost() {
         FileIdentity lock = lockFile;
         if (lock != null && lock.isLost()) {
             log.warn("{} was deleted or replaced; killing the engine", home.data());
             kill();
-        }
-        try {
-            EngineLog.rotateOpen(home.log());
-        } catch (IOException e) {
-            log.debug("cannot rotate {}", home.log(), e);
         }
     }
 

@@ -12,14 +12,12 @@ import io.netty.util.NetUtil;
 import io.shareddb.engine.BrokenEngineException;
 import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineException;
-import io.shareddb.engine.managed.EngineLog;
+import io.shareddb.engine.managed.ChildProcess;
 import io.shareddb.engine.managed.OrphanedProcesses;
 import io.shareddb.log.io.DaemonThreads;
-import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,13 +36,9 @@ public final class Mongod {
     private static final int MIN_CACHE_MEGABYTES = 256;
     private static final int MAX_CONNECTIONS = 16;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
-    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(20);
 
     /** The exit codes after a failed assertion. Wrong options, versions and permissions have other codes. */
     private static final Set<Integer> DAMAGE_EXIT_CODES = Set.of(14, 134);
-
-    /** Keeps a terminal's Ctrl-C away from the engine, which must run until its operator has handed over. */
-    private static final Path SETSID = Path.of("/usr/bin/setsid");
 
     /**
      * The parameters that all servers need.
@@ -64,7 +58,7 @@ public final class Mongod {
     }
 
     private final Home home;
-    private final Process process;
+    private final ChildProcess process;
     private final MongoClient client;
 
     /** Starts a server without waiting for it. No process may be using the data directory, which must exist. */
@@ -72,9 +66,7 @@ public final class Mongod {
         this.home = home;
         Path keyFile = home.directory().resolve("engine.key");
         home.keys().write(keyFile);
-        EngineLog.rotate(home.log());
-        List<String> command = new ArrayList<>(Files.isExecutable(SETSID) ? List.of(SETSID.toString()) : List.of());
-        command.addAll(List.of(
+        List<String> command = new ArrayList<>(List.of(
                 home.program().file().toString(),
                 dataOption(home.data()),
                 "--port=" + home.port(),
@@ -86,14 +78,7 @@ public final class Mongod {
                 "--setParameter=enableLocalhostAuthBypass=false",
                 "--setParameter=shutdownTimeoutMillisForSignaledShutdown=0"));
         command.addAll(options);
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .directory(workingDirectory.toFile())
-                .redirectInput(new File("/dev/null"))
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(home.log().toFile()));
-        // The operator's environment may hold secrets.
-        builder.environment().keySet().removeIf(name -> !name.matches("PATH|TZ|TMPDIR|LD_.*|GLIBC_TUNABLES"));
-        this.process = builder.start();
+        this.process = ChildProcess.start(command, workingDirectory, ChildProcess.NO_INPUT, home.log());
         this.client = connect(home);
     }
 
@@ -125,7 +110,7 @@ public final class Mongod {
         return home;
     }
 
-    public Process process() {
+    public ChildProcess process() {
         return process;
     }
 
@@ -166,13 +151,13 @@ public final class Mongod {
      * @throws EngineException if the server exits first
      */
     public void awaitReady() throws InterruptedException {
-        while (!process.waitFor(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+        while (!process.waitFor(POLL_INTERVAL)) {
             if (responds()) {
                 return;
             }
         }
-        String message = "the engine exited with " + process.exitValue() + "; " + EngineLog.tail(home.log());
-        throw DAMAGE_EXIT_CODES.contains(process.exitValue())
+        String message = "the engine stopped with " + process.describeExit();
+        throw DAMAGE_EXIT_CODES.contains(process.exitCode())
                 ? new BrokenEngineException(message)
                 : new EngineException(message);
     }
@@ -189,27 +174,20 @@ public final class Mongod {
 
     /** Shuts the server down, and kills it if it exceeds {@code grace}. Returns whether the shutdown was clean. */
     public boolean stop(Duration grace) {
-        process.destroy();
-        boolean clean = awaitExit(grace) && process.exitValue() == 0;
+        boolean clean = process.stop(grace);
         kill();
         return clean;
     }
 
     /** Kills the server and waits for its end. Idempotent. */
     public void kill() {
-        process.destroyForcibly();
-        awaitExit(KILL_TIMEOUT);
+        process.kill();
         // The driver tries to end its sessions on the server, which may take until its timeout.
         DaemonThreads.start("mongodb-client-close", client::close);
     }
 
     /** Waits for the server's exit, and returns whether it has exited. An interrupt ends the wait and stays set. */
     public boolean awaitExit(Duration timeout) {
-        try {
-            return process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return !process.isAlive();
-        }
+        return process.awaitExit(timeout);
     }
 }

@@ -4,17 +4,14 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineVersion;
 import io.shareddb.engine.NoEngineException;
+import io.shareddb.engine.managed.ChildProcess;
 import io.shareddb.engine.managed.EngineFiles;
 import io.shareddb.engine.spi.EngineConfig;
 import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** An installed {@code mongod}. Shared DB never ships this program, because its license is the SSPL. Immutable. */
@@ -22,8 +19,6 @@ public record MongodProgram(Path file, EngineVersion version) {
     public static final String PRODUCT = "MongoDB";
 
     private static final int OLDEST_MAJOR = 7;
-    private static final int MAX_OUTPUT_BYTES = 4 << 10;
-    private static final int VERSION_TIMEOUT_SECONDS = 60;
 
     /**
      * Finds the configured program, or else the first one on the {@code PATH}. Blocks.
@@ -55,19 +50,10 @@ public record MongodProgram(Path file, EngineVersion version) {
     }
 
     private static String readTitle(Path file) throws IOException {
-        Process process = new ProcessBuilder(file.toString(), "--version")
-                .redirectErrorStream(true)
-                .start();
-        CompletableFuture.delayedExecutor(VERSION_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .execute(process::destroyForcibly);
-        try (InputStream output = process.getInputStream()) {
-            return new String(output.readNBytes(MAX_OUTPUT_BYTES), StandardCharsets.UTF_8)
-                    .lines()
-                    .findFirst()
-                    .orElse("");
-        } finally {
-            process.destroyForcibly();
-        }
+        return ChildProcess.readVersion(file.toString(), "--version")
+                .lines()
+                .findFirst()
+                .orElse("");
     }
 
     public EngineKind kind() {

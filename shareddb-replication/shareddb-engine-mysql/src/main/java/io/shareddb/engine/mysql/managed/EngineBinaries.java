@@ -4,6 +4,7 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineVersion;
 import io.shareddb.engine.NoEngineException;
+import io.shareddb.engine.managed.ChildProcess;
 import io.shareddb.engine.managed.EngineFiles;
 import io.shareddb.engine.spi.EngineConfig;
 import io.shareddb.log.io.Folders;
@@ -140,17 +141,9 @@ public record EngineBinaries(Product product, Path server, EngineVersion version
 
     /** Returns the output of {@code server --version}, including errors. */
     static String versionOutput(Path server) {
-        try {
-            Process process = new ProcessBuilder(server.toString(), "--no-defaults", "--version")
-                    .redirectErrorStream(true)
-                    .start();
-            process.getOutputStream().close();
-            try (InputStream out = process.getInputStream()) {
-                return new String(out.readAllBytes(), StandardCharsets.UTF_8);
-            }
-        } catch (IOException e) {
-            throw new EngineException("cannot run " + server + " --version: " + e.getMessage(), e);
-        }
+        return EngineFiles.call(
+                "cannot run " + server + " --version",
+                () -> ChildProcess.readVersion(server.toString(), "--no-defaults", "--version"));
     }
 
     /** Returns the product and version as they are reported to other nodes. */

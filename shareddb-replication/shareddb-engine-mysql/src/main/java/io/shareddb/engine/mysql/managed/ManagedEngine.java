@@ -5,6 +5,7 @@ import io.shareddb.engine.Credentials;
 import io.shareddb.engine.DataDirectory;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.MachineBoot;
+import io.shareddb.engine.managed.ChildProcess;
 import io.shareddb.engine.managed.EngineFiles;
 import io.shareddb.engine.managed.EngineLog;
 import io.shareddb.engine.managed.EngineResources;
@@ -36,7 +37,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -65,8 +65,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ManagedEngine implements MySqlProcess, DataDirectory {
     private static final Logger log = LoggerFactory.getLogger(ManagedEngine.class);
-    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(20);
-    private static final int POLL_MILLIS = 10;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
     private final ManagedEngineConfig config;
     private final ManagedData data;
@@ -79,15 +78,14 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
     private volatile @Nullable StartedProcess lastStarted; // the last process that completed its start
     private volatile Supplier<EnginePosition> committedPosition;
 
-    private volatile @Nullable Process process;
-    private volatile CompletableFuture<Integer> exited = CompletableFuture.completedFuture(0);
+    private volatile @Nullable ChildProcess process;
     private volatile @Nullable EngineAccess access;
     private DataSourceFactory.@Nullable Connections connections; // guarded by this
     private volatile @Nullable OperatorAccountGuard guard; // written under this
     private @Nullable FileChannel lock; // guarded by this
 
     /** A process and the data directory on which it started. */
-    private record StartedProcess(Process process, FileIdentity data) {}
+    private record StartedProcess(ChildProcess process, FileIdentity data) {}
 
     public ManagedEngine(ManagedEngineConfig config) {
         this.config = config;
@@ -185,20 +183,13 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
 
     private void launch(boolean createAccounts) {
         Path directory = config.directory();
-        Path logFile = logFile();
         Path initFile = directory.resolve("engine-init.sql");
         Credentials operator = InitFile.newOperatorCredentials();
         closeConnections();
         process = EngineFiles.call("cannot start " + config.binaries().server(), () -> {
-            EngineLog.rotate(logFile);
             InitFile.writeOwnerOnly(initFile, program.initFileSql(operator, config.clients(), createAccounts));
             List<String> command = EngineOptions.of(config, program.options(config.binaries()), data.path(), initFile);
-            Process started = new ProcessBuilder(command)
-                    .directory(directory.toFile())
-                    .redirectInput(new java.io.File("/dev/null"))
-                    .redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.appendTo(logFile.toFile()))
-                    .start();
+            ChildProcess started = ChildProcess.start(command, directory, ChildProcess.NO_INPUT, logFile());
             Files.writeString(directory.resolve("engine.pid"), started.pid() + "\n");
             return started;
         });
@@ -211,7 +202,6 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
                 operator,
                 opened.dataSource(),
                 true);
-        exited = process.onExit().thenApply(Process::exitValue);
     }
 
     /**
@@ -219,11 +209,10 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
      * starting, but logins are not.
      */
     private void awaitReady(long deadlineNanos) throws InterruptedException {
+        ChildProcess started = Objects.requireNonNull(process);
         while (!sendsGreeting() || !acceptsLogin()) {
-            Process started = process;
-            if (started == null || started.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
-                throw new BrokenEngineException("the engine exited during startup, exit code "
-                        + (started == null ? "unknown" : started.exitValue()) + "; " + EngineLog.tail(logFile()));
+            if (started.waitFor(POLL_INTERVAL)) {
+                throw new BrokenEngineException("the engine exited during startup, " + started.describeExit());
             }
             if (System.nanoTime() > deadlineNanos) {
                 throw new BrokenEngineException("engine does not answer on port " + config.port() + " after "
@@ -315,29 +304,21 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
 
     @Override
     public void kill() {
-        Process running = process;
+        ChildProcess running = process;
         if (running != null) {
-            running.destroyForcibly();
-            awaitExit(running, KILL_TIMEOUT);
+            running.kill();
         }
     }
 
     @Override
     public synchronized void stop(Duration grace) {
-        Process running = process;
+        ChildProcess running = process;
         closeConnections();
         if (running == null) {
             return;
         }
         if (running.isAlive()) { // a system shutdown may have stopped it already
-            running.destroy();
-            if (!awaitExit(running, grace)) {
-                log.warn(
-                        "engine did not stop in time, killing it: pid={} graceMillis={}",
-                        running.pid(),
-                        grace.toMillis());
-                kill();
-            }
+            running.stop(grace);
             deletePidFile();
         }
         if (distrustReason.isEmpty()) {
@@ -371,7 +352,7 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
                     "{} was deleted or replaced; killing its engine: pid={}",
                     data.path(),
                     started.process().pid());
-            started.process().destroyForcibly();
+            started.process().kill();
         }
     }
 
@@ -381,29 +362,21 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
                 () -> Files.deleteIfExists(config.directory().resolve("engine.pid")));
     }
 
-    private static boolean awaitExit(Process running, Duration timeout) {
-        try {
-            return running.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return !running.isAlive();
-        }
-    }
-
     @Override
     public CompletionStage<Integer> whenExited() {
-        return exited.minimalCompletionStage();
+        ChildProcess running = process;
+        return running == null ? CompletableFuture.completedStage(0) : running.whenExited();
     }
 
     @Override
     public boolean isAlive() {
-        Process running = process;
+        ChildProcess running = process;
         return running != null && running.isAlive();
     }
 
     @Override
     public long pid() {
-        Process running = process;
+        ChildProcess running = process;
         return running != null && running.isAlive() ? running.pid() : 0;
     }
 

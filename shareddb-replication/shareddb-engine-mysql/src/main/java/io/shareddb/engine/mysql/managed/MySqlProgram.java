@@ -1,9 +1,8 @@
 package io.shareddb.engine.mysql.managed;
 
 import io.shareddb.engine.Credentials;
-import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineVersion;
-import io.shareddb.engine.managed.EngineLog;
+import io.shareddb.engine.managed.ChildProcess;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.mysql.flavor.mysql.BinlogTail;
@@ -19,7 +18,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -27,7 +25,6 @@ import java.util.function.Supplier;
  * options are on its command line.
  */
 final class MySqlProgram implements EngineProgram {
-    private static final int TIMEOUT_SECONDS = 120;
     /** The file with the engine's {@code server_uuid}. The engine generates a new one if the file is missing. */
     private static final String SERVER_UUID_FILE = "auto.cnf";
 
@@ -65,7 +62,6 @@ final class MySqlProgram implements EngineProgram {
     @Override
     public void initialize(EngineBinaries binaries, Path data, Path workDirectory) throws IOException {
         Path sql = workDirectory.resolve("time-zones.sql");
-        Path logFile = workDirectory.resolve("initialize.log");
         try (Writer out = Files.newBufferedWriter(sql, StandardCharsets.UTF_8)) {
             TimeZoneTables.write(out);
         }
@@ -81,26 +77,7 @@ final class MySqlProgram implements EngineProgram {
                 "--secure-file-priv=",
                 "--performance-schema=OFF",
                 "--loose-innodb-redo-log-capacity=32M"));
-        Process process = new ProcessBuilder(command)
-                .redirectInput(new java.io.File("/dev/null"))
-                .redirectErrorStream(true)
-                .redirectOutput(logFile.toFile())
-                .start();
-        try {
-            if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-                throw new EngineException("cannot create the system tables: took more than " + TIMEOUT_SECONDS + "s; "
-                        + EngineLog.tail(logFile));
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new EngineException("interrupted while creating the system tables", e);
-        } finally {
-            process.destroyForcibly();
-        }
-        if (process.exitValue() != 0) {
-            throw new EngineException("cannot create the system tables: exit code " + process.exitValue() + "; "
-                    + EngineLog.tail(logFile));
-        }
+        SystemTables.run(command, ChildProcess.NO_INPUT, workDirectory.resolve("initialize.log"));
         Files.deleteIfExists(data.resolve(SERVER_UUID_FILE)); // each copy of the template gets its own UUID
         Files.delete(sql);
     }

@@ -1,6 +1,7 @@
 package io.shareddb.engine.mysql.managed;
 
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.managed.ChildProcess;
 import io.shareddb.engine.managed.EngineLog;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -8,9 +9,9 @@ import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Creates a data directory that contains only the system tables, without a test database or accounts that can log in.
@@ -24,7 +25,7 @@ final class SystemTables {
             "fill_help_tables.sql",
             "maria_add_gis_sp_bootstrap.sql",
             "sys_schema.sql");
-    private static final int TIMEOUT_SECONDS = 120;
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private SystemTables() {}
 
@@ -33,7 +34,6 @@ final class SystemTables {
      */
     static void create(EngineBinaries binaries, Path data, Path workDirectory) throws IOException {
         Path sql = workDirectory.resolve("bootstrap.sql");
-        Path logFile = workDirectory.resolve("bootstrap.log");
         try (BufferedWriter out = Files.newBufferedWriter(sql, StandardCharsets.ISO_8859_1)) {
             writeSql(binaries, out);
         }
@@ -52,25 +52,26 @@ final class SystemTables {
                 "--innodb-log-file-size=16M",
                 "--innodb-flush-log-at-trx-commit=0"));
         EngineOptions.allowRootIfNeeded(command);
-        Process process = new ProcessBuilder(command)
-                .redirectInput(sql.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(logFile.toFile())
-                .start();
+        run(command, sql, workDirectory.resolve("bootstrap.log"));
+        Files.delete(sql);
+    }
+
+    /** Runs the command with which MariaDB or MySQL creates its system tables. */
+    static void run(List<String> command, Path input, Path logFile) throws IOException {
+        ChildProcess process = ChildProcess.start(command, Path.of("."), input, logFile);
         try {
-            if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-                throw failure("took more than " + TIMEOUT_SECONDS + "s", logFile);
+            if (!process.waitFor(TIMEOUT)) {
+                throw failure("took more than " + TIMEOUT.toSeconds() + "s; " + EngineLog.tail(logFile));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new EngineException("interrupted while creating the system tables", e);
         } finally {
-            process.destroyForcibly();
+            process.kill();
         }
-        if (process.exitValue() != 0) {
-            throw failure("exit code " + process.exitValue(), logFile);
+        if (process.exitCode() != 0) {
+            throw failure(process.describeExit());
         }
-        Files.delete(sql);
     }
 
     /**
@@ -97,7 +98,7 @@ final class SystemTables {
         out.write("DELETE FROM mysql.proxies_priv;\n");
     }
 
-    private static EngineException failure(String reason, Path logFile) {
-        return new EngineException("cannot create the system tables: " + reason + "; " + EngineLog.tail(logFile));
+    private static EngineException failure(String reason) {
+        return new EngineException("cannot create the system tables: " + reason);
     }
 }

@@ -6,7 +6,6 @@ import io.shareddb.engine.EngineInfo;
 import io.shareddb.engine.EngineState;
 import io.shareddb.engine.RelayAddress;
 import io.shareddb.engine.managed.EngineFiles;
-import io.shareddb.engine.managed.EngineLog;
 import io.shareddb.engine.managed.EngineResources;
 import io.shareddb.engine.managed.LastGoodOptions;
 import io.shareddb.engine.postgresql.process.Postmaster;
@@ -264,9 +263,8 @@ final class PostgresEngine implements Engine {
     private void maintain() {
         try {
             server().ifPresent(running -> running.unblockReplay(committed.end()));
-            EngineLog.rotateOpen(home.log());
             dropUnusedSlot();
-        } catch (IOException | EngineException e) {
+        } catch (EngineException e) {
             log.debug("cannot clean up after the engine yet: {}", FailureText.of(e));
         }
     }

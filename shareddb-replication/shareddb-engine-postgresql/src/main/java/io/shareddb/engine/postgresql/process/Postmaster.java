@@ -1,12 +1,11 @@
 package io.shareddb.engine.postgresql.process;
 
 import io.shareddb.engine.BrokenEngineException;
-import io.shareddb.engine.managed.EngineLog;
+import io.shareddb.engine.managed.ChildProcess;
 import io.shareddb.engine.managed.OrphanedProcesses;
 import io.shareddb.engine.postgresql.server.UnixSocketFactory;
 import io.shareddb.engine.postgresql.wal.ControlFile;
 import io.shareddb.log.io.FailureText;
-import java.io.File;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
@@ -18,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,13 +26,12 @@ public final class Postmaster {
     private static final Logger log = LoggerFactory.getLogger(Postmaster.class);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
     private static final Duration CLEANUP_TIMEOUT = Duration.ofMillis(300);
-    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(20);
     private static final int STATUS_LINE = 7;
 
     private final ServerHome home;
     private final Path data;
     private final Path socket;
-    private final Process process;
+    private final ChildProcess process;
 
     /** A state of the server that a caller waits for. */
     @FunctionalInterface
@@ -51,13 +48,8 @@ public final class Postmaster {
         // The process IDs in stale lock files may belong to other programs by now.
         Files.deleteIfExists(data.resolve("postmaster.pid"));
         Files.deleteIfExists(Path.of(socket + ".lock"));
-        EngineLog.rotate(home.log());
-        this.process = home.programs()
-                .command("postgres", arguments(home, data, settings))
-                .redirectInput(new File("/dev/null"))
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(home.log().toFile()))
-                .start();
+        List<String> command = home.programs().command("postgres", arguments(home, data, settings));
+        this.process = ChildProcess.start(command, home.programs().directory(), ChildProcess.NO_INPUT, home.log());
     }
 
     static List<String> arguments(ServerHome home, Path data, ServerSettings settings) throws IOException {
@@ -98,7 +90,7 @@ public final class Postmaster {
 
     /** Returns a stage that completes with the exit code. */
     public CompletionStage<Integer> whenExited() {
-        return process.onExit().thenApply(Process::exitValue);
+        return process.whenExited();
     }
 
     public Path socket() {
@@ -127,9 +119,8 @@ public final class Postmaster {
      */
     public void await(Condition condition) throws IOException {
         while (!condition.holds()) {
-            if (awaitExit(POLL_INTERVAL)) {
-                throw new BrokenEngineException(
-                        "the engine exited with " + process.exitValue() + "; " + EngineLog.tail(home.log()));
+            if (process.awaitExit(POLL_INTERVAL)) {
+                throw new BrokenEngineException("the engine stopped with " + process.describeExit());
             }
             if (Thread.currentThread().isInterrupted()) {
                 throw new InterruptedIOException("interrupted while waiting for the engine");
@@ -148,15 +139,12 @@ public final class Postmaster {
             if (isAlive()) {
                 home.programs().run("pg_ctl", List.of("kill", "INT", String.valueOf(pid())), "");
             }
-            if (awaitExit(grace)) {
-                return process.exitValue() == 0;
-            }
-            log.warn("the engine did not stop in time; killing it: pid={} graceMillis={}", pid(), grace.toMillis());
+            return process.awaitStop(grace, this::kill);
         } catch (IOException e) {
             log.warn("cannot ask the engine to stop; killing it: {}", FailureText.of(e));
+            kill();
+            return false;
         }
-        kill();
-        return false;
     }
 
     /**
@@ -167,20 +155,10 @@ public final class Postmaster {
         if (!isAlive()) {
             return;
         }
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
-        if (!awaitExit(CLEANUP_TIMEOUT)) {
-            process.descendants().forEach(ProcessHandle::destroyForcibly);
-            process.destroyForcibly();
-            awaitExit(KILL_TIMEOUT);
-        }
-    }
-
-    private boolean awaitExit(Duration timeout) {
-        try {
-            return process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return !isAlive();
+        process.killDescendants();
+        if (!process.awaitExit(CLEANUP_TIMEOUT)) {
+            process.killDescendants();
+            process.kill();
         }
     }
 }

@@ -3,13 +3,10 @@ package io.shareddb.engine.postgresql.process;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineVersion;
+import io.shareddb.engine.managed.ChildProcess;
 import io.shareddb.engine.managed.EngineFiles;
 import io.shareddb.engine.spi.EngineConfig;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.InterruptedIOException;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -29,7 +26,6 @@ public record Programs(Path directory, EngineVersion version) {
     private static final int OLDEST_MAJOR = 15;
     private static final int NEWEST_MAJOR = 18;
     private static final Pattern VERSION = Pattern.compile("postgres \\(PostgreSQL\\) (\\d+\\.\\d+)");
-    private static final int MAX_OUTPUT_BYTES = 8 << 10;
 
     private static final int NOBODY = 65_534;
     private static final boolean ROOT = "root".equals(System.getProperty("user.name"));
@@ -47,9 +43,6 @@ public record Programs(Path directory, EngineVersion version) {
             "--inh-caps=+dac_override,+fowner",
             "--ambient-caps=+dac_override,+fowner");
 
-    /** Keeps a terminal's Ctrl-C away from the engine, which must run until its operator has handed over. */
-    private static final Path SETSID = Path.of("/usr/bin/setsid");
-
     /**
      * Finds the configured installation, or unpacks the embedded one.
      *
@@ -62,7 +55,7 @@ public record Programs(Path directory, EngineVersion version) {
     }
 
     private static Programs of(Path server) throws IOException {
-        String output = run("postgres --version", new ProcessBuilder(server.toString(), "--version"), "");
+        String output = ChildProcess.readVersion(server.toString(), "--version");
         Matcher match = VERSION.matcher(output);
         EngineVersion version = match.find() ? EngineVersion.parse(match.group(1)) : null;
         if (version == null || version.major() < OLDEST_MAJOR || version.major() > NEWEST_MAJOR) {
@@ -89,22 +82,12 @@ public record Programs(Path directory, EngineVersion version) {
         }
     }
 
-    /** Prepares a command whose environment lacks PostgreSQL's variables and the operator's secrets. */
-    ProcessBuilder command(String program, List<String> arguments) {
-        List<String> command = new ArrayList<>();
-        if (Files.isExecutable(SETSID)) {
-            command.add(SETSID.toString());
-        }
-        if (ROOT) {
-            command.addAll(AS_NOBODY);
-        }
+    /** Returns the command line that runs {@code program} as a user that PostgreSQL accepts. */
+    List<String> command(String program, List<String> arguments) {
+        List<String> command = new ArrayList<>(ROOT ? AS_NOBODY : List.of());
         command.add(directory.resolve(program).toString());
         command.addAll(arguments);
-        ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
-        // NSS_WRAPPER_PASSWD is no secret. It gives the user of a container the name that initdb requires.
-        String withheld = "PG.*|LC_.*|LANG.*|(?!NSS_WRAPPER_).*(SECRET|PASS|KEY|TOKEN).*";
-        builder.environment().keySet().removeIf(name -> name.matches(withheld));
-        return builder;
+        return command;
     }
 
     /**
@@ -114,26 +97,6 @@ public record Programs(Path directory, EngineVersion version) {
      * @throws IOException if the program fails; the message contains its output
      */
     public String run(String program, List<String> arguments, String input) throws IOException {
-        return run(program, command(program, arguments), input);
-    }
-
-    private static String run(String name, ProcessBuilder command, String input) throws IOException {
-        Process process = command.redirectErrorStream(true).start();
-        try (InputStream out = process.getInputStream()) {
-            try (OutputStream in = process.getOutputStream()) {
-                in.write(input.getBytes(StandardCharsets.UTF_8));
-            }
-            String output = new String(out.readNBytes(MAX_OUTPUT_BYTES), StandardCharsets.UTF_8).strip();
-            out.transferTo(OutputStream.nullOutputStream());
-            if (process.waitFor() != 0) {
-                throw new IOException(name + " exited with " + process.exitValue() + ": " + output);
-            }
-            return output;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while " + name + " was running");
-        } finally {
-            process.destroyForcibly();
-        }
+        return ChildProcess.run(program, command(program, arguments), directory, input);
     }
 }
