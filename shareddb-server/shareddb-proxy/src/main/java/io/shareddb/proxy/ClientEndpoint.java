@@ -25,7 +25,7 @@ public interface ClientEndpoint extends AutoCloseable {
     /** Returns a view of the work that sessions do on this node's engine. */
     Clients clients();
 
-    /** Returns the number of logged-in clients, excluding peers. */
+    /** Returns the number of logged-in clients, excluding peers and the management API. */
     int clientCount();
 
     /** Returns a monitor for the activity of the sessions. */

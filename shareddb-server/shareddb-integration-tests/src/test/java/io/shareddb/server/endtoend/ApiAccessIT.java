@@ -284,13 +284,13 @@ class ApiAccessIT {
 
         List<Socket> idle = new ArrayList<>();
         try {
-            Poll.until("the token's check fails", TIMEOUT, () -> {
+            Poll.until("the token's cached check expires", TIMEOUT, () -> {
                 fillClientPort(idle);
-                return send(follower, "GET", "/v1/login", "", bearer).statusCode() == 503;
+                return send(follower, "GET", "/v1/login", "", bearer).statusCode() == 401;
             });
             fillClientPort(idle);
             assertThat(send(follower, "GET", path, "", "", "Cookie", cookie).statusCode())
-                    .isIn(401, 503);
+                    .isEqualTo(401);
             assertThat(cluster.node(follower).send("GET", path, "").statusCode())
                     .as("the local token")
                     .isEqualTo(200);

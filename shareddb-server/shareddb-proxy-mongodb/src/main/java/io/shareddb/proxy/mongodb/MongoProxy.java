@@ -13,20 +13,18 @@ import io.shareddb.proxy.Topology;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.endpoint.ClientListener;
 import io.shareddb.proxy.endpoint.ManagedSession;
+import io.shareddb.proxy.endpoint.Origin;
 import io.shareddb.proxy.endpoint.SessionClients;
 import io.shareddb.proxy.mongodb.admin.MongoSessionMonitor;
 import io.shareddb.proxy.mongodb.session.Link;
-import io.shareddb.proxy.mongodb.session.Origin;
 import io.shareddb.proxy.mongodb.session.ProxyNode;
 import io.shareddb.proxy.mongodb.session.Session;
 import io.shareddb.proxy.stats.ProxyMetrics;
 import io.shareddb.proxy.stats.StatementStatistics;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /** The MongoDB endpoint of a node. Thread-safe. */
 @SuppressWarnings("FutureReturnValueIgnored") // The timer ends with the event loops.
@@ -35,7 +33,6 @@ final class MongoProxy implements ClientEndpoint {
     private final ProxyNode node;
     private final ClientListener listener;
     private final Topology.Registration registration;
-    private @Nullable InetSocketAddress apiAddress; // Guarded by this.
 
     MongoProxy(ProxyNode node) {
         this.node = node;
@@ -61,15 +58,8 @@ final class MongoProxy implements ClientEndpoint {
     }
 
     /** Returns the loopback port for the management API, which the first call opens. */
-    synchronized InetSocketAddress apiAddress() {
-        try {
-            if (apiAddress == null) {
-                apiAddress = listener.listenOnLoopback(channel -> Session.accept(node, new Link(channel), Origin.API));
-            }
-            return apiAddress;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    InetSocketAddress apiAddress() {
+        return listener.apiAddress(channel -> Session.accept(node, new Link(channel), Origin.API));
     }
 
     /** Moves a follower's tunnel to the proxy's event loops, so that clients cannot delay the log's heartbeats. */

@@ -10,8 +10,8 @@ import io.shareddb.engine.postgresql.wire.Fields;
 import io.shareddb.engine.postgresql.wire.MalformedMessageException;
 import io.shareddb.engine.postgresql.wire.StartupPacket;
 import io.shareddb.engine.postgresql.wire.TransactionStatus;
-import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.endpoint.ManagedSession;
+import io.shareddb.proxy.endpoint.Origin;
 import io.shareddb.proxy.endpoint.Pump;
 import io.shareddb.proxy.endpoint.SessionTable;
 import io.shareddb.proxy.postgresql.link.FatalException;
@@ -24,7 +24,6 @@ import io.shareddb.proxy.postgresql.session.Principal;
 import io.shareddb.proxy.postgresql.session.ProxySession;
 import io.shareddb.proxy.postgresql.sql.Effects;
 import io.shareddb.proxy.stats.Observation;
-import io.shareddb.proxy.stats.ProxyCounter;
 import io.shareddb.proxy.stats.SessionActivity;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -69,25 +68,23 @@ final class ClientConnection implements ManagedSession, Handshake.Listener {
         this.pump = new Pump(channel.eventLoop(), this::advance);
         this.loginTimer = channel.eventLoop()
                 .schedule(link::close, node.config().timeouts().handshake().toNanos(), TimeUnit.NANOSECONDS);
-        this.work = new Handshake(node, link, pump, this)::advance;
+        this.work = new Handshake(node, connections.admission(), link, pump, this)::advance;
         link.onEvent(pump::run);
     }
 
     /** Starts the handshake on {@code channel}, or refuses it if a connection limit is reached. */
-    static void accept(ProxyNode node, SessionTable<ClientConnection> connections, Channel channel) {
-        node.metrics().increment(ProxyCounter.CONNECTIONS);
-        Optional<InetAddress> unknownAddress = unknownAddress(node, channel);
+    static void accept(ProxyNode node, SessionTable<ClientConnection> connections, Channel channel, Origin port) {
+        InetAddress address = addressOf(channel);
         ClientConnection connection = new ClientConnection(node, connections, channel);
-        if (connections.hasRoom(node.config().limits(), unknownAddress)) {
-            connections.add(connection, unknownAddress);
+        if (connections.admission().open(connection.id, port, address)) {
+            connections.add(connection);
         } else {
-            connection.guarded(() -> connection.refuse(ProxyErrors.TOO_MANY_CLIENTS));
+            connection.guarded(() -> connection.end(new FatalException(ProxyErrors.TOO_MANY_CLIENTS).error()));
         }
     }
 
-    private static Optional<InetAddress> unknownAddress(ProxyNode node, Channel channel) {
-        InetAddress address = ((InetSocketAddress) channel.remoteAddress()).getAddress();
-        return SessionTable.unknownAddress(address, node.config(), node.host());
+    private static InetAddress addressOf(Channel channel) {
+        return ((InetSocketAddress) channel.remoteAddress()).getAddress();
     }
 
     private void advance() {
@@ -136,24 +133,14 @@ final class ClientConnection implements ManagedSession, Handshake.Listener {
         connections.remove(this);
     }
 
-    private void refuse(ErrorResponse error) {
-        node.metrics().increment(ProxyCounter.REFUSED_CONNECTIONS);
-        throw new FatalException(error);
-    }
-
     @Override
     public void onLogin(Principal principal) {
-        ProxyConfig.Limits limits = node.config().limits();
-        InetAddress address = principal.address().getAddress();
-        if (principal.origin() == Principal.Origin.PEER) {
-            admitPeer();
-        } else if (connections.clientCount() >= limits.maxConnections()) {
-            refuse(ProxyErrors.TOO_MANY_CLIENTS);
-        } else if (limits.maxPerAddress() > 0 && connections.clientCount(address) >= limits.maxPerAddress()) {
-            refuse(ProxyErrors.TOO_MANY_FROM_ADDRESS);
-        } else {
-            connections.clientAdmitted(id(), address);
-        }
+        admit(
+                switch (principal.origin()) {
+                    case CLIENT -> Origin.CLIENT;
+                    case API, READ_ONLY_API -> Origin.API;
+                    case PEER -> Origin.PEER;
+                });
         ProxySession started = new ProxySession(node, principal, id, link, pump);
         session = started;
         start(started::advance);
@@ -161,16 +148,18 @@ final class ClientConnection implements ManagedSession, Handshake.Listener {
 
     @Override
     public void onControlConnection() {
-        admitPeer();
+        admit(Origin.PEER);
         start(this::serveReadIndex);
         TransactionStatus.IDLE.write(link.output());
     }
 
-    private void admitPeer() {
-        connections.peerAdmitted(id());
-        // The locks of a session must not outlive a node that has lost its power.
-        link.channel().config().setOption(EpollChannelOption.TCP_KEEPIDLE, PEER_KEEPALIVE_SECONDS);
-        link.channel().config().setOption(EpollChannelOption.TCP_KEEPINTVL, 1);
+    private void admit(Origin origin) {
+        Handshake.requireAdmitted(connections.admission().logIn(id, origin), addressOf(link.channel()));
+        if (origin == Origin.PEER) {
+            // The locks of a session must not outlive a node that has lost its power.
+            link.channel().config().setOption(EpollChannelOption.TCP_KEEPIDLE, PEER_KEEPALIVE_SECONDS);
+            link.channel().config().setOption(EpollChannelOption.TCP_KEEPINTVL, 1);
+        }
     }
 
     private void start(Runnable next) {
@@ -208,7 +197,7 @@ final class ClientConnection implements ManagedSession, Handshake.Listener {
         List<CompletableFuture<?>> deliveries = new ArrayList<>();
         if (target.isPresent()) {
             deliveries.add(target.get().kill(true).toCompletableFuture());
-        } else if (key.equals(request) && unknownAddress(node, link.channel()).isEmpty()) {
+        } else if (key.equals(request) && connections.admission().isKnown(addressOf(link.channel()))) {
             var relayed = new StartupPacket.CancelRequest(key.processId() | RELAYED, key.secret());
             node.host()
                     .otherEndpoints()

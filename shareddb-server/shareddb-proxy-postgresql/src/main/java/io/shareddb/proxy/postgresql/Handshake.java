@@ -6,7 +6,6 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.postgresql.wire.BackendMessages;
-import io.shareddb.engine.postgresql.wire.ErrorResponse;
 import io.shareddb.engine.postgresql.wire.FrontendMessages;
 import io.shareddb.engine.postgresql.wire.MalformedMessageException;
 import io.shareddb.engine.postgresql.wire.Message;
@@ -14,9 +13,9 @@ import io.shareddb.engine.postgresql.wire.MessageWriter;
 import io.shareddb.engine.postgresql.wire.StartupPacket;
 import io.shareddb.engine.postgresql.wire.TransactionStatus;
 import io.shareddb.engine.role.RoleView;
-import io.shareddb.log.tls.RefusalLog;
 import io.shareddb.proxy.WireProtocol;
 import io.shareddb.proxy.config.ProxyConfig;
+import io.shareddb.proxy.endpoint.Admission;
 import io.shareddb.proxy.endpoint.Pump;
 import io.shareddb.proxy.postgresql.auth.Challenge;
 import io.shareddb.proxy.postgresql.auth.Login;
@@ -33,6 +32,7 @@ import io.shareddb.proxy.postgresql.node.Role;
 import io.shareddb.proxy.postgresql.session.Principal;
 import io.shareddb.proxy.postgresql.sql.Refusals;
 import io.shareddb.proxy.stats.ProxyCounter;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -48,16 +48,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /** Takes a new connection through TLS, the admission rules and authentication. Event loop only. */
 final class Handshake {
-    private static final RefusalLog REFUSALS =
-            new RefusalLog(LoggerFactory.getLogger(Handshake.class), System::nanoTime);
     private static final int MAX_ANSWER_BYTES = 2_000;
     private static final Duration RETRY_DELAY = Duration.ofMillis(50);
 
     private final ProxyNode node;
+    private final Admission admission;
     private final Link client;
     private final Pump pump;
     private final Listener listener;
@@ -77,8 +75,9 @@ final class Handshake {
         void onLogin(Principal principal);
     }
 
-    Handshake(ProxyNode node, Link client, Pump pump, Listener listener) {
+    Handshake(ProxyNode node, Admission admission, Link client, Pump pump, Listener listener) {
         this.node = node;
+        this.admission = admission;
         this.client = client;
         this.pump = pump;
         this.listener = listener;
@@ -203,19 +202,25 @@ final class Handshake {
     }
 
     private void checkClient() {
-        String host = address.getAddress().getHostAddress();
-        ErrorResponse refusal = null;
-        if (!node.config().clients().allows(address.getAddress())) {
-            REFUSALS.warn("this node", host, "the client at " + host, "its address is not in ALLOWED_CLIENTS");
-            refusal = ProxyErrors.loginRefused("the address " + host + " is not in ALLOWED_CLIENTS");
-        } else if (node.config().tls().required() && tlsSession().isEmpty()) {
-            refusal = ProxyErrors.TLS_REQUIRED;
-        } else if (node.logins().leaderOnly() && !node.host().role().writable()) {
-            refusal = ProxyErrors.leaderOnly(node.host().leaderEndpoint());
-        }
-        if (refusal != null) {
+        requireAdmitted(admission.checkClient(address.getAddress(), tlsSession().isPresent()), address.getAddress());
+        if (node.logins().leaderOnly() && !node.host().role().writable()) {
             node.metrics().increment(ProxyCounter.REFUSED_CONNECTIONS);
-            throw new FatalException(refusal);
+            throw new FatalException(ProxyErrors.leaderOnly(node.host().leaderEndpoint()));
+        }
+    }
+
+    /** Throws the {@link FatalException} for {@code refusal}, if it is present. */
+    static void requireAdmitted(Optional<Admission.Refusal> refusal, InetAddress address) {
+        if (refusal.isPresent()) {
+            throw new FatalException(
+                    switch (refusal.get()) {
+                        case ADDRESS_NOT_ALLOWED ->
+                            ProxyErrors.loginRefused(
+                                    "the address " + address.getHostAddress() + " is not in ALLOWED_CLIENTS");
+                        case TLS_REQUIRED -> ProxyErrors.TLS_REQUIRED;
+                        case TOO_MANY_CONNECTIONS -> ProxyErrors.TOO_MANY_CLIENTS;
+                        case TOO_MANY_FROM_ADDRESS -> ProxyErrors.TOO_MANY_FROM_ADDRESS;
+                    });
         }
     }
 

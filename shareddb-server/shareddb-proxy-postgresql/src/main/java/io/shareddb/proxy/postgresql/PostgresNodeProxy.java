@@ -14,18 +14,15 @@ import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.postgresql.admin.PostgresAdminClient;
 import io.shareddb.proxy.postgresql.admin.PostgresInitialLoader;
 import io.shareddb.proxy.postgresql.admin.RolePasswords;
-import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 
 /** Adds the engine's roles and the management API's client to a {@link PostgresProxy}. Thread-safe. */
 final class PostgresNodeProxy implements NodeProxy {
-    private final String bindAddress;
     private final ProxyHost node;
     private final PostgresProxy proxy;
 
     PostgresNodeProxy(ProxyConfig config, WireProtocol.LoginPolicy logins, ProxyHost node) {
-        this.bindAddress = config.host();
         this.node = node;
         this.proxy = new PostgresProxy(config, logins, node);
     }
@@ -59,16 +56,12 @@ final class PostgresNodeProxy implements NodeProxy {
 
     @Override
     public InitialLoader initialLoader() {
-        return new PostgresInitialLoader(address(), proxy.apiLogin());
+        return new PostgresInitialLoader(proxy.apiAddress(), proxy.apiLogin());
     }
 
     @Override
     public AdminClient newAdminClient(AdminClient.NodeNames names) {
-        return new PostgresAdminClient(address(), proxy.apiLogin(), names, node);
-    }
-
-    private InetSocketAddress address() {
-        return new InetSocketAddress(bindAddress, proxy.port());
+        return new PostgresAdminClient(proxy.apiAddress(), proxy.apiLogin(), names, node);
     }
 
     @Override

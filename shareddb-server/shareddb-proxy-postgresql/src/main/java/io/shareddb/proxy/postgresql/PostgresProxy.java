@@ -8,7 +8,9 @@ import io.shareddb.proxy.Topology;
 import io.shareddb.proxy.WireProtocol;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.core.ApiLogin;
+import io.shareddb.proxy.endpoint.Admission;
 import io.shareddb.proxy.endpoint.ClientListener;
+import io.shareddb.proxy.endpoint.Origin;
 import io.shareddb.proxy.endpoint.SessionClients;
 import io.shareddb.proxy.endpoint.SessionTable;
 import io.shareddb.proxy.postgresql.node.ProxyNode;
@@ -17,6 +19,7 @@ import io.shareddb.proxy.postgresql.session.Pin;
 import io.shareddb.proxy.stats.ProxyMetrics;
 import io.shareddb.proxy.stats.StatementStatistics;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +30,7 @@ final class PostgresProxy implements ClientEndpoint {
     private static final int IDLE_CHECK_SECONDS = 2;
 
     private final AtomicReference<ProxyConfig> config;
-    private final SessionTable<ClientConnection> connections = new SessionTable<>(new SecureRandom());
+    private final SessionTable<ClientConnection> connections;
     private final ClientListener listener;
     private final ProxyNode node;
     private final Topology.Registration registration;
@@ -36,6 +39,8 @@ final class PostgresProxy implements ClientEndpoint {
         ProxyMetrics metrics =
                 new ProxyMetrics(Arrays.stream(Pin.values()).map(Pin::label).toList());
         this.config = new AtomicReference<>(initial);
+        this.connections =
+                new SessionTable<>(new SecureRandom(), new Admission(config::get, host::otherEndpoints, metrics));
         this.listener = new ClientListener(initial, connections);
         this.node = ProxyNode.create(
                 config::get, logins, host, metrics, listener.loops().next());
@@ -62,7 +67,18 @@ final class PostgresProxy implements ClientEndpoint {
 
     @Override
     public void listen() throws IOException {
-        listener.listen(channel -> ClientConnection.accept(node, connections, channel));
+        listener.listen(channel -> ClientConnection.accept(node, connections, channel, Origin.CLIENT));
+    }
+
+    /** Returns the loopback port for the management API. Like the client port, it serves nothing during startup. */
+    InetSocketAddress apiAddress() {
+        return listener.apiAddress(channel -> {
+            if (listener.hasOpened()) {
+                ClientConnection.accept(node, connections, channel, Origin.API);
+            } else {
+                var unused = channel.close();
+            }
+        });
     }
 
     @Override

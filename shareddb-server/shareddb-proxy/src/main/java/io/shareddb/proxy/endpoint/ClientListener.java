@@ -9,6 +9,7 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.shareddb.log.io.EventLoops;
 import io.shareddb.proxy.config.ProxyConfig;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The client port of a proxy, and the event loops of its sessions. Thread-safe. */
+/** The client port of a proxy, its port for the management API, and the event loops of its sessions. Thread-safe. */
 public final class ClientListener implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ClientListener.class);
     private static final int LOW_WATER_BYTES = 8 << 10;
@@ -30,7 +31,8 @@ public final class ClientListener implements AutoCloseable {
     private final ProxyConfig config;
     private final SessionTable<?> sessions;
     private final EventLoopGroup loops;
-    private @Nullable Channel listener; // guarded by this
+    private volatile @Nullable Channel listener; // written under this
+    private @Nullable InetSocketAddress apiAddress; // guarded by this
     private boolean closed; // guarded by this
 
     /** Starts the event loops. The port stays closed until {@link #listen}. */
@@ -52,18 +54,29 @@ public final class ClientListener implements AutoCloseable {
      */
     public synchronized void listen(Consumer<Channel> acceptor) throws IOException {
         if (listener == null && !closed) {
-            listener = bind(config.host(), config.port(), acceptor);
+            Channel bound = bind(config.host(), config.port(), acceptor);
+            listener = bound;
             log.info(
                     "listening for clients: address={} maxConnections={} sockets={}",
-                    listener.localAddress(),
+                    bound.localAddress(),
                     config.limits().maxConnections(),
                     EventLoops.transportName(loops));
         }
     }
 
-    /** Opens an additional, free port on 127.0.0.1 until this listener is closed, and returns its address. */
-    public InetSocketAddress listenOnLoopback(Consumer<Channel> acceptor) throws IOException {
-        return (InetSocketAddress) bind("127.0.0.1", 0, acceptor).localAddress();
+    /**
+     * Returns the port on 127.0.0.1 for the management API, which the first call opens. The separate port identifies
+     * the API's connections before their login, when the client port may have no slot left.
+     */
+    public synchronized InetSocketAddress apiAddress(Consumer<Channel> acceptor) {
+        try {
+            if (apiAddress == null) {
+                apiAddress = (InetSocketAddress) bind("127.0.0.1", 0, acceptor).localAddress();
+            }
+            return apiAddress;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private Channel bind(String host, int port, Consumer<Channel> acceptor) throws IOException {
@@ -94,11 +107,17 @@ public final class ClientListener implements AutoCloseable {
         return bound.channel();
     }
 
+    /** Returns whether {@link #listen} has opened the client port. Does not block. */
+    public boolean hasOpened() {
+        return listener != null;
+    }
+
     /** Returns the TCP port. If the system chooses the port, the result is 0 until {@link #listen} is called. */
     public synchronized int port() {
-        return config.port() != 0 || listener == null
+        Channel bound = listener;
+        return config.port() != 0 || bound == null
                 ? config.port()
-                : ((InetSocketAddress) listener.localAddress()).getPort();
+                : ((InetSocketAddress) bound.localAddress()).getPort();
     }
 
     /** Stops listening, gives the sessions three seconds to finish their commands, and closes all connections. */

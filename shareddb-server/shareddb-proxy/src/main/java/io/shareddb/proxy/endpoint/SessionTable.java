@@ -1,10 +1,6 @@
 package io.shareddb.proxy.endpoint;
 
 import io.shareddb.proxy.NodeNumber;
-import io.shareddb.proxy.Topology;
-import io.shareddb.proxy.config.ProxyConfig;
-import io.shareddb.proxy.core.LoginSlots;
-import java.net.InetAddress;
 import java.security.SecureRandom;
 import java.util.Collection;
 import java.util.List;
@@ -34,9 +30,7 @@ public class SessionTable<S extends ManagedSession> {
     private static final int COUNTER_BITS = MARKER_BIT - NodeNumber.BITS;
 
     private final Map<Long, S> sessions = new ConcurrentHashMap<>();
-    private final LoginSlots loginSlots = new LoginSlots();
-    private final Map<Long, InetAddress> clients = new ConcurrentHashMap<>();
-    private final Map<InetAddress, Integer> clientsPerAddress = new ConcurrentHashMap<>();
+    private final Admission admission;
     private final AtomicInteger counter;
 
     /**
@@ -44,7 +38,8 @@ public class SessionTable<S extends ManagedSession> {
      *
      * @param random chooses the initial counter, so that an id from before a restart is unlikely to match a session
      */
-    public SessionTable(SecureRandom random) {
+    public SessionTable(SecureRandom random, Admission admission) {
+        this.admission = admission;
         counter = new AtomicInteger(random.nextInt(1 << COUNTER_BITS));
     }
 
@@ -63,59 +58,19 @@ public class SessionTable<S extends ManagedSession> {
         return id;
     }
 
-    /** Registers a new connection. {@code unknownAddress} is its address if that belongs to no known client or node. */
-    public void add(S session, Optional<InetAddress> unknownAddress) {
+    public Admission admission() {
+        return admission;
+    }
+
+    /** Registers a connection that {@link Admission#open} has accepted. */
+    public void add(S session) {
         sessions.put(session.id(), session);
-        loginSlots.acquire(session.id(), unknownAddress);
     }
 
-    /** Returns {@code address} if it belongs to no known client or node. A new node can have such an address. */
-    public static Optional<InetAddress> unknownAddress(InetAddress address, ProxyConfig config, Topology cluster) {
-        boolean known = address.isLoopbackAddress()
-                || config.clients().allows(address)
-                || cluster.otherEndpoints().stream().anyMatch(other -> address.equals(other.getAddress()));
-        return known ? Optional.empty() : Optional.of(address);
-    }
-
-    /** Returns whether a new connection may start its login. */
-    public boolean hasRoom(ProxyConfig.Limits limits, Optional<InetAddress> unknownAddress) {
-        int slots = limits.maxUnauthenticated();
-        // Peers do not count toward maxConnections, but look like clients until they log in, so allow twice as many.
-        return sessions.size() < 2L * limits.maxConnections()
-                && loginSlots.usedSlots() < slots
-                && (unknownAddress.isEmpty() || loginSlots.hasRoomForUnknownAddress(unknownAddress.get(), slots));
-    }
-
-    /** Registers a client whose password has been verified, even if its login is not complete yet. */
-    public void clientAdmitted(long id, InetAddress address) {
-        loginSlots.release(id);
-        if (clients.putIfAbsent(id, address) == null) {
-            clientsPerAddress.merge(address, 1, Integer::sum);
-        }
-    }
-
-    /** Releases the login slot of a peer that has logged in. */
-    public void peerAdmitted(long id) {
-        loginSlots.release(id);
-    }
-
+    /** Removes a session and releases its slot. Idempotent. */
     public void remove(S session) {
+        admission.release(session.id());
         sessions.remove(session.id(), session);
-        loginSlots.release(session.id());
-        InetAddress address = clients.remove(session.id());
-        if (address != null) {
-            clientsPerAddress.computeIfPresent(address, (key, count) -> count == 1 ? null : count - 1);
-        }
-    }
-
-    /** Returns the number of connections that have not logged in. */
-    public int unauthenticatedCount() {
-        return loginSlots.usedSlots();
-    }
-
-    /** Returns the number of logged-in clients from {@code address}. */
-    public int clientCount(InetAddress address) {
-        return clientsPerAddress.getOrDefault(address, 0);
     }
 
     public Optional<S> find(long id) {
@@ -142,8 +97,8 @@ public class SessionTable<S extends ManagedSession> {
                         .toList());
     }
 
-    /** Returns the number of logged-in clients, excluding peers. */
+    /** Returns the number of logged-in clients, excluding peers and the management API. */
     public int clientCount() {
-        return clients.size();
+        return admission.clientCount();
     }
 }

@@ -5,6 +5,7 @@ import io.shareddb.engine.mongodb.wire.Message;
 import io.shareddb.engine.mongodb.wire.WriteTargets;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
+import io.shareddb.proxy.endpoint.Origin;
 import io.shareddb.proxy.endpoint.Pump;
 import io.shareddb.proxy.mongodb.auth.Login;
 import io.shareddb.proxy.mongodb.auth.LoginReplay;

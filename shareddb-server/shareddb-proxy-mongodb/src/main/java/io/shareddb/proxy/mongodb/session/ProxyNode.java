@@ -9,6 +9,7 @@ import io.shareddb.proxy.WireProtocol;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.core.FailedLogins;
 import io.shareddb.proxy.core.NodeMemory;
+import io.shareddb.proxy.endpoint.Admission;
 import io.shareddb.proxy.endpoint.ManagedSession;
 import io.shareddb.proxy.endpoint.SessionTable;
 import io.shareddb.proxy.mongodb.auth.LocalEngine;
@@ -42,18 +43,20 @@ public record ProxyNode(
     private static final int ONE_DOCUMENT_BYTES = 17 << 20;
 
     public static ProxyNode create(ProxyConfig config, WireProtocol.LoginPolicy logins, ProxyHost host) {
+        AtomicReference<ProxyConfig> current = new AtomicReference<>(config);
+        ProxyMetrics metrics = new ProxyMetrics(List.of());
         return new ProxyNode(
-                new AtomicReference<>(config),
+                current,
                 logins,
                 host,
                 new CompletableFuture<>(),
-                new SessionTable<>(new SecureRandom()),
+                new SessionTable<>(new SecureRandom(), new Admission(current::get, host::otherEndpoints, metrics)),
                 new LocalEngine(host),
                 KeyFile.derive(logins.peerKeys()),
                 new FailedLogins(System::nanoTime),
                 new OpenTransactions(),
                 new NodeMemory(Runtime.getRuntime().maxMemory()),
-                new ProxyMetrics(List.of()),
+                metrics,
                 new StatementStatistics(
                         MAX_DIGESTS, (digest, escapes) -> oneCharacterPerByte(digest), System::currentTimeMillis));
     }

@@ -6,6 +6,7 @@ import io.shareddb.engine.mongodb.wire.MalformedMessageException;
 import io.shareddb.engine.mongodb.wire.Message;
 import io.shareddb.proxy.core.SessionMemory;
 import io.shareddb.proxy.endpoint.ManagedSession;
+import io.shareddb.proxy.endpoint.Origin;
 import io.shareddb.proxy.endpoint.Pump;
 import io.shareddb.proxy.mongodb.auth.Identity;
 import io.shareddb.proxy.mongodb.auth.Login;
@@ -55,7 +56,7 @@ public final class Session implements ManagedSession {
     private final long id;
     private final Pump pump;
     private final Login login;
-    private final Admission admission;
+    private final LoginRules rules;
     private final SessionMemory memory;
     private final RequestReader reader;
     private final Forwarder forwarder;
@@ -74,7 +75,7 @@ public final class Session implements ManagedSession {
         this.id = node.sessions().nextId(node.host().nodeNumber());
         this.pump = new Pump(client.channel().eventLoop(), this::advance);
         this.login = new Login(address, user -> origin != Origin.CLIENT || node.admits(user));
-        this.admission = new Admission(node, origin, address.getAddress());
+        this.rules = new LoginRules(node, origin, address.getAddress());
         this.memory = new SessionMemory(node.memory(), pump::runLater);
         this.reader = new RequestReader(client, memory);
         this.forwarder = new Forwarder(node, client, login, pump, origin);
@@ -84,7 +85,9 @@ public final class Session implements ManagedSession {
     /** Serves a new connection, and owns {@code client} from now on. */
     public static void accept(ProxyNode node, Link client, Origin origin) {
         Session session = new Session(node, client, origin);
-        if (!session.admission.register(session)) {
+        if (node.sessions().admission().open(session.id, origin, session.address.getAddress())) {
+            node.sessions().add(session);
+        } else {
             client.close();
         }
         client.onEvent(session.pump::run);
@@ -164,12 +167,12 @@ public final class Session implements ManagedSession {
         }
         Command command = Command.of(request);
         if (!login.isLoggedIn()) {
-            admission.checkAnonymous(command, client.channel()).ifPresent(this::end);
+            rules.checkAnonymous(command, client.channel()).ifPresent(this::end);
         }
         Optional<ProxyError> refusal = inspect(command, request);
         lastCommand = command;
         if (refusal.isEmpty()) {
-            exchange = new Exchange(command, request, admission.delay(command, login));
+            exchange = new Exchange(command, request, rules.delay(command, login));
         } else {
             memory.releaseCommand();
             if (command.envelope().expectsReply()) {
@@ -223,8 +226,7 @@ public final class Session implements ManagedSession {
             client.close(); // The reply was too large to inspect, so the state of the login is unknown.
             return;
         }
-        admission
-                .onLogin(command, id, login.user(), login.onReply(command, reply.body()))
+        rules.onLogin(command, id, login.user(), login.onReply(command, reply.body()))
                 .ifPresent(this::end);
         boolean rewrites = command.kind() == Command.Kind.HANDSHAKE && finished.succeeded() && !isPeer();
         client.write(rewrites ? command.envelope().reply(rewriteHello(reply)) : reply);

@@ -20,7 +20,7 @@ import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Verifies an account by logging in to this node's client port, so that the proxy's login rules apply. Thread-safe. */
+/** Verifies an account by logging in to this node's proxy, so that the proxy's login rules apply. Thread-safe. */
 final class EndpointAccounts implements DatabaseAccounts {
     /**
      * The error codes for access denied, host not allowed, password expired (MySQL, MariaDB) and account locked (MySQL,

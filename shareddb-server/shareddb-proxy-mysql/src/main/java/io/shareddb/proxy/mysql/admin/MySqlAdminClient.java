@@ -18,7 +18,6 @@ import io.shareddb.proxy.AdminClient;
 import io.shareddb.proxy.admin.SessionLimiter;
 import io.shareddb.proxy.core.ApiLogin;
 import io.shareddb.proxy.mysql.auth.Authentication;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -29,7 +28,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Opens JDBC sessions through this node's own MySQL client port. Callers without a database account use the cluster's
+ * Opens JDBC sessions through this node's own MySQL proxy. Callers without a database account use the cluster's
  * internal account. Thread-safe.
  */
 public final class MySqlAdminClient implements AdminClient {
@@ -44,14 +43,12 @@ public final class MySqlAdminClient implements AdminClient {
     /**
      * Creates the client without opening a connection.
      *
-     * @param endpoint the address on which the proxy listens
+     * @param endpoint the proxy's port for the management API
      * @param login the credentials with which the API logs in to the proxy
      * @param accountsSeq supplies the sequence number of the last account change in the transaction history
      */
     public MySqlAdminClient(InetSocketAddress endpoint, ApiLogin login, NodeNames nodeNames, LongSupplier accountsSeq) {
-        InetAddress bindAddress = endpoint.getAddress();
-        this.endpoint = new InetSocketAddress(
-                bindAddress.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : bindAddress, endpoint.getPort());
+        this.endpoint = endpoint;
         this.login = login;
         this.nodeNames = nodeNames;
         this.accountsSeq = accountsSeq;

@@ -271,7 +271,7 @@ public final class ProxyStatements {
         for (ProxyCounter counter : ProxyCounter.values()) {
             counter.statusName().ifPresent(name -> rows.add(name, metrics.count(counter)));
             if (counter == ProxyCounter.REFUSED_CONNECTIONS) {
-                rows.add("unauthenticated", sessions.unauthenticatedCount());
+                rows.add("unauthenticated", sessions.admission().unauthenticatedCount());
             }
         }
         metrics.pinCounts().forEach((reason, count) -> rows.add("tied_by_" + reason, count));

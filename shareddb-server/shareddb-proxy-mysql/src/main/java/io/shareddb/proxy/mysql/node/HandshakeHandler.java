@@ -3,7 +3,6 @@ package io.shareddb.proxy.mysql.node;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelPipeline;
-import io.shareddb.log.tls.RefusalLog;
 import io.shareddb.protocol.auth.Credential;
 import io.shareddb.protocol.auth.LoginSecret;
 import io.shareddb.protocol.capability.ServerStatus;
@@ -17,9 +16,9 @@ import io.shareddb.protocol.packet.SqlException;
 import io.shareddb.protocol.wire.PayloadDecoder;
 import io.shareddb.protocol.wire.PayloadEncoder;
 import io.shareddb.protocol.wire.SequenceCounter;
-import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.core.NodeMemory;
-import io.shareddb.proxy.endpoint.SessionTable;
+import io.shareddb.proxy.endpoint.Admission;
+import io.shareddb.proxy.endpoint.Origin;
 import io.shareddb.proxy.mysql.auth.Accounts;
 import io.shareddb.proxy.mysql.auth.Authentication;
 import io.shareddb.proxy.mysql.auth.ClientCapabilities;
@@ -29,8 +28,6 @@ import io.shareddb.proxy.mysql.client.SessionRegistry;
 import io.shareddb.proxy.mysql.cluster.LocalEngine;
 import io.shareddb.proxy.mysql.session.ProxySession;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
-import io.shareddb.proxy.stats.ProxyCounter;
-import io.shareddb.proxy.stats.ProxyMetrics;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -39,19 +36,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /**
- * Handles the login of one client. It checks the address, the connection limits and the password, opens the first
+ * Handles the login of one client. It consults {@link Admission}, verifies the password, opens the first
  * backend and then passes the channel to {@link ProxySession}. Event loop only.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel, which ends the session.
 final class HandshakeHandler implements Authenticator {
     /** The server version to announce until an engine's version is known. */
     private static final String FALLBACK_VERSION = "11.4.5-MariaDB-log";
-
-    private static final RefusalLog REFUSALS =
-            new RefusalLog(LoggerFactory.getLogger(HandshakeHandler.class), System::nanoTime);
 
     private final ProxyNode node;
     private final Authentication auth;
@@ -75,13 +68,9 @@ final class HandshakeHandler implements Authenticator {
     }
 
     /** Sends the greeting to the client of {@code channel}, or rejects the client if a connection limit is reached. */
-    void accept(Channel channel) {
-        ProxyMetrics metrics = node.metrics();
-        metrics.increment(ProxyCounter.CONNECTIONS);
-        Optional<InetAddress> unknownAddress = SessionTable.unknownAddress(
-                ((InetSocketAddress) channel.remoteAddress()).getAddress(), node.config(), node.cluster());
-        if (!sessions.hasRoom(node.config().limits(), unknownAddress)) {
-            metrics.increment(ProxyCounter.REFUSED_CONNECTIONS);
+    void accept(Channel channel, Origin port) {
+        long id = sessions.nextId(node.cluster().nodeNumber());
+        if (!sessions.admission().open(id, port, ((InetSocketAddress) channel.remoteAddress()).getAddress())) {
             channel.pipeline().addLast(new io.netty.channel.ChannelInboundHandlerAdapter() {
                 @Override
                 public void channelActive(io.netty.channel.ChannelHandlerContext ctx) {
@@ -92,10 +81,9 @@ final class HandshakeHandler implements Authenticator {
             });
             return;
         }
-        long id = sessions.nextId(node.cluster().nodeNumber());
         ProxySession proxySession = sessionFactory.create(id, channel);
         session = proxySession;
-        sessions.add(proxySession.handle(), unknownAddress);
+        sessions.add(proxySession.handle());
         channel.closeFuture().addListener(closed -> proxySession.channelClosed());
         String version = node.engine().lastKnown().map(LocalEngine::version).orElse(FALLBACK_VERSION);
         ServerLoginConfig config = new ServerLoginConfig(
@@ -133,25 +121,11 @@ final class HandshakeHandler implements Authenticator {
             return CompletableFuture.completedFuture(peerKey.map(Credential.PlainPassword::new));
         }
         // The API has already admitted its caller.
-        boolean fromApi = auth.api().isApiLogin(attempt.login().attributes());
-        if (!fromApi && !node.config().clients().allows(address)) {
-            REFUSALS.warn(
-                    "this node",
-                    attempt.host(),
-                    "the client at " + attempt.host(),
-                    "its address is not in ALLOWED_CLIENTS");
-            return refuse(ProxyErrors.addressRefused(attempt.host()));
-        }
-        if (!fromApi && node.config().tls().required() && !attempt.encrypted()) {
-            return refuse(ProxyErrors.tlsRequired());
-        }
-        ProxyConfig.Limits limits = node.config().limits();
-        if (sessions.clientCount() >= limits.maxConnections()) {
-            return refuse(ProxyErrors.tooManyConnections());
-        }
-        int clientsFromAddress = sessions.clientCount(address);
-        if (limits.maxPerAddress() > 0 && clientsFromAddress >= limits.maxPerAddress()) {
-            return refuse(ProxyErrors.tooManyFromAddress(attempt.user(), clientsFromAddress));
+        boolean fromApi = origin(attempt) == Origin.API;
+        Optional<Admission.Refusal> refusal =
+                fromApi ? Optional.empty() : sessions.admission().checkClient(address, attempt.encrypted());
+        if (refusal.isPresent()) {
+            return refuse(refusal.get(), attempt);
         }
         Optional<Accounts.Entry> clusterAccount =
                 auth.clusterAccount(attempt.user(), attempt.login().attributes());
@@ -176,6 +150,13 @@ final class HandshakeHandler implements Authenticator {
                 .clientAddress(attempt.login().attributes(), ((InetSocketAddress) attempt.peer()).getAddress());
     }
 
+    private Origin origin(LoginAttempt attempt) {
+        if (isPeer(attempt)) {
+            return Origin.PEER;
+        }
+        return auth.api().isApiLogin(attempt.login().attributes()) ? Origin.API : Origin.CLIENT;
+    }
+
     private boolean isPeer(LoginAttempt attempt) {
         return peerKey(attempt).isPresent();
     }
@@ -184,8 +165,16 @@ final class HandshakeHandler implements Authenticator {
         return auth.peers().keyOf(attempt.user(), attempt.login().attributes());
     }
 
-    private <T> CompletionStage<T> refuse(ErrPacket error) {
-        node.metrics().increment(ProxyCounter.REFUSED_CONNECTIONS);
+    private <T> CompletionStage<T> refuse(Admission.Refusal refusal, LoginAttempt attempt) {
+        ErrPacket error =
+                switch (refusal) {
+                    case ADDRESS_NOT_ALLOWED -> ProxyErrors.addressRefused(attempt.host());
+                    case TLS_REQUIRED -> ProxyErrors.tlsRequired();
+                    case TOO_MANY_CONNECTIONS -> ProxyErrors.tooManyConnections();
+                    case TOO_MANY_FROM_ADDRESS ->
+                        ProxyErrors.tooManyFromAddress(
+                                attempt.user(), node.config().limits().maxPerAddress());
+                };
         return CompletableFuture.failedFuture(new SqlException(error));
     }
 
@@ -205,6 +194,11 @@ final class HandshakeHandler implements Authenticator {
         auth.failedLogins().recordSuccess(address, attempt.user());
         if (found != null) {
             found.onVerified().accept(principal.get().secret());
+        }
+        Optional<Admission.Refusal> refusal =
+                sessions.admission().logIn(proxySession.handle().id(), origin(attempt));
+        if (refusal.isPresent()) {
+            return refuse(refusal.get(), attempt);
         }
         return proxySession.starter().open(attempt, principal.get(), isPeer(attempt));
     }

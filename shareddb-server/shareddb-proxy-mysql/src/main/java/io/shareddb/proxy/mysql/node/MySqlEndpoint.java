@@ -1,5 +1,6 @@
 package io.shareddb.proxy.mysql.node;
 
+import io.netty.channel.Channel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
@@ -16,7 +17,9 @@ import io.shareddb.proxy.core.ApiLogin;
 import io.shareddb.proxy.core.FailedLogins;
 import io.shareddb.proxy.core.NodeMemory;
 import io.shareddb.proxy.core.PoisonQueryGuard;
+import io.shareddb.proxy.endpoint.Admission;
 import io.shareddb.proxy.endpoint.ClientListener;
+import io.shareddb.proxy.endpoint.Origin;
 import io.shareddb.proxy.endpoint.SessionClients;
 import io.shareddb.proxy.mysql.auth.Accounts;
 import io.shareddb.proxy.mysql.auth.Authentication;
@@ -38,6 +41,7 @@ import io.shareddb.proxy.mysql.sql.StatementDigest;
 import io.shareddb.proxy.stats.ProxyMetrics;
 import io.shareddb.proxy.stats.StatementStatistics;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -86,7 +90,8 @@ public final class MySqlEndpoint implements ClientEndpoint {
                 new FailedLogins(System::nanoTime),
                 new AuthWorker(authExecutor),
                 random);
-        this.sessions = new SessionRegistry(random);
+        this.sessions =
+                new SessionRegistry(random, new Admission(config::get, cluster::otherEndpoints, node.metrics()));
         this.pool = new BackendPool(initial.timeouts().engineIdle().dividedBy(2), node.metrics(), cluster::accountsSeq);
         this.watermark =
                 new AppliedWatermark(cluster.history(), initial.timeouts().ownWriteWait());
@@ -148,7 +153,22 @@ public final class MySqlEndpoint implements ClientEndpoint {
 
     @Override
     public void listen() throws IOException {
-        listener.listen(channel -> new HandshakeHandler(node, auth, sessions, memory, sessionFactory).accept(channel));
+        listener.listen(channel -> accept(channel, Origin.CLIENT));
+    }
+
+    /** Returns the loopback port for the management API. Like the client port, it serves nothing during startup. */
+    InetSocketAddress apiAddress() {
+        return listener.apiAddress(channel -> {
+            if (listener.hasOpened()) {
+                accept(channel, Origin.API);
+            } else {
+                var unused = channel.close();
+            }
+        });
+    }
+
+    private void accept(Channel channel, Origin port) {
+        new HandshakeHandler(node, auth, sessions, memory, sessionFactory).accept(channel, port);
     }
 
     /**

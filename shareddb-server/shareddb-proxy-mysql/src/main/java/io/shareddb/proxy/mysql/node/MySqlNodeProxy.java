@@ -21,7 +21,6 @@ import io.shareddb.proxy.mysql.accounts.PasswordReset;
 import io.shareddb.proxy.mysql.admin.MySqlAdminClient;
 import io.shareddb.proxy.mysql.auth.PeerCredentials;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -29,14 +28,12 @@ import java.util.Optional;
 
 /** Assembles a {@link MySqlEndpoint} with the accounts of its node's engine. Thread-safe. */
 final class MySqlNodeProxy implements NodeProxy {
-    private final String bindAddress;
     private final HostedClusterAccess cluster;
     private final EngineAccounts accounts;
     private final LoginCheck loginCheck;
     private final MySqlEndpoint proxy;
 
     MySqlNodeProxy(ProxyConfig config, LoginPolicy logins, ProxyHost host) {
-        bindAddress = config.host();
         cluster = new HostedClusterAccess(host);
         accounts = new EngineAccounts(logins.admitsUser(), cluster::accounts, user -> findOnPeers(host, user));
         host.onChange(role -> accounts.engineChanged());
@@ -99,13 +96,12 @@ final class MySqlNodeProxy implements NodeProxy {
 
     @Override
     public InitialLoader initialLoader() {
-        return new MySqlInitialLoader(new InetSocketAddress(bindAddress, proxy.port()), proxy.apiLogin());
+        return new MySqlInitialLoader(proxy.apiAddress(), proxy.apiLogin());
     }
 
     @Override
     public AdminClient newAdminClient(AdminClient.NodeNames names) {
-        return new MySqlAdminClient(
-                new InetSocketAddress(bindAddress, proxy.port()), proxy.apiLogin(), names, cluster::accountsSeq);
+        return new MySqlAdminClient(proxy.apiAddress(), proxy.apiLogin(), names, cluster::accountsSeq);
     }
 
     @Override

@@ -97,7 +97,7 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
         this.session = new Session(factory.node, shared.memory(), shared.watermark(), id, client);
         this.executor = new CommandExecutor(session, shared);
         this.idleTimeout = new IdleTimeout(session, executor);
-        this.starter = new SessionStarter(session, auth, sessions, shared.watermark(), executor, idleTimeout);
+        this.starter = new SessionStarter(session, auth, shared.watermark(), executor, idleTimeout);
         this.killHandler = new KillHandler(session, sessions, queries, auth.accounts());
         this.binlogCommands = new BinlogCommands(session, auth.accounts(), factory.binlogReaders, starter::beginDump);
         this.parser = new CommandParser(

@@ -12,7 +12,6 @@ import io.shareddb.proxy.mysql.auth.PeerCredentials;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
 import io.shareddb.proxy.mysql.client.AppliedWatermark;
 import io.shareddb.proxy.mysql.client.Session;
-import io.shareddb.proxy.mysql.client.SessionRegistry;
 import io.shareddb.proxy.mysql.execution.CommandExecutor;
 import io.shareddb.proxy.mysql.execution.Request;
 import io.shareddb.proxy.mysql.sql.Statement;
@@ -37,8 +36,6 @@ import org.jspecify.annotations.Nullable;
 public final class SessionStarter {
     private final Session session;
     private final Authentication auth;
-    private final SessionRegistry sessions;
-
     private final AppliedWatermark watermark;
     private final CommandExecutor executor;
     private final IdleTimeout idleTimeout;
@@ -47,14 +44,11 @@ public final class SessionStarter {
     SessionStarter(
             Session session,
             Authentication auth,
-            SessionRegistry sessions,
             AppliedWatermark watermark,
             CommandExecutor executor,
             IdleTimeout idleTimeout) {
         this.session = session;
         this.auth = auth;
-        this.sessions = sessions;
-
         this.watermark = watermark;
         this.executor = executor;
         this.idleTimeout = idleTimeout;
@@ -82,11 +76,6 @@ public final class SessionStarter {
             return CompletableFuture.failedFuture(new SqlException(ProxyErrors.shutdown()));
         }
         session.admit(attempt, isPeer, auth.api());
-        if (isPeer) {
-            sessions.peerAdmitted(session.id());
-        } else {
-            sessions.clientAdmitted(session.id(), principal.address());
-        }
         if (ClientCapabilities.isCompressed(session.capabilities())) {
             session.client().commands().acceptAnySequence();
         }

@@ -2,7 +2,6 @@ package io.shareddb.proxy.postgresql.admin;
 
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.postgresql.server.PostgresServer;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -26,12 +25,6 @@ record LocalConnector(InetSocketAddress address) {
 
     /** The database does not exist, or the role may not connect to it. */
     private static final Set<String> INACCESSIBLE_DATABASE = Set.of("3D000", "42501");
-
-    LocalConnector {
-        if (address.getAddress().isAnyLocalAddress()) {
-            address = new InetSocketAddress(InetAddress.getLoopbackAddress(), address.getPort());
-        }
-    }
 
     /**
      * Returns the driver's properties for a login.
