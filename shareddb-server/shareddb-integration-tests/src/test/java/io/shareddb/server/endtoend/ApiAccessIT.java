@@ -299,10 +299,10 @@ class ApiAccessIT {
                 socket.close();
             }
         }
-        Poll.until(
-                "the port accepts logins",
-                TIMEOUT,
-                () -> send(follower, "GET", "/v1/login", "", bearer).statusCode() == 401);
+        Poll.until("the port accepts logins", TIMEOUT, () -> {
+            cluster.node(follower).execute("SELECT 1");
+            return true;
+        });
     }
 
     /** Opens connections to the follower until it sends an error packet instead of its greeting. */

@@ -72,13 +72,8 @@ final class PostgresProxy implements ClientEndpoint {
 
     /** Returns the loopback port for the management API. Like the client port, it serves nothing during startup. */
     InetSocketAddress apiAddress() {
-        return listener.apiAddress(channel -> {
-            if (listener.hasOpened()) {
-                ClientConnection.accept(node, connections, channel, Origin.API);
-            } else {
-                var unused = channel.close();
-            }
-        });
+        return listener.apiAddress(
+                listener.afterStartup(channel -> ClientConnection.accept(node, connections, channel, Origin.API)));
     }
 
     @Override

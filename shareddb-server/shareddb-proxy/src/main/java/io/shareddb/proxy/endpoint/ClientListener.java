@@ -107,9 +107,15 @@ public final class ClientListener implements AutoCloseable {
         return bound.channel();
     }
 
-    /** Returns whether {@link #listen} has opened the client port. Does not block. */
-    public boolean hasOpened() {
-        return listener != null;
+    /** Returns an acceptor that closes new connections until {@link #listen} has opened the client port. */
+    public Consumer<Channel> afterStartup(Consumer<Channel> acceptor) {
+        return channel -> {
+            if (listener == null) {
+                var unused = channel.close();
+            } else {
+                acceptor.accept(channel);
+            }
+        };
     }
 
     /** Returns the TCP port. If the system chooses the port, the result is 0 until {@link #listen} is called. */

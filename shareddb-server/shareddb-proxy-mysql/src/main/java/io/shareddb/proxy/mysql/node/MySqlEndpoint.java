@@ -158,13 +158,7 @@ public final class MySqlEndpoint implements ClientEndpoint {
 
     /** Returns the loopback port for the management API. Like the client port, it serves nothing during startup. */
     InetSocketAddress apiAddress() {
-        return listener.apiAddress(channel -> {
-            if (listener.hasOpened()) {
-                accept(channel, Origin.API);
-            } else {
-                var unused = channel.close();
-            }
-        });
+        return listener.apiAddress(listener.afterStartup(channel -> accept(channel, Origin.API)));
     }
 
     private void accept(Channel channel, Origin port) {
