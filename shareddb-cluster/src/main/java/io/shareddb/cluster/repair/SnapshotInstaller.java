@@ -2,8 +2,8 @@ package io.shareddb.cluster.repair;
 
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.peer.PeerStatus;
-import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.RelayEngine;
 import io.shareddb.engine.snapshot.FileSnapshots;
 import io.shareddb.engine.snapshot.PhysicalReplica;
 import io.shareddb.engine.snapshot.SnapshotFormat;
@@ -212,7 +212,7 @@ public final class SnapshotInstaller {
     /** The engine into which a snapshot is loaded. */
     public interface Target {
         /** Prepares the engine for a row snapshot. May block while the engine starts. */
-        Engine prepareForRows() throws InterruptedException;
+        RelayEngine prepareForRows() throws InterruptedException;
 
         /** Returns the receiver for a file snapshot, or empty if the engine's files must not be replaced. */
         Optional<FileSnapshots> fileReceiver();

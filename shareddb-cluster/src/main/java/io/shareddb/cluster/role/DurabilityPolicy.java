@@ -4,8 +4,8 @@ import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.cluster.role.loop.RoleExecutor;
 import io.shareddb.cluster.role.reconcile.PersistentRoleState;
-import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.RelayEngine;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.LogState;
 import io.shareddb.log.NodeId;
@@ -71,7 +71,7 @@ final class DurabilityPolicy {
      *
      * @param leadershipDuration how long this node has been the leader
      */
-    void poll(Engine engine, Duration leadershipDuration) {
+    void poll(RelayEngine engine, Duration leadershipDuration) {
         if (!dependencies.engine().isManaged() || dependencies.bootId().isEmpty() || !engine.canSkipSyncs()) {
             return;
         }
@@ -95,7 +95,7 @@ final class DurabilityPolicy {
     }
 
     /** Makes the leading engine sync each commit again, and syncs its earlier writes. Blocks on disk I/O. */
-    void resumeSyncing(Engine engine) {
+    void resumeSyncing(RelayEngine engine) {
         keepSyncingUntilNanos = executor.nanoTime() + MIN_SYNCED_PERIOD.toNanos();
         if (skipsSyncs) {
             engine.syncCommits(true);

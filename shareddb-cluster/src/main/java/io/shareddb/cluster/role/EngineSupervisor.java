@@ -10,6 +10,7 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineInfo;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.IncompleteSnapshotException;
+import io.shareddb.engine.RelayEngine;
 import io.shareddb.engine.role.Clients;
 import io.shareddb.engine.snapshot.FileSnapshots;
 import java.time.Duration;
@@ -97,6 +98,11 @@ final class EngineSupervisor {
         return running.engine();
     }
 
+    /** Returns the running engine of a {@link NodeRole}. */
+    RelayEngine relayEngine() {
+        return (RelayEngine) engine();
+    }
+
     /** Returns whether the engine started empty and has not followed since. */
     boolean startedEmpty() {
         return state instanceof Running running && running.startedEmpty();
@@ -152,7 +158,7 @@ final class EngineSupervisor {
                 () -> {
                     boolean wasEmpty = process.start();
                     Engine engine = process.administer();
-                    String incomplete = prepare(engine);
+                    String incomplete = engine instanceof RelayEngine relayed ? prepare(relayed) : null;
                     return new Running(engine, engine.info(), wasEmpty, incomplete);
                 },
                 null);
@@ -290,13 +296,15 @@ final class EngineSupervisor {
     private Engine startAndPrepare() throws InterruptedException {
         process.start();
         Engine engine = process.administer();
-        engine.prepare();
+        if (engine instanceof RelayEngine relayed) {
+            relayed.prepare();
+        }
         info = Optional.of(engine.info());
         return engine;
     }
 
     /** Prepares the engine, and returns why its data must be replaced, or null if the data is complete. */
-    private static @Nullable String prepare(Engine engine) {
+    private static @Nullable String prepare(RelayEngine engine) {
         try {
             engine.prepare();
             return null;

@@ -11,9 +11,9 @@ import io.shareddb.cluster.role.reconcile.PersistentRoleState;
 import io.shareddb.cluster.role.reconcile.Reconciler;
 import io.shareddb.cluster.role.reconcile.Reconciliation;
 import io.shareddb.cluster.role.tuning.ParallelApplyTuner;
-import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineState;
+import io.shareddb.engine.RelayEngine;
 import io.shareddb.log.archive.TransactionArchive;
 import io.shareddb.log.archive.TransactionCursor;
 import io.shareddb.log.archive.TransactionRecord;
@@ -184,14 +184,14 @@ final class FollowerState {
      * @param onResponse called when the engine has responded
      */
     void poll(boolean following, Runnable onResponse) {
-        health.poll(context.supervisor().engine(), following && !isAhead(), onResponse, context.wake());
+        health.poll(context.supervisor().relayEngine(), following && !isAhead(), onResponse, context.wake());
     }
 
     /** Switches between serial and parallel apply, based on lag. Called when the engine has reported its progress. */
     void tuneApplier() {
         if (isAhead()
                 || health.stopReason() != null
-                || !context.supervisor().engine().hasApplyModes()) {
+                || !context.supervisor().relayEngine().hasApplyModes()) {
             return;
         }
         long applied = health.progress().seq();
@@ -204,7 +204,7 @@ final class FollowerState {
                     applied,
                     committed);
             try {
-                context.supervisor().engine().applyInParallel(parallel);
+                context.supervisor().relayEngine().applyInParallel(parallel);
             } catch (RuntimeException e) { // The next poll detects the stopped applier and restarts it.
                 log.warn("{}: cannot change the applier's mode: {}", context.selfId(), FailureText.of(e));
             }
@@ -253,7 +253,7 @@ final class FollowerState {
     }
 
     private boolean reconcile(RoleInputs.Snapshot inputs) {
-        Engine engine = context.supervisor().engine();
+        RelayEngine engine = context.supervisor().relayEngine();
         EngineState state = engine.state();
         Reconciliation result = reconciler.reconcile(state, context.supervisor().startedEmpty(), inputs.isLeader());
         if (result instanceof Reconciliation.Wait wait) {
@@ -380,7 +380,7 @@ final class FollowerState {
             return;
         }
         try {
-            context.supervisor().engine().stopFollowing();
+            context.supervisor().relayEngine().stopFollowing();
         } catch (RuntimeException e) {
             log.warn("{}: cannot stop the applier; killing the engine: {}", context.selfId(), FailureText.of(e));
             context.supervisor().kill();

@@ -4,8 +4,8 @@ import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.cluster.role.loop.BackOff;
 import io.shareddb.cluster.role.loop.RoleInputs;
 import io.shareddb.cluster.role.tuning.GroupCommitTuner;
-import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.RelayEngine;
 import io.shareddb.log.LogState;
 import io.shareddb.log.io.FailureText;
 import java.time.Duration;
@@ -121,7 +121,7 @@ final class LeaderState {
         promotion = new Promotion(
                 inputs.leadingTerm(),
                 context.dependencies(),
-                context.supervisor().engine(),
+                context.supervisor().relayEngine(),
                 follower.isAhead(),
                 context.nanoTime(),
                 context.wake());
@@ -344,7 +344,7 @@ final class LeaderState {
      */
     private boolean makeReadOnly(Promotion former) {
         try {
-            Engine engine = context.supervisor().engine();
+            RelayEngine engine = context.supervisor().relayEngine();
             if (former.openedForWrites()
                     && !engine.closeForWrites(context.settings().fenceTimeout())) {
                 log.info("{}: commits are stuck in the engine; killing the engine to discard them", context.selfId());
@@ -373,7 +373,7 @@ final class LeaderState {
     void poll() {
         Promotion current = promotion;
         if (current != null && current.isDone() && context.supervisor().isReady()) {
-            Engine engine = context.supervisor().engine();
+            RelayEngine engine = context.supervisor().relayEngine();
             groupCommit.sample(context.dependencies().clients().pollWriterCount(), engine);
             durability.poll(engine, Duration.ofNanos(context.nanoTime() - leadingSinceNanos));
         }

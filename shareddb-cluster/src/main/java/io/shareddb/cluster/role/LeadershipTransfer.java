@@ -7,6 +7,7 @@ import io.shareddb.cluster.role.loop.RoleExecutor;
 import io.shareddb.cluster.role.loop.RoleInputs;
 import io.shareddb.cluster.role.reconcile.Adoption;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.RelayEngine;
 import io.shareddb.engine.ReplicaSetProcess;
 import io.shareddb.engine.role.Clients;
 import io.shareddb.log.NodeId;
@@ -501,7 +502,9 @@ final class LeadershipTransfer {
 
     private void reopen() {
         try {
-            supervisor.engine().openForWrites();
+            if (supervisor.engine() instanceof RelayEngine engine) { // A replica set's engine needs an election instead.
+                engine.openForWrites();
+            }
         } catch (RuntimeException e) {
             log.warn(
                     "{}: cannot make the engine writable again; killing it: {}",

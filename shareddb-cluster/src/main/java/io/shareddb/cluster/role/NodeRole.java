@@ -271,7 +271,7 @@ public final class NodeRole implements Role {
             schedulePoll(settings.pollInterval());
         }
         if (supervisor.isReady() && !reseeding.isPending()) {
-            variables.poll(supervisor.engine(), idle);
+            variables.poll(supervisor.relayEngine(), idle);
         }
         if (leader.promotion() != null) {
             leader.poll();
@@ -285,7 +285,7 @@ public final class NodeRole implements Role {
         return CompletableFuture.runAsync(
                 () -> {
                     if (supervisor.isReady() && leader.isWritable()) {
-                        durability.resumeSyncing(supervisor.engine());
+                        durability.resumeSyncing(supervisor.relayEngine());
                     }
                 },
                 executor::execute);
@@ -296,7 +296,7 @@ public final class NodeRole implements Role {
         CompletableFuture<Void> recorded = new CompletableFuture<>();
         executor.execute(() -> {
             if (supervisor.isReady()) {
-                variables.record(supervisor.engine()).whenComplete((unused, failure) -> {
+                variables.record(supervisor.relayEngine()).whenComplete((unused, failure) -> {
                     if (failure == null) {
                         recorded.complete(null);
                     } else {
@@ -315,7 +315,7 @@ public final class NodeRole implements Role {
         return CompletableFuture.completedFuture(position)
                 .thenComposeAsync(
                         target -> supervisor.isReady() && !reseeding.isPending()
-                                ? variables.apply(supervisor.engine(), target, timeout)
+                                ? variables.apply(supervisor.relayEngine(), target, timeout)
                                 : CompletableFuture.completedFuture(null),
                         executor::execute);
     }

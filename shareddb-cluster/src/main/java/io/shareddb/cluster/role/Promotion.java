@@ -1,8 +1,8 @@
 package io.shareddb.cluster.role;
 
-import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineState;
+import io.shareddb.engine.RelayEngine;
 import io.shareddb.engine.role.CaptureSession;
 import io.shareddb.log.archive.CommitPoint;
 import java.time.Duration;
@@ -45,7 +45,7 @@ final class Promotion {
     private final long term;
     private final CommitPoint target;
     private final RoleDependencies dependencies;
-    private final Engine engine;
+    private final RelayEngine engine;
     private final Runnable wake;
     private final long startedNanos;
     private final boolean ahead;
@@ -62,7 +62,7 @@ final class Promotion {
      * @param ahead whether the engine is ahead of the history, and therefore not following
      */
     Promotion(
-            long term, RoleDependencies dependencies, Engine engine, boolean ahead, long startedNanos, Runnable wake) {
+            long term, RoleDependencies dependencies, RelayEngine engine, boolean ahead, long startedNanos, Runnable wake) {
         this.term = term;
         this.dependencies = dependencies;
         this.engine = engine;

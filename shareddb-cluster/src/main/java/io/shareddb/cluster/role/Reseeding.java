@@ -10,6 +10,7 @@ import io.shareddb.engine.DivergedException;
 import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.IncompleteSnapshotException;
+import io.shareddb.engine.RelayEngine;
 import io.shareddb.engine.snapshot.FileSnapshots;
 import io.shareddb.engine.snapshot.PhysicalReplica;
 import io.shareddb.log.io.FailureText;
@@ -204,7 +205,7 @@ final class Reseeding {
         }
         EngineSupervisor supervisor = context.supervisor();
         boolean wipe = context.dependencies().engine().isManaged() && (backOff.failures() > 0 || !supervisor.isReady());
-        Engine running = wipe ? null : supervisor.engine();
+        RelayEngine running = wipe ? null : supervisor.relayEngine();
         context.statusReason().set(reason);
         // No node has provided a snapshot for some time.
         boolean lastResort = backOff.failures() >= context.settings().failureThreshold();
@@ -265,7 +266,7 @@ final class Reseeding {
      * @param minSeq the transaction at which the applier stopped; a donor must have applied it, because other followers
      *     may be stuck at the same transaction
      */
-    private Engine load(@Nullable Engine running, boolean useReplay, Optional<FileSnapshots> files, long minSeq)
+    private Engine load(@Nullable RelayEngine running, boolean useReplay, Optional<FileSnapshots> files, long minSeq)
             throws InterruptedException {
         EngineSupervisor supervisor = context.supervisor();
         if (useReplay) {
@@ -282,19 +283,19 @@ final class Reseeding {
     /** The engine to load: the running one, an empty one, or one that is started on received files. */
     private static final class LoadTarget implements SnapshotInstaller.Target {
         private final EngineSupervisor supervisor;
-        private final @Nullable Engine running;
+        private final @Nullable RelayEngine running;
         private final Optional<FileSnapshots> files;
         private @Nullable Engine engine;
 
-        LoadTarget(EngineSupervisor supervisor, @Nullable Engine running, Optional<FileSnapshots> files) {
+        LoadTarget(EngineSupervisor supervisor, @Nullable RelayEngine running, Optional<FileSnapshots> files) {
             this.supervisor = supervisor;
             this.running = running;
             this.files = files;
         }
 
         @Override
-        public Engine prepareForRows() throws InterruptedException {
-            Engine ready = running == null ? supervisor.wipeAndStart() : running;
+        public RelayEngine prepareForRows() throws InterruptedException {
+            RelayEngine ready = running == null ? (RelayEngine) supervisor.wipeAndStart() : running;
             engine = ready;
             return ready;
         }

@@ -1,16 +1,16 @@
 package io.shareddb.cluster.repair;
 
-import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineInfo;
 import io.shareddb.engine.EngineState;
 import io.shareddb.engine.RelayAddress;
+import io.shareddb.engine.RelayEngine;
 import io.shareddb.engine.snapshot.SnapshotLoader;
 import io.shareddb.engine.snapshot.SnapshotSource;
 import io.shareddb.log.position.EnginePosition;
 import java.time.Duration;
 
 /** A fake engine that supports only loading a snapshot. */
-final class LoadOnlyEngine implements Engine {
+final class LoadOnlyEngine implements RelayEngine {
     private final SnapshotLoader loader;
 
     LoadOnlyEngine(SnapshotLoader loader) {

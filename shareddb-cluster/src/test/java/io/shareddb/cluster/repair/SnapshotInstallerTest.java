@@ -7,8 +7,8 @@ import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.cluster.role.ToyFamily;
-import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.RelayEngine;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.snapshot.FileSnapshots;
 import io.shareddb.engine.snapshot.SnapshotFormatException;
@@ -94,10 +94,10 @@ class SnapshotInstallerTest {
     }
 
     /** Returns a target whose files cannot be replaced. */
-    private static SnapshotInstaller.Target rowsOnlyTarget(Supplier<Engine> engineSupplier) {
+    private static SnapshotInstaller.Target rowsOnlyTarget(Supplier<RelayEngine> engineSupplier) {
         return new SnapshotInstaller.Target() {
             @Override
-            public Engine prepareForRows() {
+            public RelayEngine prepareForRows() {
                 return engineSupplier.get();
             }
 
@@ -143,7 +143,7 @@ class SnapshotInstallerTest {
         }
 
         @Override
-        public Engine prepareForRows() {
+        public RelayEngine prepareForRows() {
             return new LoadOnlyEngine((in, progress) -> {
                 actions.add("rows from " + new String(in.readAllBytes(), StandardCharsets.UTF_8));
                 return new ToyFamily().parsePosition("0-1-9");

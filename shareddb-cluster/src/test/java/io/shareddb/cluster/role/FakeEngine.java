@@ -2,7 +2,6 @@ package io.shareddb.cluster.role;
 
 import io.shareddb.engine.BrokenEngineException;
 import io.shareddb.engine.DataDirectory;
-import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineFamily;
 import io.shareddb.engine.EngineInfo;
@@ -10,6 +9,7 @@ import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.EngineState;
 import io.shareddb.engine.IncompleteSnapshotException;
 import io.shareddb.engine.RelayAddress;
+import io.shareddb.engine.RelayEngine;
 import io.shareddb.engine.role.CaptureSession;
 import io.shareddb.engine.role.CaptureSessionFactory;
 import io.shareddb.engine.snapshot.PhysicalReplica;
@@ -30,7 +30,7 @@ import java.util.function.IntConsumer;
  * An in-memory engine that fakes the process, the administration interface and the capture. It records the calls that
  * it receives. A test can run an action before each call and can make the call fail.
  */
-final class FakeEngine implements EngineProcess, DataDirectory, Engine, CaptureSessionFactory {
+final class FakeEngine implements EngineProcess, DataDirectory, RelayEngine, CaptureSessionFactory {
     private final EngineFamily family = new ToyFamily();
     private final FakeArchive archive;
     private final ManualRoleExecutor executor;
@@ -178,7 +178,7 @@ final class FakeEngine implements EngineProcess, DataDirectory, Engine, CaptureS
     }
 
     @Override
-    public Engine administer() {
+    public RelayEngine administer() {
         return this;
     }
 

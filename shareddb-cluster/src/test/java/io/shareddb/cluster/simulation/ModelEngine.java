@@ -3,7 +3,6 @@ package io.shareddb.cluster.simulation;
 import io.shareddb.cluster.role.ToyFamily;
 import io.shareddb.engine.DataDirectory;
 import io.shareddb.engine.DivergedException;
-import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineFamily;
 import io.shareddb.engine.EngineInfo;
@@ -11,6 +10,7 @@ import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.EngineState;
 import io.shareddb.engine.IncompleteSnapshotException;
 import io.shareddb.engine.RelayAddress;
+import io.shareddb.engine.RelayEngine;
 import io.shareddb.engine.snapshot.FileSnapshots;
 import io.shareddb.engine.snapshot.SnapshotLoader;
 import io.shareddb.engine.snapshot.SnapshotSource;
@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The engine outlives the operator process. Calls to it consume virtual time.
  */
-final class ModelEngine implements EngineProcess, DataDirectory, Engine {
+final class ModelEngine implements EngineProcess, DataDirectory, RelayEngine {
     private static final String FOLLOWER_ORIGIN = "0-1";
     private static final int DDL_INTERVAL = 5;
 
@@ -391,7 +391,7 @@ final class ModelEngine implements EngineProcess, DataDirectory, Engine {
     }
 
     @Override
-    public Engine administer() {
+    public RelayEngine administer() {
         return this;
     }
 

@@ -1,16 +1,11 @@
 package io.shareddb.engine;
 
-import io.shareddb.engine.snapshot.SnapshotLoader;
-import io.shareddb.engine.snapshot.SnapshotSource;
 import io.shareddb.log.position.EnginePosition;
 import java.time.Duration;
 
 /**
- * Administers one running engine. Each method is a blocking, repeatable step of a role change, and reports failures
- * with {@link EngineException}.
- *
- * <p>Only one thread at a time may call these methods, except for {@link #info}, {@link #state}, {@link #awaitApplied},
- * {@link #expectWriters}, {@link #replicateVariables} and {@link #recordVariables}.
+ * Administers one running engine, which is either a {@link RelayEngine} or a {@link ReplicaSetEngine}. Methods block,
+ * and report failures with {@link EngineException}.
  */
 public interface Engine {
     /** The time without a response after which an administrative statement fails. All such statements are short. */
@@ -26,58 +21,12 @@ public interface Engine {
 
     EngineInfo info();
 
-    EngineState state();
-
-    /**
-     * Applies and checks the settings that every role needs. Call this method after each engine start. Afterwards the
-     * engine is read-only and does not follow, even if this method fails because of the engine's data.
-     *
-     * @throws IncompleteSnapshotException if a snapshot load was interrupted, which only {@link #snapshotLoader} can
-     *     repair
-     */
-    void prepare();
-
-    /**
-     * Makes the engine a follower. Relaxes durability, makes the engine read-only, disables scheduled jobs and
-     * selects serial apply. Then sets the applier's position to {@code from} and starts the applier.
-     *
-     * @param from the position that the engine holds; it receives all later transactions
-     * @throws DivergedException if the engine holds transactions beyond {@code from}
-     */
-    void follow(RelayAddress relay, EnginePosition from);
-
-    /**
-     * Switches a following engine between serial apply, which is the mode after {@link #follow}, and parallel apply.
-     * Waits for the transactions that are being applied. After a failure, the applier may stay stopped until the next
-     * call of {@link #follow}.
-     */
-    default void applyInParallel(boolean parallel) {}
-
-    /** Returns whether the two modes of {@link #applyInParallel} differ. Does not block. */
-    default boolean hasApplyModes() {
-        return true;
-    }
-
-    /** Stops the applier after it has finished its current work. Idempotent. */
-    void stopFollowing();
-
     /**
      * Waits until the following engine has applied {@code position}.
      *
      * @return false if the timeout elapsed first
      */
     boolean awaitApplied(EnginePosition position, Duration timeout);
-
-    /**
-     * Makes every commit wait for the capture and sync to disk. The engine stays read-only. The next step is to connect
-     * the capture.
-     *
-     * @param epoch the epoch to be opened, which makes the ids of the engine's new transactions unique
-     */
-    void prepareToLead(long epoch);
-
-    /** Allows client writes and scheduled jobs. The capture must be connected. */
-    void openForWrites();
 
     /** Does work that shortens {@link #closeForWrites}, while clients still write. Failures are only logged. */
     default void prepareToClose() {}
@@ -90,47 +39,4 @@ public interface Engine {
      * @return false if the timeout elapsed first
      */
     boolean closeForWrites(Duration timeout);
-
-    /**
-     * Replicates the server-wide settings that clients change and that the transactions do not contain: the leader
-     * records them, and a follower applies them. Call this method periodically while the engine leads or follows. It is
-     * cheap if nothing has changed. Failures are logged, and the next call retries.
-     */
-    default void replicateVariables() {}
-
-    /**
-     * Records the leader's changed settings immediately, instead of at the next call of {@link #replicateVariables}.
-     * Returns when a quorum has stored them.
-     */
-    default void recordVariables() {}
-
-    /**
-     * Reports the number of concurrently writing sessions, so that the engine can group their commits. Call this method
-     * periodically while the engine leads. Cheap to call.
-     *
-     * @param writers 0 or more
-     */
-    default void expectWriters(int writers) {}
-
-    /**
-     * Sets whether the leader's engine syncs every commit, as it does after {@link #prepareToLead}. Without syncing, a
-     * process crash loses nothing. A power loss, however, may lose the last commits and leave the engine's replication
-     * log and its data inconsistent.
-     */
-    default void syncCommits(boolean everyCommit) {}
-
-    /** Returns whether {@link #syncCommits} has an effect. Does not block. */
-    default boolean canSkipSyncs() {
-        return true;
-    }
-
-    /** Returns a source that takes consistent snapshots while the engine is in use. */
-    default SnapshotSource snapshotSource() {
-        throw new EngineException("this engine supplies only file snapshots");
-    }
-
-    /** Returns a loader that replaces all of the engine's data. */
-    default SnapshotLoader snapshotLoader() {
-        throw new EngineException("this engine loads only file snapshots");
-    }
 }

@@ -1,7 +1,6 @@
 package io.shareddb.engine;
 
 import io.shareddb.log.Members;
-import io.shareddb.log.position.EnginePosition;
 import java.time.Duration;
 import java.util.List;
 
@@ -63,27 +62,4 @@ public interface ReplicaSetEngine extends Engine {
      * @param timeout the time allowed for the votes
      */
     void stepUp(Duration timeout);
-
-    @Override
-    default EngineState state() {
-        throw new UnsupportedOperationException("a replica set has no applier that follows the log");
-    }
-
-    @Override
-    default void follow(RelayAddress relay, EnginePosition from) {
-        throw new UnsupportedOperationException("a replica set needs no relay");
-    }
-
-    @Override
-    default void prepare() {}
-
-    @Override
-    default void stopFollowing() {}
-
-    @Override
-    default void prepareToLead(long epoch) {}
-
-    /** Does nothing, because only {@link #stepUp} allows writes. */
-    @Override
-    default void openForWrites() {}
 }

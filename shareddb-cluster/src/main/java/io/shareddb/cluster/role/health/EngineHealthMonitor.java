@@ -2,8 +2,8 @@ package io.shareddb.cluster.role.health;
 
 import io.shareddb.cluster.role.health.AppliedSeq.Progress;
 import io.shareddb.cluster.role.loop.RoleExecutor;
-import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineState;
+import io.shareddb.engine.RelayEngine;
 import io.shareddb.log.archive.CommitPoint;
 import io.shareddb.log.archive.TransactionArchive;
 import io.shareddb.log.position.TransactionId;
@@ -208,7 +208,7 @@ public final class EngineHealthMonitor {
      * @param onResponse runs when the engine has responded
      * @param wake runs when the role must take action
      */
-    public void poll(Engine engine, boolean following, Runnable onResponse, Runnable wake) {
+    public void poll(RelayEngine engine, boolean following, Runnable onResponse, Runnable wake) {
         long skippedNanos = unanswered ? 0 : skippedNanos();
         skipping = false;
         measureSilence();

@@ -1,7 +1,7 @@
 package io.shareddb.cluster.role.tuning;
 
 import io.shareddb.cluster.role.loop.RoleExecutor;
-import io.shareddb.engine.Engine;
+import io.shareddb.engine.RelayEngine;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,7 +31,7 @@ public final class GroupCommitTuner {
      * Samples the number of writers. The engine is updated only when two consecutive samples agree, because a brief
      * spike does not justify a change of settings.
      */
-    public void sample(int writers, Engine engine) {
+    public void sample(int writers, RelayEngine engine) {
         int rounded = roundDown(writers);
         boolean stable = rounded == lastSample;
         lastSample = rounded;

@@ -1,7 +1,7 @@
 package io.shareddb.cluster.role.tuning;
 
 import io.shareddb.cluster.role.loop.RoleExecutor;
-import io.shareddb.engine.Engine;
+import io.shareddb.engine.RelayEngine;
 import io.shareddb.log.position.EnginePosition;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +31,7 @@ public final class VariableReplicator {
      * Synchronizes the variables in the background, unless that is already in progress. Call this method on each engine
      * poll.
      */
-    public void poll(Engine engine, boolean idle) {
+    public void poll(RelayEngine engine, boolean idle) {
         if (syncInFlight || (idle && ++skippedPolls < IDLE_POLLS_PER_SYNC)) {
             return;
         }
@@ -54,7 +54,7 @@ public final class VariableReplicator {
      * Records the variables that a client has just set on the leader's engine. The result completes when a quorum has
      * them.
      */
-    public CompletionStage<Void> record(Engine engine) {
+    public CompletionStage<Void> record(RelayEngine engine) {
         return runAsync(engine::recordVariables);
     }
 
@@ -62,7 +62,7 @@ public final class VariableReplicator {
      * Applies the variables that the leader has just recorded to a follower's engine. The result completes when the
      * engine has them.
      */
-    public CompletionStage<Void> apply(Engine engine, EnginePosition position, Duration timeout) {
+    public CompletionStage<Void> apply(RelayEngine engine, EnginePosition position, Duration timeout) {
         return runAsync(() -> {
             engine.awaitApplied(position, timeout);
             engine.replicateVariables();

@@ -37,6 +37,7 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.MachineBoot;
+import io.shareddb.engine.RelayEngine;
 import io.shareddb.engine.ReplicaSetEngine;
 import io.shareddb.engine.ReplicaSetProcess;
 import io.shareddb.engine.history.NodeHistory;
@@ -722,7 +723,7 @@ public final class ClusterMember implements AutoCloseable {
 
     private static Optional<SnapshotSource> snapshotSource(EngineProcess running, SnapshotFormat format) {
         return switch (format) {
-            case ROWS -> Optional.of(running.administer().snapshotSource());
+            case ROWS -> running.administer() instanceof RelayEngine rows ? Optional.of(rows.snapshotSource()) : Optional.empty();
             case FILES -> running.data().flatMap(DataDirectory::fileSnapshots).map(FileSnapshots::source);
         };
     }

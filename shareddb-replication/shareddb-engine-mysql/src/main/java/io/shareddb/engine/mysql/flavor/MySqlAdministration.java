@@ -1,10 +1,10 @@
 package io.shareddb.engine.mysql.flavor;
 
-import io.shareddb.engine.Engine;
+import io.shareddb.engine.RelayEngine;
 import io.shareddb.log.position.EnginePosition;
 
 /** Administers one running MariaDB or MySQL server. Adds the steps that only a replay of binlog events needs. */
-public interface MySqlAdministration extends Engine {
+public interface MySqlAdministration extends RelayEngine {
     /**
      * Gives a follower's appliers the global variables under which the leader executed the next DDL statement. The
      * appliers must have applied all earlier transactions. Appliers keep the values that they started with, so they are

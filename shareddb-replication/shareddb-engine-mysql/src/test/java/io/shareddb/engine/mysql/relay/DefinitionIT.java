@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mysql.cj.NativeSession;
 import com.mysql.cj.jdbc.JdbcConnection;
-import io.shareddb.engine.Engine;
+import io.shareddb.engine.RelayEngine;
 import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.engine.mysql.TestEngine;
 import io.shareddb.engine.mysql.flavor.DdlDialect;
@@ -192,7 +192,7 @@ class DefinitionIT {
     void appliersUseTheGlobalVariablesOfEachDdlStatement() throws Exception {
         try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.leader();
-            Engine administration = leader.administration();
+            RelayEngine administration = leader.administration();
             administration.prepareToLead(1); // starts tracking variable changes
             run(leader, "CREATE DATABASE d", "CREATE TABLE d.t (n INT PRIMARY KEY)", "INSERT INTO d.t VALUES (1)");
             for (int digits : List.of(9, 2, 4)) {

@@ -1,10 +1,10 @@
 package io.shareddb.engine.postgresql.managed;
 
-import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineInfo;
 import io.shareddb.engine.EngineState;
 import io.shareddb.engine.RelayAddress;
+import io.shareddb.engine.RelayEngine;
 import io.shareddb.engine.managed.EngineFiles;
 import io.shareddb.engine.managed.EngineLog;
 import io.shareddb.engine.managed.EngineResources;
@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * A node's engine from one start to the next. It follows first, and can be promoted once. An engine without data has no
  * process until it becomes the cluster's first leader. Thread-safe.
  */
-final class PostgresEngine implements Engine {
+final class PostgresEngine implements RelayEngine {
     private static final Logger log = LoggerFactory.getLogger(PostgresEngine.class);
 
     /** The time for the final checkpoint of a switchover. A slower engine is killed, and then needs a rewind. */

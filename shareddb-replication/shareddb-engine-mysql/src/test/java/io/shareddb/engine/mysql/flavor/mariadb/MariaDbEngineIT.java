@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.engine.DivergedException;
-import io.shareddb.engine.Engine;
 import io.shareddb.engine.RelayAddress;
+import io.shareddb.engine.RelayEngine;
 import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.engine.mysql.TestEngine;
 import io.shareddb.engine.mysql.client.AdminSession;
@@ -37,8 +37,8 @@ class MariaDbEngineIT {
     void leaderAndFollowerSwapRoles() throws Exception {
         try (TestEngine first = TestEngine.started(directory.resolve("a"));
                 TestEngine second = TestEngine.started(directory.resolve("b"))) {
-            Engine firstAdmin = first.administration();
-            Engine secondAdmin = second.administration();
+            RelayEngine firstAdmin = first.administration();
+            RelayEngine secondAdmin = second.administration();
             assertThat(firstAdmin.info().product()).isEqualTo("MariaDB");
             assertDocumentedSkipListIsAccepted(first);
             assertThat(firstAdmin.info().version())
@@ -115,7 +115,7 @@ class MariaDbEngineIT {
     void restartDiscardsUnacknowledgedTransactions() throws Exception {
         try (TestEngine engine = TestEngine.started(directory)) {
             engine.execute("CREATE DATABASE d", "CREATE TABLE d.t (id INT PRIMARY KEY)", "INSERT INTO d.t VALUES (1)");
-            Engine admin = engine.administration();
+            RelayEngine admin = engine.administration();
             admin.prepareToLead(7);
             admin.openForWrites();
             CompletableFuture<Void> insert = CompletableFuture.runAsync(() -> {
@@ -139,7 +139,7 @@ class MariaDbEngineIT {
             assertThatThrownBy(() -> insert.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .hasRootCauseInstanceOf(IOException.class);
             assertThat(engine.process().start()).isFalse();
-            Engine restarted = engine.administration();
+            RelayEngine restarted = engine.administration();
             restarted.prepare();
             assertThat(engine.query("SELECT id FROM d.t")).containsExactly(List.of("1"));
             assertThat(restarted.state().originated()).isEmpty();
@@ -151,7 +151,7 @@ class MariaDbEngineIT {
     void positionOlderThanItsOwnBinlogMeansDivergence() throws Exception {
         try (TestEngine engine = TestEngine.started(directory);
                 TestEngine other = TestEngine.started(directory.resolve("other"))) {
-            Engine admin = engine.administration();
+            RelayEngine admin = engine.administration();
             admin.prepareToLead(1);
             admin.openForWrites();
             other.execute("SET GLOBAL rpl_semi_sync_slave_enabled=1");
@@ -163,7 +163,7 @@ class MariaDbEngineIT {
         }
     }
 
-    private static void follow(Engine follower, TestEngine followerEngine, TestEngine leader, MariaDbPosition from)
+    private static void follow(RelayEngine follower, TestEngine followerEngine, TestEngine leader, MariaDbPosition from)
             throws SQLException {
         followerEngine.execute("SET GLOBAL rpl_semi_sync_slave_enabled=1");
         follower.follow(addressOf(leader), from);

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.engine.Credentials;
-import io.shareddb.engine.Engine;
 import io.shareddb.engine.IncompleteSnapshotException;
 import io.shareddb.engine.RelayAddress;
+import io.shareddb.engine.RelayEngine;
 import io.shareddb.engine.mysql.ContentCorpus;
 import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.engine.mysql.TestConnections;
@@ -150,7 +150,7 @@ class MariaDbSnapshotIT {
         assertThatThrownBy(() -> load(truncated))
                 .isInstanceOf(SnapshotFormatException.class)
                 .hasMessageContaining("truncated");
-        Engine administration = target.administration();
+        RelayEngine administration = target.administration();
         assertThatThrownBy(administration::prepare).isInstanceOf(IncompleteSnapshotException.class);
         assertThatThrownBy(() -> administration.prepareToLead(9)).isInstanceOf(IncompleteSnapshotException.class);
         target.process().kill();

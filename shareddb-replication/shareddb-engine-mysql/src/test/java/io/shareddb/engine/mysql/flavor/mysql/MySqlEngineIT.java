@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.engine.DivergedException;
-import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.RelayAddress;
+import io.shareddb.engine.RelayEngine;
 import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.engine.mysql.TestEngine;
 import io.shareddb.engine.mysql.admin.NamedLock;
@@ -43,7 +43,7 @@ class MySqlEngineIT {
                     "CREATE DATABASE d",
                     "CREATE TABLE d.t (id INT PRIMARY KEY)",
                     "INSERT INTO d.t VALUES (1)");
-            Engine admin = engine.administration();
+            RelayEngine admin = engine.administration();
             String serverUuid = engine.queryValue("SELECT @@server_uuid");
             admin.prepareToLead(7);
             admin.openForWrites();
@@ -62,7 +62,7 @@ class MySqlEngineIT {
                     .hasRootCauseInstanceOf(IOException.class);
             assertThatThrownBy(create::join).hasRootCauseInstanceOf(IOException.class);
             assertThat(engine.process().start()).isFalse();
-            Engine restarted = engine.administration();
+            RelayEngine restarted = engine.administration();
             restarted.prepare();
             assertThat(engine.query("SELECT id FROM d.t")).containsExactly(List.of("1"));
             assertThat(engine.query("SHOW TABLES IN d")).containsExactly(List.of("t"));
@@ -114,7 +114,7 @@ class MySqlEngineIT {
     @Test
     void applierIsNotReconfiguredWhileSnapshotHoldsItsLock() throws Exception {
         try (TestEngine engine = TestEngine.started(directory)) {
-            Engine admin = engine.administration();
+            RelayEngine admin = engine.administration();
             RelayAddress unreachableRelay = new RelayAddress(
                     "127.0.0.1",
                     TestEngine.freePort(),
