@@ -56,6 +56,7 @@ import org.slf4j.LoggerFactory;
  * POST /v1/announce    Member → Member; announces the caller's address
  * POST /v1/accounts    AccountQuery → AccountResponse from the local engine; 409 if it is not running
  * POST /v1/password    PasswordRequest → PasswordResult; 409 if this node is not the leader
+ * POST /v1/marker      the sequence number that covers a new marker; 409 if the engine is not a replica set's primary
  * POST /v1/management  ForwardedRequest → ForwardedResponse; a management request for this node
  * GET  /v1/snapshot    an engine snapshot as rows, or as files with ?form=files; 503 if unavailable or busy
  * </pre>
@@ -117,6 +118,7 @@ public final class ClusterServer implements AutoCloseable {
                 }))
                 .blocking("POST", "/v1/accounts", operation(AccountQuery.class, service::accounts))
                 .blocking("POST", "/v1/password", operation(PasswordRequest.class, service::changePassword))
+                .blocking("POST", "/v1/marker", exchange -> JsonResponses.sendJson(exchange, 200, Futures.await(service.archiveMarker())))
                 .blocking("POST", "/v1/management", this::handleManagement)
                 .blocking("GET", "/v1/snapshot", this::sendSnapshot)
                 .handler();

@@ -51,6 +51,9 @@ public interface ClusterService extends OperationService {
      */
     CompletionStage<PasswordResult> changePassword(PasswordRequest request);
 
+    /** See {@link io.shareddb.cluster.role.Role#archiveMarker}. */
+    CompletionStage<Long> archiveMarker();
+
     /** Returns a source for a snapshot of the local engine, or empty if none is currently available in this format. */
     Optional<SnapshotSource> snapshot(SnapshotFormat format);
 

@@ -211,6 +211,11 @@ public final class HttpPeerClient
         return send(leader, "POST", "/v1/password", Json.toBytes(request), OPERATION_TIMEOUT, PasswordResult.class);
     }
 
+    /** Calls {@link ClusterService#archiveMarker} on the leader. */
+    public CompletionStage<Long> archiveMarker(PeerAddress leader) {
+        return send(leader, "POST", "/v1/marker", new byte[0], OPERATION_TIMEOUT, Long.class);
+    }
+
     /** Forwards a management API request to the node at {@code address}. */
     public CompletionStage<ForwardedResponse> forward(PeerAddress address, ForwardedRequest request) {
         Duration timeout = request.method().equals("GET") ? RESPONSE_TIMEOUT : OPERATION_TIMEOUT;

@@ -153,6 +153,11 @@ class ClusterServerTest {
         }
 
         @Override
+        public CompletionStage<Long> archiveMarker() {
+            return CompletableFuture.completedFuture(17L);
+        }
+
+        @Override
         public void announce(Member peer) {
             announced.add(peer);
         }
@@ -262,6 +267,7 @@ class ClusterServerTest {
         await(client.announce(address, replica));
         assertThat(announced).containsExactly(replica);
         assertThat(await(client.fetchReport(address)).log()).isEqualTo(log);
+        assertThat(await(client.archiveMarker(address))).isEqualTo(17);
         DrainRequest drain = new DrainRequest("a", true);
         assertThat(await(client.drain(address, drain))).isEqualTo(drain);
         assertThat(client.transfer(address, new TransferRequest("b", false)))

@@ -1,7 +1,10 @@
 package io.shareddb.cluster.role;
 
+import io.shareddb.cluster.member.Member;
+import io.shareddb.cluster.member.PeerAddress;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.OperationException;
+import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.cluster.role.loop.RoleInputs;
 import io.shareddb.cluster.role.reconcile.ReplicaCopy;
 import io.shareddb.engine.ReplicaSetEngine.MemberState;
@@ -11,9 +14,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +35,7 @@ final class ReplicaSetRepair {
     /** A stale engine may only be out of reach of the member with the longest history, so its reseed waits. */
     private static final Duration STALE_TIMEOUT = Duration.ofSeconds(10);
 
-    /** The time that the peers' reports need to show their own reseeds. It also allows for skewed clocks. */
+    /** The time that the peers' reports need to show their own reseeds. */
     private static final Duration SETTLE_TIME = Duration.ofSeconds(2);
 
     /** An engine that still has its files restarts after this time, because the replica set may need them. */
@@ -41,24 +44,30 @@ final class ReplicaSetRepair {
     /**
      * A reseed whose engine is stopped.
      *
-     * @param seq the transaction that the other voters must have, or empty while it is not known yet
+     * @param seq the transaction that the other voters must have, or null before the first request for a marker
      */
-    private record Pending(long sinceNanos, OptionalLong seq, CompletableFuture<Void> wiped) {}
+    private record Pending(long sinceNanos, @Nullable CompletableFuture<Long> seq, CompletableFuture<Void> wiped) {
+        boolean needsMarker() {
+            return seq == null || seq.isCompletedExceptionally();
+        }
+    }
 
     private final RoleContext context;
     private final EngineSupervisor supervisor;
     private final ReplicaSetProcess process;
     private final ReplicaSetMonitor monitor;
+    private final Function<PeerAddress, CompletionStage<Long>> markers;
     private boolean complete;
     private @Nullable String reason;
     private @Nullable Pending pending;
     private long notStaleNanos;
 
-    ReplicaSetRepair(RoleContext context, ReplicaSetProcess process, ReplicaSetMonitor monitor) {
+    ReplicaSetRepair(RoleContext context, ReplicaSetProcess process, ReplicaSetMonitor monitor, Function<PeerAddress, CompletionStage<Long>> markers) {
         this.context = context;
         this.supervisor = context.supervisor();
         this.process = process;
         this.monitor = monitor;
+        this.markers = markers;
         ReplicaCopy.read(context.dependencies().store())
                 .ifPresentOrElse(copy -> complete = copy.complete(), () -> store(false));
     }
@@ -134,12 +143,13 @@ final class ReplicaSetRepair {
         log.warn("{} reseeds its engine: {}", context.selfId(), cause);
         supervisor.kill();
         reason = cause;
-        pending = new Pending(context.nanoTime(), OptionalLong.empty(), new CompletableFuture<>());
+        pending = new Pending(context.nanoTime(), null, new CompletableFuture<>());
     }
 
     private void awaitOtherCopies(Pending current, RoleInputs.Snapshot inputs) {
         long waitedMillis = context.millisSince(current.sinceNanos());
-        if (current.seq().isPresent() && hasOtherCopies(inputs, current.seq().getAsLong())) {
+        Long seq = current.seq() == null ? null : current.seq().exceptionally(failure -> null).getNow(null);
+        if (seq != null && hasOtherCopies(inputs, seq)) {
             store(false);
             pending = null;
             supervisor.reload(supervisor::wipeAndStart, failure -> {});
@@ -151,19 +161,16 @@ final class ReplicaSetRepair {
             pending = null;
             reason = null;
             supervisor.start();
-        } else if (current.seq().isEmpty() && canSpareEngine(inputs) && hasArchivedLastWrites(waitedMillis)) {
-            pending = new Pending(
-                    current.sinceNanos(),
-                    OptionalLong.of(context.archive().committed().seq()),
-                    current.wiped());
+        } else if (waitedMillis > SETTLE_TIME.toMillis() && canSpareEngine(inputs) && current.needsMarker()) {
+            pending = new Pending(current.sinceNanos(), requestMarker(inputs), current.wiped());
         }
     }
 
-    /** Returns whether the archive has passed the engine's stop. Even an idle primary writes an entry regularly. */
-    private boolean hasArchivedLastWrites(long stoppedForMillis) {
-        long stopMillis = context.executor().currentTimeMillis() - stoppedForMillis;
-        return stoppedForMillis > SETTLE_TIME.toMillis()
-                && (isPair() || context.archive().committed().timestampMillis() > stopMillis);
+    /** The marker follows every write that the engine has acknowledged, because the engine stopped before this call. */
+    private @Nullable CompletableFuture<Long> requestMarker(RoleInputs.Snapshot inputs) {
+        return isPair()
+                ? CompletableFuture.completedFuture(context.archive().committed().seq())
+                : findPrimary(inputs).map(markers).map(CompletionStage::toCompletableFuture).orElse(null);
     }
 
     /** Each of two voters has every committed write, but neither stays the primary alone. */
@@ -180,20 +187,22 @@ final class ReplicaSetRepair {
             return false;
         }
         List<NodeId> voters = context.dependencies().log().state().voters();
-        long copies = reports(voters::contains)
-                .filter(status -> status.readable() && status.appliedSeq() >= seq)
+        long copies = peers(status -> status.readable() && status.appliedSeq() >= seq)
+                .filter(member -> voters.contains(member.id()))
                 .count();
-        return copies * 2 >= voters.size() && (isPair() || followsWritableLeader(inputs));
+        return copies * 2 >= voters.size() && (isPair() || findPrimary(inputs).isPresent());
     }
 
-    /** Returns whether another node reports that its engine is the primary in the current term. */
-    boolean followsWritableLeader(RoleInputs.Snapshot inputs) {
-        return reports(node -> true).anyMatch(status -> status.writable() && status.epoch() == inputs.term());
+    /** Returns the address of another node that reports that its engine is the primary in the current term. */
+    Optional<PeerAddress> findPrimary(RoleInputs.Snapshot inputs) {
+        return peers(status -> status.writable() && status.epoch() == inputs.term())
+                .map(Member::clusterAddress)
+                .findFirst();
     }
 
-    private Stream<NodeStatus> reports(Predicate<NodeId> nodes) {
+    private Stream<Member> peers(Predicate<NodeStatus> condition) {
         return context.dependencies().peers().get().stream()
-                .filter(peer -> peer.reachable() && nodes.test(peer.member().id()))
-                .flatMap(peer -> Stream.ofNullable(peer.lastKnown()));
+                .filter(peer -> peer.reachable() && peer.lastKnown() != null && condition.test(peer.lastKnown()))
+                .map(PeerStatus::member);
     }
 }

@@ -1,6 +1,8 @@
 package io.shareddb.cluster.role;
 
+import io.shareddb.cluster.member.PeerAddress;
 import io.shareddb.cluster.peer.NodeStatus;
+import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.cluster.role.health.AppliedSeq;
 import io.shareddb.cluster.role.loop.Lifecycle;
 import io.shareddb.cluster.role.loop.RoleExecutor;
@@ -15,11 +17,13 @@ import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.RemovedException;
 import io.shareddb.log.archive.LeadershipListener;
+import io.shareddb.log.io.FailureText;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * The role of a node whose engine is a member of its own replica set. The node accepts writes while it leads the log
@@ -50,12 +54,14 @@ public final class ReplicaSetRole implements Role {
      *
      * @param process the engine of {@code dependencies}
      * @param formerClusters the IDs of the clusters from which this one was recovered
+     * @param markers calls {@link #archiveMarker} on the node at an address
      * @param executor the executor, which this role owns from now on
      */
     public ReplicaSetRole(
             RoleDependencies dependencies,
             ReplicaSetProcess process,
             List<String> formerClusters,
+            Function<PeerAddress, CompletionStage<Long>> markers,
             RoleSettings settings,
             RoleExecutor executor,
             StaleReadPolicy staleReadPolicy) {
@@ -70,7 +76,7 @@ public final class ReplicaSetRole implements Role {
                 dependencies, settings, executor, supervisor, adoption, this::wake, this::publish);
         this.monitor = new ReplicaSetMonitor(context);
         this.formation = new ReplicaSetFormation(context, monitor, formerClusters);
-        this.repair = new ReplicaSetRepair(context, process, monitor);
+        this.repair = new ReplicaSetRepair(context, process, monitor, markers);
         this.leader = new ReplicaSetLeader(context, process, monitor, transfer);
     }
 
@@ -122,7 +128,7 @@ public final class ReplicaSetRole implements Role {
             repair.advance(current);
             if (leads(current)) {
                 leader.advance(current);
-            } else if (repair.followsWritableLeader(current)) {
+            } else if (repair.findPrimary(current).isPresent()) {
                 leader.onPrimaryKnown();
             }
         }
@@ -275,6 +281,19 @@ public final class ReplicaSetRole implements Role {
     public CompletionStage<Void> reseed(String reason) {
         return CompletableFuture.completedFuture(reason)
                 .thenComposeAsync(cause -> repair.request(cause, inputs.snapshot()), context.executor()::execute);
+    }
+
+    @Override
+    public CompletionStage<Long> archiveMarker() {
+        CompletableFuture<Long> seq = new CompletableFuture<>();
+        context.runBlocking(() -> process.administer().archiveMarker(context.archive()), failure -> {
+            if (failure == null) {
+                seq.complete(context.archive().committed().seq());
+            } else {
+                seq.completeExceptionally(new OperationException(FailureText.of(failure)));
+            }
+        });
+        return seq;
     }
 
     @Override

@@ -96,6 +96,16 @@ public interface Role extends AutoCloseable {
     }
 
     /**
+     * Commits a marker on the primary of a replica set, for a node that is about to delete its data.
+     *
+     * @return a stage that completes with a sequence number that covers every write committed before this call, or
+     *     fails with {@link OperationException}
+     */
+    default CompletionStage<Long> archiveMarker() {
+        return CompletableFuture.failedFuture(new OperationException("this node has no primary of a replica set"));
+    }
+
+    /**
      * Transfers leadership and shuts down gracefully.
      *
      * @return a stage that completes when the node has stopped

@@ -24,6 +24,9 @@ final class ManualRoleExecutor implements RoleExecutor {
     /** The time that passes before each blocking job runs. */
     Duration jobDelay = Duration.ZERO;
 
+    /** The amount by which this node's wall clock is ahead. */
+    Duration clockSkew = Duration.ZERO;
+
     @Override
     public void execute(Runnable task) {
         tasks.add(new Task(nowNanos, nextSequence++, task));
@@ -86,7 +89,7 @@ final class ManualRoleExecutor implements RoleExecutor {
 
     @Override
     public long currentTimeMillis() {
-        return nowNanos / 1_000_000;
+        return nowNanos / 1_000_000 + clockSkew.toMillis();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.shareddb.engine;
 
 import io.shareddb.log.Members;
+import io.shareddb.log.archive.TransactionArchive;
 import java.time.Duration;
 import java.util.List;
 
@@ -62,4 +63,10 @@ public interface ReplicaSetEngine extends Engine {
      * @param timeout the time allowed for the votes
      */
     void stepUp(Duration timeout);
+
+    /**
+     * Commits a marker on a majority, and waits until {@code archive} has it. Primary only. The marker changes no data,
+     * and follows every write that any primary committed before this call.
+     */
+    void archiveMarker(TransactionArchive archive);
 }

@@ -259,6 +259,7 @@ public final class ClusterMember implements AutoCloseable {
                         dependencies,
                         replicaSet.get(),
                         membership.replaces(),
+                        peers::archiveMarker,
                         roleSettings(config),
                         thread,
                         staleReadPolicy);

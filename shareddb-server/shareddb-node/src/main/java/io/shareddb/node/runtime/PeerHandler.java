@@ -93,6 +93,11 @@ record PeerHandler(
     }
 
     @Override
+    public CompletionStage<Long> archiveMarker() {
+        return member.call(joined -> joined.role().archiveMarker());
+    }
+
+    @Override
     public void announce(Member announced) {
         Optional<ClusterMember> joined = member.get();
         if (joined.isPresent()) {

@@ -4,10 +4,12 @@ import io.shareddb.engine.Credentials;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineInfo;
 import io.shareddb.engine.ReplicaSetEngine;
+import io.shareddb.engine.mongodb.oplog.ArchiveBarrier;
 import io.shareddb.engine.mongodb.oplog.OplogPosition;
 import io.shareddb.engine.mongodb.process.Mongod;
 import io.shareddb.engine.mongodb.process.MongodProgram;
 import io.shareddb.log.Members;
+import io.shareddb.log.archive.TransactionArchive;
 import io.shareddb.log.position.EnginePosition;
 import java.time.Duration;
 import java.util.List;
@@ -31,6 +33,7 @@ final class MongoEngine implements ReplicaSetEngine {
     private static final Logger log = LoggerFactory.getLogger(MongoEngine.class);
     private static final Set<String> UNCONFIGURED_ERRORS = Set.of("NotYetInitialized", "InvalidReplicaSetConfig");
     private static final Set<String> HEALTHY_STATES = Set.of("PRIMARY", "SECONDARY");
+    private static final Document MAJORITY = new Document("w", "majority");
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
     private static final Duration ELECTION_RETRY_DELAY = Duration.ofMillis(50);
     private static final int STEP_DOWN_SECONDS = 10;
@@ -100,7 +103,6 @@ final class MongoEngine implements ReplicaSetEngine {
 
     @Override
     public void initialize() {
-        Document majority = new Document("w", "majority");
         if (server.admin(new Document("usersInfo", account.user()), READ_TIMEOUT)
                 .getArray("users")
                 .isEmpty()) {
@@ -111,13 +113,19 @@ final class MongoEngine implements ReplicaSetEngine {
                     READ_TIMEOUT);
         }
         // This write also waits until a majority has the account.
-        BsonDocument reply = server.admin(
-                new Document("setDefaultRWConcern", 1)
-                        .append("defaultWriteConcern", majority)
-                        .append("writeConcern", majority),
-                READ_TIMEOUT);
-        if (reply.containsKey("writeConcernError")) {
-            throw new EngineException("no majority has stored the first account: " + reply.get("writeConcernError"));
+        commit(new Document("setDefaultRWConcern", 1).append("defaultWriteConcern", MAJORITY), READ_TIMEOUT);
+    }
+
+    @Override
+    public void archiveMarker(TransactionArchive archive) {
+        commit(new Document("appendOplogNote", 1).append("data", new Document("msg", "reseed")), LEADER_READ_TIMEOUT);
+        new ArchiveBarrier(server, archive).await();
+    }
+
+    private void commit(Document write, Duration timeout) {
+        BsonValue error = server.admin(write.append("writeConcern", MAJORITY), timeout).get("writeConcernError");
+        if (error != null) {
+            throw new EngineException("no majority has stored the write: " + error);
         }
     }
 

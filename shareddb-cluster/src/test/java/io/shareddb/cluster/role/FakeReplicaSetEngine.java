@@ -1,0 +1,182 @@
+package io.shareddb.cluster.role;
+
+import io.shareddb.engine.BrokenEngineException;
+import io.shareddb.engine.DataDirectory;
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.EngineFamily;
+import io.shareddb.engine.EngineInfo;
+import io.shareddb.engine.ReplicaSetEngine;
+import io.shareddb.engine.ReplicaSetProcess;
+import io.shareddb.log.Members;
+import io.shareddb.log.NodeId;
+import io.shareddb.log.archive.TransactionArchive;
+import io.shareddb.log.position.EnginePosition;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** An in-memory member of a replica set. After an empty start, the engine copies data until the test sets its state. */
+final class FakeReplicaSetEngine implements ReplicaSetProcess, DataDirectory, ReplicaSetEngine {
+    private final FakeArchive archive;
+    private CompletableFuture<Integer> exited = CompletableFuture.completedFuture(0);
+
+    MemberState state = MemberState.SECONDARY;
+    boolean empty;
+    boolean hasDiskSpace = true;
+    boolean unresponsive;
+    Optional<EngineException> startFailure = Optional.empty();
+    int starts;
+    int wipes;
+
+    FakeReplicaSetEngine(FakeArchive archive) {
+        this.archive = archive;
+    }
+
+    /** Ends the process, and makes it fail on its files from now on. */
+    void corrupt() {
+        startFailure = Optional.of(new BrokenEngineException("an assertion failed"));
+        kill();
+    }
+
+    /** Ends the process and deletes its files, as a replaced disk does. */
+    void loseFiles() {
+        empty = true;
+        kill();
+    }
+
+    @Override
+    public boolean start() {
+        starts++;
+        if (startFailure.isPresent()) {
+            throw startFailure.get();
+        }
+        boolean wasEmpty = empty;
+        state = wasEmpty ? MemberState.SYNCING : state;
+        empty = false;
+        unresponsive = false;
+        exited = new CompletableFuture<>();
+        return wasEmpty;
+    }
+
+    @Override
+    public void wipe() {
+        wipes++;
+        empty = true;
+        startFailure = Optional.empty();
+    }
+
+    @Override
+    public boolean isEmpty() {
+        return empty;
+    }
+
+    @Override
+    public boolean hasDiskSpace() {
+        return hasDiskSpace;
+    }
+
+    @Override
+    public void kill() {
+        exited.complete(137);
+    }
+
+    @Override
+    public void stop(Duration grace) {
+        exited.complete(0);
+    }
+
+    @Override
+    public CompletionStage<Integer> whenExited() {
+        return exited;
+    }
+
+    @Override
+    public boolean isAlive() {
+        return !exited.isDone();
+    }
+
+    @Override
+    public MemberState memberState() {
+        if (!isAlive() || unresponsive) {
+            throw new EngineException("the engine does not respond");
+        }
+        return state;
+    }
+
+    @Override
+    public void stepUp(Duration timeout) {
+        state = MemberState.PRIMARY;
+    }
+
+    @Override
+    public void archiveMarker(TransactionArchive unused) {
+        if (memberState() != MemberState.PRIMARY) {
+            throw new EngineException("not primary");
+        }
+        archive.commit("1-" + (archive.committed().seq() + 1));
+    }
+
+    @Override
+    public boolean closeForWrites(Duration timeout) {
+        state = MemberState.SECONDARY;
+        return true;
+    }
+
+    @Override
+    public boolean awaitApplied(EnginePosition position, Duration timeout) {
+        return true;
+    }
+
+    @Override
+    public boolean reconfigure(Members members) {
+        return true;
+    }
+
+    @Override
+    public EngineInfo info() {
+        return new EngineInfo("Toy", "1.0.0", pid(), 1);
+    }
+
+    @Override
+    public long pid() {
+        return isAlive() ? 4711 : 0;
+    }
+
+    @Override
+    public Path socketOf(NodeId node) {
+        return Path.of(node.value());
+    }
+
+    @Override
+    public Optional<DataDirectory> data() {
+        return Optional.of(this);
+    }
+
+    @Override
+    public ReplicaSetEngine administer() {
+        return this;
+    }
+
+    @Override
+    public EngineFamily family() {
+        return new ToyFamily();
+    }
+
+    @Override
+    public void initiate(Members members) {}
+
+    @Override
+    public void initialize() {}
+
+    @Override
+    public void recover(List<String> formerClusters, Members members) {}
+
+    @Override
+    public void sync() {}
+
+    @Override
+    public void close() {}
+}
