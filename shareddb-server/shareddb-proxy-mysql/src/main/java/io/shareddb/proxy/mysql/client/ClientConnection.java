@@ -40,6 +40,25 @@ public final class ClientConnection {
         void closed();
     }
 
+    /** The progress of the current command. */
+    private enum Phase {
+        /** A login or a command is being read or answered. */
+        COMMAND,
+        /** The end of the response waits until the session state has been read back. */
+        WITHHOLDING,
+        /** The last response is complete, and the next command has not begun. */
+        READY,
+        /** Another thread writes the binlog to the client. */
+        DUMPING
+    }
+
+    private enum State {
+        OPEN,
+        /** The connection closes when the current command ends. */
+        CLOSING,
+        CLOSED
+    }
+
     private final Channel channel;
     private final ClientWriter writer;
     private final CommandStream commands;
@@ -48,12 +67,9 @@ public final class ClientConnection {
     private @Nullable CompletableFuture<OkPacket> pendingLogin;
     private long lastActivityNanos = System.nanoTime();
     private volatile boolean peer;
+    private Phase phase = Phase.COMMAND;
+    private State state = State.OPEN;
     private boolean killed;
-    private boolean dumping; // Another thread writes the binlog to the client.
-    private boolean closing;
-    private boolean withholding;
-    private boolean closed;
-    private boolean readyForCommand; // The last response is complete, and the next command has not begun.
 
     public ClientConnection(Channel channel, CommandStream commands, Listener listener) {
         this.channel = channel;
@@ -80,12 +96,12 @@ public final class ClientConnection {
     }
 
     public boolean isClosed() {
-        return closed;
+        return state == State.CLOSED;
     }
 
     /** Returns whether the client is reading the binlog. */
     public boolean isDumping() {
-        return dumping;
+        return phase == Phase.DUMPING;
     }
 
     public boolean isKilled() {
@@ -94,7 +110,7 @@ public final class ClientConnection {
 
     /** Returns whether a command has begun and the next one cannot begin yet. */
     public boolean isBusy() {
-        return readyForCommand || dumping || commands.isBusy();
+        return phase == Phase.READY || isDumping() || commands.isBusy();
     }
 
     /** Restarts the idle timer. */
@@ -119,13 +135,13 @@ public final class ClientConnection {
 
     /** Allows {@link #nextCommand} to begin another command. */
     public void expectCommand() {
-        readyForCommand = true;
+        phase = Phase.READY;
     }
 
     /** Begins the next command if the last response is complete and the client's channel is writable. */
     public void nextCommand() {
-        if (readyForCommand && !closed && channel.isWritable()) {
-            readyForCommand = false;
+        if (phase == Phase.READY && !isClosed() && channel.isWritable()) {
+            phase = Phase.COMMAND;
             commands.next();
             updateAutoRead();
         }
@@ -138,7 +154,7 @@ public final class ClientConnection {
     public void updateAutoRead() {
         if (commands.isFull()) {
             channel.config().setAutoRead(false);
-        } else if (!closed && !commands.isForwarding() && !channel.config().isAutoRead()) {
+        } else if (!isClosed() && !commands.isForwarding() && !channel.config().isAutoRead()) {
             channel.config().setAutoRead(true);
         }
     }
@@ -174,24 +190,24 @@ public final class ClientConnection {
     }
 
     public void flush() {
-        if (!withholding) {
+        if (!isWithholding()) {
             writer.flush();
         }
     }
 
     /** Delays the end of a response until the session state has been read back. */
     public void withhold() {
-        withholding = true;
+        phase = Phase.WITHHOLDING;
     }
 
     public boolean isWithholding() {
-        return withholding;
+        return phase == Phase.WITHHOLDING;
     }
 
     /** Sends the bytes that {@link #withhold} delayed, and ends the command. */
     public void finishWithheld() {
-        if (withholding) {
-            withholding = false;
+        if (isWithholding()) {
+            phase = Phase.COMMAND;
             flush();
         }
         finish();
@@ -216,10 +232,10 @@ public final class ClientConnection {
 
     /** Ends the current command, whose response is complete. */
     public void finish() {
-        if (closed) {
+        if (isClosed()) {
             return;
         }
-        if (killed || closing) {
+        if (killed || state == State.CLOSING) {
             close();
         } else {
             listener.commandAnswered();
@@ -261,7 +277,7 @@ public final class ClientConnection {
 
     /** Hands the channel over to the thread that sends the binlog. */
     public void beginDump() {
-        dumping = true;
+        phase = Phase.DUMPING;
     }
 
     /** Records a {@code KILL}. The connection closes when the current command ends. */
@@ -271,7 +287,9 @@ public final class ClientConnection {
 
     /** Closes the connection after the response to the current command has been sent. */
     public void closeAfterCommand() {
-        closing = true;
+        if (!isClosed()) {
+            state = State.CLOSING;
+        }
     }
 
     public void refuseAndClose(ErrPacket error) {
@@ -279,7 +297,7 @@ public final class ClientConnection {
     }
 
     public void refuseAndClose(ErrPacket error, int sequenceId) {
-        if (dumping) {
+        if (isDumping()) {
             channel.close(); // An error packet could end up in the middle of a binlog event.
             return;
         }
@@ -302,8 +320,8 @@ public final class ClientConnection {
 
     /** Ends the session without sending anything more. Idempotent. */
     public void markClosed() {
-        if (!closed) {
-            closed = true;
+        if (!isClosed()) {
+            state = State.CLOSED;
             listener.closed();
         }
     }

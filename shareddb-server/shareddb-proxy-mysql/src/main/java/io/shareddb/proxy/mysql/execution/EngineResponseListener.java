@@ -38,19 +38,33 @@ final class EngineResponseListener extends ResponseListener {
         UNKNOWN
     }
 
+    /** The progress of the engine's response. */
+    private enum Results {
+        NONE,
+        /** Further results follow the current OK. */
+        MORE,
+        LAST
+    }
+
+    /** The reason why the OK of a commit is held. */
+    private enum Hold {
+        AWAITING_LOG,
+        /** The log has the commit, and flow control delays the OK. */
+        THROTTLED,
+        /** The epoch ended or the engine was lost, so only {@link #pollOutcome} may end the hold. */
+        RESOLVING
+    }
+
+    private record HeldCommit(TransactionId gtid, Hold hold) {}
+
     private final CommitGate gate;
     private final CommitAttribution attribution;
     private final OneShotQueries queries;
-    private boolean hasResult;
+    private Results results = Results.NONE;
+    private @Nullable HeldCommit held;
     private boolean hasCommitted;
-    // True if the current OK is held until the new global settings are replicated.
-    private boolean mustReplicateGlobals;
-    private @Nullable TransactionId heldGtid;
     private long heldNanos;
     private long delayNanos; // The minimum time for which flow control holds the current OK.
-    private boolean moreResults; // True if further results follow the current OK.
-    private boolean throttled;
-    private boolean resolving;
 
     EngineResponseListener(
             Session session,
@@ -69,12 +83,16 @@ final class EngineResponseListener extends ResponseListener {
 
     @Override
     public boolean isOnlyThrottled() {
-        return throttled && !moreResults;
+        return isHeld(Hold.THROTTLED) && results == Results.LAST;
+    }
+
+    private boolean isHeld(Hold hold) {
+        return held != null && held.hold() == hold;
     }
 
     @Override
     boolean isHeld() {
-        return heldGtid != null;
+        return held != null;
     }
 
     @Override
@@ -108,30 +126,31 @@ final class EngineResponseListener extends ResponseListener {
 
     @Override
     boolean mayRelease(OkPacket ok, @Nullable String gtid, long seq) {
-        if (!hasResult && backend.route().role() == ConnectionRole.WRITER) {
+        if (results == Results.NONE && backend.route().role() == ConnectionRole.WRITER) {
             attribution.onExecuted(request);
         }
-        hasResult = true;
-        moreResults = ok.status().has(StatusFlag.MORE_RESULTS);
-        Statement statement = request.statement();
-        mustReplicateGlobals =
-                (statement.has(Statement.Effect.SETS_GLOBALS) || statement.has(Statement.Effect.CHANGES_EVENTS))
-                        && !moreResults;
+        results = ok.status().has(StatusFlag.MORE_RESULTS) ? Results.MORE : Results.LAST;
         if (gtid != null && recordCommit(gtid, seq) == CommitPolicy.Check.AWAIT_LOG) {
             hasCommitted = true;
             session.countAsWriter();
             if (!checkCommittedOrHold(gtid)) {
-                if (moreResults) { // After the last result, the engine is silent anyway.
+                if (results == Results.MORE) { // After the last result, the engine is silent anyway.
                     backend.channel().config().setAutoRead(false);
                 }
                 return false;
             }
         }
-        if (mustReplicateGlobals) {
+        if (mustReplicateGlobals()) {
             replicateVariables();
             return false;
         }
         return true;
+    }
+
+    private boolean mustReplicateGlobals() {
+        Statement statement = request.statement();
+        return results == Results.LAST
+                && (statement.has(Statement.Effect.SETS_GLOBALS) || statement.has(Statement.Effect.CHANGES_EVENTS));
     }
 
     /** Holds the OK of {@code SET GLOBAL} or of a change to scheduled events until the new values are replicated. */
@@ -175,7 +194,7 @@ final class EngineResponseListener extends ResponseListener {
      */
     private boolean checkCommittedOrHold(String text) {
         TransactionId gtid = session.engine().parseGtid(text);
-        delayNanos = mustReplicateGlobals ? 0 : gate.reserveDelayNanos();
+        delayNanos = mustReplicateGlobals() ? 0 : gate.reserveDelayNanos();
         if (delayNanos == 0 && gate.isCommitted(gtid)) {
             session.metrics().increment(ProxyCounter.PASSED_COMMITS);
             session.metrics().recordGateWait(0);
@@ -183,7 +202,7 @@ final class EngineResponseListener extends ResponseListener {
             return true;
         }
         long holdStartNanos = System.nanoTime();
-        heldGtid = gtid;
+        held = new HeldCommit(gtid, Hold.AWAITING_LOG);
         session.metrics().increment(ProxyCounter.HELD_COMMITS);
         gate.whenCommitted(gtid).whenComplete((committed, failure) -> backend.channel()
                 .eventLoop()
@@ -198,7 +217,9 @@ final class EngineResponseListener extends ResponseListener {
         heldNanos = System.nanoTime() - holdStartNanos;
         session.metrics().recordGateWait(heldNanos);
         if (committed && delayNanos > heldNanos) {
-            throttled = true;
+            if (isHeld(Hold.AWAITING_LOG)) {
+                held = new HeldCommit(gtid, Hold.THROTTLED);
+            }
             session.metrics().increment(ProxyCounter.THROTTLED_COMMITS);
             backend.channel().eventLoop().schedule(() -> endHold(true), delayNanos - heldNanos, TimeUnit.NANOSECONDS);
         } else {
@@ -207,23 +228,22 @@ final class EngineResponseListener extends ResponseListener {
     }
 
     private void endHold(boolean committed) {
-        if (isDetached() || resolving) {
+        if (isDetached() || isHeld(Hold.RESOLVING)) {
             return; // The client or the backend has disconnected.
         }
-        applyStep(CommitPolicy.onLogResult(committed, mustReplicateGlobals));
+        applyStep(CommitPolicy.onLogResult(committed, mustReplicateGlobals()));
     }
 
     private void applyStep(CommitPolicy.Step step) {
         switch (step) {
             case RELEASE -> {
-                heldGtid = null;
-                throttled = false;
+                held = null;
                 backend.channel().config().setAutoRead(true);
                 stream().release();
                 session.client().flush();
             }
             case STORE_VARIABLES -> {
-                heldGtid = null;
+                held = null;
                 replicateVariables();
             }
             case RESOLVE -> resolve();
@@ -238,13 +258,12 @@ final class EngineResponseListener extends ResponseListener {
      */
     @Override
     void resolve() {
-        TransactionId gtid = heldGtid;
-        if (gtid == null || resolving) {
+        if (held == null || held.hold() == Hold.RESOLVING) {
             return;
         }
-        resolving = true;
+        held = new HeldCommit(held.gtid(), Hold.RESOLVING);
         pollOutcome(
-                gtid,
+                held.gtid(),
                 System.nanoTime() + session.config().timeouts().leaderWait().toNanos());
     }
 
@@ -271,10 +290,10 @@ final class EngineResponseListener extends ResponseListener {
         if (result != Resolution.UNKNOWN) {
             session.metrics().increment(ProxyCounter.RESOLVED_COMMITS);
         }
-        boolean globalsNotStored = mustReplicateGlobals && result == Resolution.COMMITTED;
+        boolean globalsNotStored = mustReplicateGlobals() && result == Resolution.COMMITTED;
         switch (globalsNotStored ? Resolution.UNKNOWN : result) {
             case COMMITTED -> {
-                heldGtid = null;
+                held = null;
                 stream().release();
                 session.client().flush();
                 if (!isDetached()) { // The response had further results, which will never arrive.
