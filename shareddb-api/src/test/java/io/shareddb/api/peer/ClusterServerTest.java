@@ -149,7 +149,7 @@ class ClusterServerTest {
         @Override
         public CompletionStage<PasswordResult> changePassword(PasswordRequest request) {
             return CompletableFuture.completedFuture(
-                    new PasswordResult(request.user().equals("new")));
+                    new PasswordResult(request.account().equals("new")));
         }
 
         @Override
@@ -253,7 +253,7 @@ class ClusterServerTest {
         assertThat(await(client.fetchAccounts(address, new AccountQuery("app", 0)))
                         .accounts())
                 .containsExactly(new EngineAccount("app", "%", "mysql_native_password", "2a41", false));
-        assertThat(await(client.setPassword(address, new PasswordRequest("new", "%", "a password"))))
+        assertThat(await(client.setPassword(address, new PasswordRequest("new", "a password"))))
                 .isEqualTo(new PasswordResult(true));
     }
 

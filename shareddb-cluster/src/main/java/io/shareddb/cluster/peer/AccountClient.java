@@ -37,15 +37,14 @@ public interface AccountClient {
     /**
      * A request to set an account's password. If the account does not exist, it is created with all privileges.
      *
-     * @param user the user name
-     * @param host the host part of {@code user@host}
+     * @param account the account's name, which the engine's family interprets
      * @param password the new password
      */
-    record PasswordRequest(String user, String host, String password) {
-        /** Returns {@code user@host}, omitting the password. */
+    record PasswordRequest(String account, String password) {
+        /** Returns the account's name, omitting the password. */
         @Override
         public String toString() {
-            return user + "@" + host;
+            return account;
         }
     }
 

@@ -74,16 +74,13 @@ final class ResetPasswordCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         String user = account.isPresent() ? account.get() : defaultUser();
-        int separator = user.lastIndexOf('@');
-        String name = separator < 0 ? user : user.substring(0, separator);
-        String host = separator < 0 ? "%" : user.substring(separator + 1);
-        if (name.isEmpty() || host.isEmpty()) {
+        if (user.isEmpty() || user.startsWith("@") || user.endsWith("@")) {
             throw new CommandException(ExitCodes.USAGE, "--user: " + user + " (expected: a name, or name@host)");
         }
         PasswordInbox inbox = new PasswordInbox(findRunningNode());
         Optional<String> specified = specifiedPassword();
         String newPassword = specified.orElseGet(PasswordFile::generate);
-        PasswordInbox.ResetResponse response = submitAndAwait(inbox, new PasswordRequest(name, host, newPassword));
+        PasswordInbox.ResetResponse response = submitAndAwait(inbox, new PasswordRequest(user, newPassword));
         if (response.error() != null) {
             throw new CommandException(ExitCodes.REFUSED, response.error());
         }

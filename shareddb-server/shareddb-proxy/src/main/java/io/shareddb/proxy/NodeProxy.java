@@ -31,10 +31,11 @@ public interface NodeProxy extends AutoCloseable {
      * Sets a password on {@code engine}, which must be writable. Creates the account with all privileges if it does not
      * exist. Blocks.
      *
+     * @param account the name as an administrator writes it in this family
      * @return whether the account was created
      * @throws io.shareddb.engine.EngineException if the change is refused
      */
-    boolean resetPassword(EngineProcess engine, String user, String host, String password);
+    boolean resetPassword(EngineProcess engine, String account, String password);
 
     /** Returns a loader that sends its statements through this proxy. */
     InitialLoader initialLoader();

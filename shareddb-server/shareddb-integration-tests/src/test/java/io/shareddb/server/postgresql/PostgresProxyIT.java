@@ -345,7 +345,7 @@ class PostgresProxyIT {
     void passwordResetFindsARoleWithAnAtSign() throws IOException {
         client.succeed("CREATE USER \"ada@example.org\"");
         PasswordInbox inbox = new PasswordInbox(follower.layout());
-        inbox.submit(new PasswordRequest("ada", "example.org", "new"));
+        inbox.submit(new PasswordRequest("ada@example.org", "new"));
         Poll.until("the node responds", TIMEOUT, () -> inbox.pollResponse().isPresent());
         assertThat(logIn(Map.of("user", "ada@example.org", "database", "postgres"), "new"))
                 .endsWith("ready I");

@@ -112,7 +112,7 @@ class ClusterAccountsIT {
         awaitLogin(ADMIN, true);
 
         PasswordInbox inbox = new PasswordInbox(cluster.node(0).layout());
-        inbox.submit(new PasswordRequest("root", "%", ROOT.password()));
+        inbox.submit(new PasswordRequest("root@%", ROOT.password()));
         long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
         Optional<PasswordInbox.ResetResponse> response = inbox.pollResponse();
         while (response.isEmpty()) {

@@ -110,7 +110,7 @@ public final class AccountOperations {
                 .orElseThrow(() -> new OperationException(
                         "this node is not the leader, or does not accept writes now; try again"));
         try {
-            boolean created = proxy.resetPassword(leaderEngine, request.user(), request.host(), request.password());
+            boolean created = proxy.resetPassword(leaderEngine, request.account(), request.password());
             log.warn("password of {} was reset from a node's machine: created={}", request, created);
             return new PasswordResult(created);
         } catch (EngineException e) {

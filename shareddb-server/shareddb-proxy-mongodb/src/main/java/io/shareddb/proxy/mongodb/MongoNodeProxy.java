@@ -55,10 +55,8 @@ final class MongoNodeProxy implements NodeProxy {
     }
 
     @Override
-    public boolean resetPassword(EngineProcess engine, String user, String host, String password) {
-        // Users have no host, so a name such as ada@example.org belongs together.
-        return UserAccounts.resetPassword(
-                ((ManagedMongo) engine).server(), host.equals("%") ? user : user + "@" + host, password);
+    public boolean resetPassword(EngineProcess engine, String account, String password) {
+        return UserAccounts.resetPassword(((ManagedMongo) engine).server(), account, password);
     }
 
     @Override

@@ -51,10 +51,8 @@ final class PostgresNodeProxy implements NodeProxy {
     }
 
     @Override
-    public boolean resetPassword(EngineProcess engine, String user, String host, String password) {
-        // Roles have no host, so a name such as ada@example.org belongs together.
-        String role = host.equals("%") ? user : user + "@" + host;
-        return RolePasswords.reset(PostgresServer.of(engine), role, password);
+    public boolean resetPassword(EngineProcess engine, String account, String password) {
+        return RolePasswords.reset(PostgresServer.of(engine), account, password);
     }
 
     @Override

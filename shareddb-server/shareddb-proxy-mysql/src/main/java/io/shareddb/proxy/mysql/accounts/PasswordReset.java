@@ -13,8 +13,11 @@ import java.sql.SQLException;
 public final class PasswordReset {
     private PasswordReset() {}
 
-    /** See {@link io.shareddb.proxy.NodeProxy#resetPassword}. */
-    public static boolean apply(MySqlProcess engine, String user, String host, String password) {
+    /** See {@link io.shareddb.proxy.NodeProxy#resetPassword}. The account is {@code user[@host]}. */
+    public static boolean apply(MySqlProcess engine, String account, String password) {
+        int separator = account.lastIndexOf('@');
+        String user = separator < 0 ? account : account.substring(0, separator);
+        String host = separator < 0 ? "%" : account.substring(separator + 1);
         if (user.equalsIgnoreCase(EngineAccess.OPERATOR)) {
             throw new EngineException("cannot reset the password of " + EngineAccess.OPERATOR
                     + ": the cluster administers its engines with this account");

@@ -93,8 +93,8 @@ final class MySqlNodeProxy implements NodeProxy {
     }
 
     @Override
-    public boolean resetPassword(EngineProcess engine, String user, String host, String password) {
-        return PasswordReset.apply(MySqlProcess.of(engine), user, host, password);
+    public boolean resetPassword(EngineProcess engine, String account, String password) {
+        return PasswordReset.apply(MySqlProcess.of(engine), account, password);
     }
 
     @Override
