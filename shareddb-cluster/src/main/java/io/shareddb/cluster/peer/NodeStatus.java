@@ -189,7 +189,7 @@ public record NodeStatus(
     /**
      * A description of a node's engine, for display.
      *
-     * @param product {@code MariaDB} or {@code MySQL}
+     * @param product the display name, for example {@code PostgreSQL}
      * @param version the version that the engine reports
      * @param pid the process id, or 0 if the engine is external or not running
      * @param port the engine's TCP port

@@ -7,8 +7,8 @@ import java.util.Optional;
 /**
  * The state that an engine reports at one instant.
  *
- * @param applied the position that the engine has applied as a follower, read from its own tables; on MySQL it includes
- *     local transactions
+ * @param applied the position that the engine has applied as a follower, read from its own data; on some engines it
+ *     includes local transactions
  * @param originated the last local transaction in the engine's replication log, whether acknowledged or not; empty if
  *     {@code applied} covers local transactions
  * @param following whether the applier is running

@@ -20,7 +20,7 @@ import java.util.List;
  * @param epoch the epoch in which the batch was captured
  * @param generation the generation of that epoch
  * @param number the batch number within the generation, from 1; every node drops a batch that is out of order
- * @param fragments the fragments in binlog order; only the last transaction may be incomplete
+ * @param fragments the fragments in commit order; only the last transaction may be incomplete
  */
 record Batch(long epoch, long generation, long number, List<Fragment> fragments) implements LogPayload {
     static final int MAX_TRANSACTIONS = 64;

@@ -19,7 +19,7 @@ import java.nio.ByteBuffer;
  * @param leader the leader's node ID
  * @param engineVersion the version from the engine's greeting
  * @param base the engine's position before the first transaction of this epoch, as text
- * @param format the binlog format description event for the epoch's transactions; callers must not change its content
+ * @param format the family's description of the format of the epoch's events; callers must not change its content
  *     or position
  */
 public record EpochHeader(

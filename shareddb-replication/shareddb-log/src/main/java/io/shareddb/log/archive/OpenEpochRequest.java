@@ -13,7 +13,7 @@ import java.nio.ByteBuffer;
  * @param leader the leader's node ID
  * @param engineVersion the version from the engine's greeting
  * @param base the engine's position, which must be exactly the end of the committed history
- * @param format the family's description of the events' format, such as a binlog's format description event
+ * @param format the family's description of the events' format, which the log does not interpret
  */
 public record OpenEpochRequest(
         long term,

@@ -45,7 +45,7 @@ public interface TransactionArchive {
     /** Returns the node that opened {@code epoch}, or empty if this node does not know the epoch or the epoch is 0. */
     Optional<NodeId> leaderOf(long epoch);
 
-    /** Returns the binlog format description event for the transactions of {@code epoch}. */
+    /** Returns the family's description of the format of the events in {@code epoch}. */
     ByteBuffer formatOf(long epoch);
 
     /**

@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.Iterator;
 
 /**
- * A committed transaction with its raw binlog events in order. A large transaction is read one fragment at a time.
+ * A committed transaction with its raw events in order. A large transaction is read one fragment at a time.
  * Immutable.
  */
 public interface TransactionRecord {

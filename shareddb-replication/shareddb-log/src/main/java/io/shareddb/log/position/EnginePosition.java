@@ -1,8 +1,8 @@
 package io.shareddb.log.position;
 
 /**
- * The part of the transaction history that an engine has applied: the last id per domain (MariaDB) or a set of ids
- * (MySQL). Immutable. Two positions in the same history are equal if and only if they contain the same transactions.
+ * The part of the transaction history that an engine has applied, in its family's own terms. Immutable. Two positions
+ * in the same history are equal if and only if they contain the same transactions.
  */
 public interface EnginePosition {
     /**

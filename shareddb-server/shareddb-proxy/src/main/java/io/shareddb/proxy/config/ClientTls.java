@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The TLS settings for client connections and for connections to other nodes' proxies. Immutable.
  *
  * @param context the server-side context; {@code null} if TLS is not offered
- * @param required whether clients without TLS are rejected with error 3159
+ * @param required whether clients without TLS are rejected
  * @param peers the client-side context for connections to other nodes' proxies; {@code null} for no TLS
  */
 public record ClientTls(

@@ -27,11 +27,9 @@ public record ProxyConfig(
     /**
      * The limits on client connections and command size.
      *
-     * @param maxConnections the maximum number of concurrent clients; further clients get error 1040
-     * @param maxPerAddress the maximum number of concurrent clients from one address, or 0 for no limit; further
-     *     clients get error 1226
-     * @param maxUnauthenticated the maximum number of connections that have not logged in yet; further connections get
-     *     error 1040
+     * @param maxConnections the maximum number of concurrent clients
+     * @param maxPerAddress the maximum number of concurrent clients from one address, or 0 for no limit
+     * @param maxUnauthenticated the maximum number of connections that have not logged in yet
      * @param maxPayloadBytes the maximum size of a command
      */
     public record Limits(int maxConnections, int maxPerAddress, int maxUnauthenticated, long maxPayloadBytes) {}
