@@ -118,7 +118,10 @@ public final class ClusterServer implements AutoCloseable {
                 }))
                 .blocking("POST", "/v1/accounts", operation(AccountQuery.class, service::accounts))
                 .blocking("POST", "/v1/password", operation(PasswordRequest.class, service::changePassword))
-                .blocking("POST", "/v1/marker", exchange -> JsonResponses.sendJson(exchange, 200, Futures.await(service.archiveMarker())))
+                .blocking(
+                        "POST",
+                        "/v1/marker",
+                        exchange -> JsonResponses.sendJson(exchange, 200, Futures.await(service.archiveMarker())))
                 .blocking("POST", "/v1/management", this::handleManagement)
                 .blocking("GET", "/v1/snapshot", this::sendSnapshot)
                 .handler();

@@ -502,7 +502,8 @@ final class LeadershipTransfer {
 
     private void reopen() {
         try {
-            if (supervisor.engine() instanceof RelayEngine engine) { // A replica set's engine needs an election instead.
+            if (supervisor.engine()
+                    instanceof RelayEngine engine) { // A replica set's engine needs an election instead.
                 engine.openForWrites();
             }
         } catch (RuntimeException e) {

@@ -62,7 +62,12 @@ final class Promotion {
      * @param ahead whether the engine is ahead of the history, and therefore not following
      */
     Promotion(
-            long term, RoleDependencies dependencies, RelayEngine engine, boolean ahead, long startedNanos, Runnable wake) {
+            long term,
+            RoleDependencies dependencies,
+            RelayEngine engine,
+            boolean ahead,
+            long startedNanos,
+            Runnable wake) {
         this.term = term;
         this.dependencies = dependencies;
         this.engine = engine;

@@ -62,7 +62,11 @@ final class ReplicaSetRepair {
     private @Nullable Pending pending;
     private long notStaleNanos;
 
-    ReplicaSetRepair(RoleContext context, ReplicaSetProcess process, ReplicaSetMonitor monitor, Function<PeerAddress, CompletionStage<Long>> markers) {
+    ReplicaSetRepair(
+            RoleContext context,
+            ReplicaSetProcess process,
+            ReplicaSetMonitor monitor,
+            Function<PeerAddress, CompletionStage<Long>> markers) {
         this.context = context;
         this.supervisor = context.supervisor();
         this.process = process;
@@ -148,7 +152,9 @@ final class ReplicaSetRepair {
 
     private void awaitOtherCopies(Pending current, RoleInputs.Snapshot inputs) {
         long waitedMillis = context.millisSince(current.sinceNanos());
-        Long seq = current.seq() == null ? null : current.seq().exceptionally(failure -> null).getNow(null);
+        Long seq = current.seq() == null
+                ? null
+                : current.seq().exceptionally(failure -> null).getNow(null);
         if (seq != null && hasOtherCopies(inputs, seq)) {
             store(false);
             pending = null;
@@ -169,8 +175,12 @@ final class ReplicaSetRepair {
     /** The marker follows every write that the engine has acknowledged, because the engine stopped before this call. */
     private @Nullable CompletableFuture<Long> requestMarker(RoleInputs.Snapshot inputs) {
         return isPair()
-                ? CompletableFuture.completedFuture(context.archive().committed().seq())
-                : findPrimary(inputs).map(markers).map(CompletionStage::toCompletableFuture).orElse(null);
+                ? CompletableFuture.completedFuture(
+                        context.archive().committed().seq())
+                : findPrimary(inputs)
+                        .map(markers)
+                        .map(CompletionStage::toCompletableFuture)
+                        .orElse(null);
     }
 
     /** Each of two voters has every committed write, but neither stays the primary alone. */

@@ -9,6 +9,7 @@ import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.cluster.repair.SnapshotInstaller;
+import io.shareddb.cluster.role.StaleReadPolicy.LeaderlessTimer;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.ReplicaSetEngine.MemberState;
 import io.shareddb.engine.role.CaptureSession;
@@ -352,7 +353,8 @@ class ReplicaSetRepairTest {
             }
             case STALE -> engine.state = MemberState.STALE;
         }
-        assertThat(executor.advanceUntil(() -> role.status().reason().contains("waiting until enough") || !markers.isEmpty(), LONG_TIME))
+        assertThat(executor.advanceUntil(
+                        () -> role.status().reason().contains("waiting until enough") || !markers.isEmpty(), LONG_TIME))
                 .isTrue();
     }
 
@@ -425,7 +427,9 @@ class ReplicaSetRepairTest {
 
     private CompletionStage<Long> requestMarker(PeerAddress address) {
         assertThat(address.host()).isEqualTo("b.example");
-        assertThat(engine.isAlive()).as("the engine could acknowledge later writes").isFalse();
+        assertThat(engine.isAlive())
+                .as("the engine could acknowledge later writes")
+                .isFalse();
         CompletableFuture<Long> marker = new CompletableFuture<>();
         markers.add(marker);
         return marker;

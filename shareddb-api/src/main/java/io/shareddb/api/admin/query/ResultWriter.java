@@ -21,7 +21,7 @@ public interface ResultWriter {
      *
      * @param truncated whether rows were omitted
      * @param changedRows the number of affected rows; null if the statement returned a result set
-     * @param insertId the generated {@code AUTO_INCREMENT} value; null if there is none
+     * @param insertId the generated auto-increment or identity value; null if there is none
      * @param millis the time from the request to the last row
      */
     record Summary(

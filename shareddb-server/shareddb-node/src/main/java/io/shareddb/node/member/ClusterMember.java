@@ -724,7 +724,10 @@ public final class ClusterMember implements AutoCloseable {
 
     private static Optional<SnapshotSource> snapshotSource(EngineProcess running, SnapshotFormat format) {
         return switch (format) {
-            case ROWS -> running.administer() instanceof RelayEngine rows ? Optional.of(rows.snapshotSource()) : Optional.empty();
+            case ROWS ->
+                running.administer() instanceof RelayEngine rows
+                        ? Optional.of(rows.snapshotSource())
+                        : Optional.empty();
             case FILES -> running.data().flatMap(DataDirectory::fileSnapshots).map(FileSnapshots::source);
         };
     }

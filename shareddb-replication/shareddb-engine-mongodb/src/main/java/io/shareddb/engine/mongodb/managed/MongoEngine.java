@@ -123,7 +123,8 @@ final class MongoEngine implements ReplicaSetEngine {
     }
 
     private void commit(Document write, Duration timeout) {
-        BsonValue error = server.admin(write.append("writeConcern", MAJORITY), timeout).get("writeConcernError");
+        BsonValue error =
+                server.admin(write.append("writeConcern", MAJORITY), timeout).get("writeConcernError");
         if (error != null) {
             throw new EngineException("no majority has stored the write: " + error);
         }
