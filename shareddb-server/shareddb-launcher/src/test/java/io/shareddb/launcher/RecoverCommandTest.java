@@ -276,6 +276,11 @@ class RecoverCommandTest {
         }
 
         @Override
+        public CompletionStage<Long> archiveMarker() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public void announce(Member member) {
             throw new UnsupportedOperationException();
         }
