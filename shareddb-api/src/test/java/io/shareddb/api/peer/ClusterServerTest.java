@@ -149,7 +149,12 @@ class ClusterServerTest {
         @Override
         public CompletionStage<PasswordResult> changePassword(PasswordRequest request) {
             return CompletableFuture.completedFuture(
-                    new PasswordResult(request.user().equals("new")));
+                    new PasswordResult(request.account().equals("new")));
+        }
+
+        @Override
+        public CompletionStage<Long> archiveMarker() {
+            return CompletableFuture.completedFuture(17L);
         }
 
         @Override
@@ -248,7 +253,7 @@ class ClusterServerTest {
         assertThat(await(client.fetchAccounts(address, new AccountQuery("app", 0)))
                         .accounts())
                 .containsExactly(new EngineAccount("app", "%", "mysql_native_password", "2a41", false));
-        assertThat(await(client.setPassword(address, new PasswordRequest("new", "%", "a password"))))
+        assertThat(await(client.setPassword(address, new PasswordRequest("new", "a password"))))
                 .isEqualTo(new PasswordResult(true));
     }
 
@@ -262,6 +267,7 @@ class ClusterServerTest {
         await(client.announce(address, replica));
         assertThat(announced).containsExactly(replica);
         assertThat(await(client.fetchReport(address)).log()).isEqualTo(log);
+        assertThat(await(client.archiveMarker(address))).isEqualTo(17);
         DrainRequest drain = new DrainRequest("a", true);
         assertThat(await(client.drain(address, drain))).isEqualTo(drain);
         assertThat(client.transfer(address, new TransferRequest("b", false)))

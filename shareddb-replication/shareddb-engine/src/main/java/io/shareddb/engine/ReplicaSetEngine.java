@@ -1,7 +1,7 @@
 package io.shareddb.engine;
 
 import io.shareddb.log.Members;
-import io.shareddb.log.position.EnginePosition;
+import io.shareddb.log.archive.TransactionArchive;
 import java.time.Duration;
 import java.util.List;
 
@@ -64,26 +64,9 @@ public interface ReplicaSetEngine extends Engine {
      */
     void stepUp(Duration timeout);
 
-    @Override
-    default EngineState state() {
-        throw new UnsupportedOperationException("a replica set has no applier that follows the log");
-    }
-
-    @Override
-    default void follow(RelayAddress relay, EnginePosition from) {
-        throw new UnsupportedOperationException("a replica set needs no relay");
-    }
-
-    @Override
-    default void prepare() {}
-
-    @Override
-    default void stopFollowing() {}
-
-    @Override
-    default void prepareToLead(long epoch) {}
-
-    /** Does nothing, because only {@link #stepUp} allows writes. */
-    @Override
-    default void openForWrites() {}
+    /**
+     * Commits a marker on a majority, and waits until {@code archive} has it. Primary only. The marker changes no data,
+     * and follows every write that any primary committed before this call.
+     */
+    void archiveMarker(TransactionArchive archive);
 }

@@ -111,7 +111,7 @@ public abstract class FamilyContract {
     @Test
     void logIsRotatedWhileTheEngineRuns() throws IOException {
         long pid = node.enginePid();
-        Path log = node.layout().engineLog();
+        Path log = Layout.of(node).engineLog();
         Files.writeString(log, "filler\n".repeat(LOG_LIMIT_BYTES / 6), StandardOpenOption.APPEND);
 
         Poll.until("the log is rotated", TIMEOUT, () -> Files.size(log) < LOG_LIMIT_BYTES);
