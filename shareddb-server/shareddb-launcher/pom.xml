@@ -245,6 +245,7 @@
                 <configuration>
                   <includeScope>runtime</includeScope>
                   <includes>**/*LICENSE*,**/NOTICE*,**/THIRD-PARTY*</includes>
+                  <excludes>**/*.class</excludes>
                   <useSubDirectoryPerArtifact>true</useSubDirectoryPerArtifact>
                   <outputDirectory>${project.build.directory}/licenses/libraries</outputDirectory>
                 </configuration>
@@ -266,9 +267,9 @@
                   </artifactItems>
                   <includes>
                     licenses/0BSD.txt, licenses/Apache-2.0.txt, licenses/BSD-2-Clause.txt, licenses/BSD-3-Clause.txt,
-                    licenses/CC0-1.0.txt, licenses/EPL-2.0.txt, licenses/GPL-2.0-only.txt, licenses/ICU.txt,
-                    licenses/LGPL-2.1-only.txt, licenses/MIT.txt, licenses/OpenSSL.txt, licenses/PostgreSQL.txt,
-                    licenses/Unicode-DFS-2016.txt, licenses/Universal-FOSS-exception-1.0.txt, licenses/Zlib.txt
+                    licenses/CC0-1.0.txt, licenses/EPL-1.0.txt, licenses/EPL-2.0.txt, licenses/GPL-2.0-only.txt,
+                    licenses/ICU.txt, licenses/LGPL-2.1-only.txt, licenses/MIT.txt, licenses/OpenSSL.txt,
+                    licenses/PostgreSQL.txt, licenses/Unicode-DFS-2016.txt, licenses/Zlib.txt
                   </includes>
                   <outputDirectory>${project.build.directory}</outputDirectory>
                 </configuration>
