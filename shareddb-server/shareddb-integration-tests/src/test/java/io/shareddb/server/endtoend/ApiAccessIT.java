@@ -31,16 +31,13 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.UUID;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests access control, application secrets and the audit log of the management API on three nodes. */
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @OnFeatureCluster
 class ApiAccessIT {
     private static final String ROOT = basicAuth("root", TestCluster.DEFAULT_PASSWORD);
@@ -205,8 +202,8 @@ class ApiAccessIT {
     }
 
     @Test
-    @Order(1) // Runs first, so that no audit entries of other tests are pending.
     void auditLogRecordsChangesAndDetectsTampering() throws Exception {
+        awaitPendingAuditEntries();
         sendForJson(follower, "PUT", "/v1/secrets/audited", "{\"value\":\"" + SECRET_VALUE + "\"}", ROOT);
         Poll.until(
                 "the audit log has the request",
@@ -231,6 +228,17 @@ class ApiAccessIT {
         assertThat(send(leader, "POST", "/v1/audit/verify", "", ROOT).body()).contains("audit-altered", "missing");
         execute("REPLACE INTO shareddb.audit SELECT * FROM shareddb.kept", "DROP TABLE shareddb.kept");
         sendForJson(leader, "POST", "/v1/audit/verify", "", ROOT);
+    }
+
+    /** Waits until the audit log has all earlier requests. Each node appends its entries in order. */
+    private static void awaitPendingAuditEntries() throws Exception {
+        String path = "/v1/secrets/" + UUID.randomUUID() + "-";
+        for (TestNode node : cluster.nodes()) {
+            sendForJson(node.index(), "PUT", path + node.index(), "{\"value\":\"x\"}", ROOT);
+        }
+        for (TestNode node : cluster.nodes()) {
+            awaitAuditEntry("PUT " + path + node.index());
+        }
     }
 
     private static String awaitAuditEntry(String entry) {
@@ -414,20 +422,33 @@ class ApiAccessIT {
     }
 
     @Test
-    @Order(Integer.MAX_VALUE) // Runs last, because the audit log stays corrupted.
     void newEntryDoesNotHideATruncatedAuditLog() throws Exception {
-        sendForJson(leader, "PUT", "/v1/secrets/before", "{\"value\":\"x\"}", ROOT);
-        sendForJson(leader, "DELETE", "/v1/secrets/before", "", ROOT);
-        awaitAuditEntry("DELETE /v1/secrets/before");
+        awaitPendingAuditEntries();
         execute(
-                "BEGIN",
-                "UPDATE shareddb.audit_head SET number = 1, hash = (SELECT hash FROM shareddb.audit WHERE number = 1)",
-                "DELETE FROM shareddb.audit WHERE number > 1",
-                "COMMIT");
-        sendForJson(leader, "PUT", "/v1/secrets/after", "{\"value\":\"x\"}", ROOT);
-        awaitAuditEntry("PUT /v1/secrets/after");
+                "CREATE DATABASE intact",
+                "CREATE TABLE intact.head AS SELECT * FROM shareddb.audit_head",
+                "CREATE TABLE intact.audit AS SELECT * FROM shareddb.audit");
+        try {
+            execute(
+                    "BEGIN",
+                    "UPDATE shareddb.audit_head"
+                            + " SET number = 1, hash = (SELECT hash FROM shareddb.audit WHERE number = 1)",
+                    "DELETE FROM shareddb.audit WHERE number > 1",
+                    "COMMIT");
+            sendForJson(leader, "PUT", "/v1/secrets/after", "{\"value\":\"x\"}", ROOT);
+            awaitAuditEntry("PUT /v1/secrets/after");
 
-        assertThat(send(leader, "POST", "/v1/audit/verify", "", ROOT).body()).contains("audit-altered");
+            assertThat(send(leader, "POST", "/v1/audit/verify", "", ROOT).body()).contains("audit-altered");
+        } finally {
+            execute(
+                    "BEGIN",
+                    "REPLACE INTO shareddb.audit_head SELECT * FROM intact.head",
+                    "DELETE FROM shareddb.audit",
+                    "INSERT INTO shareddb.audit SELECT * FROM intact.audit"
+                            + " WHERE number <= (SELECT number FROM intact.head)",
+                    "COMMIT");
+        }
+        sendForJson(leader, "POST", "/v1/audit/verify", "", ROOT);
     }
 
     @Test

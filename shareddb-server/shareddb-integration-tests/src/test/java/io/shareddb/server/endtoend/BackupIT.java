@@ -37,15 +37,11 @@ import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests backups, restores and branches on three nodes. */
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @SuppressWarnings("NullAway.Init") // Initialized in @BeforeEach.
 @SharedDbTest(mode = NodeMode.PROCESS, exclusive = true) // Restores replay the whole history.
 class BackupIT {
@@ -352,7 +348,6 @@ class BackupIT {
     }
 
     @Test
-    @Order(Order.DEFAULT + 1)
     void leaderCrashRollsBackAnUncommittedRestoreAndCompletesACommittedOne() throws Exception {
         createDatabaseWithRows("crash");
         execute(
@@ -402,7 +397,6 @@ class BackupIT {
     }
 
     @Test
-    @Order(Order.DEFAULT + 2)
     @Tag(Tags.SOAK)
     void cliBacksUpAndRestoresARowLargerThanAPacket() throws Exception {
         execute(
@@ -421,6 +415,7 @@ class BackupIT {
         assertThat(runCli("cluster", "restore", "--at", "large.sql.gz", "--table", "large", "--yes", "--wait"))
                 .contains("To reverse it");
         assertThat(queryValue("SELECT SHA2(content, 256) FROM large.t")).isEqualTo(hash);
+        execute("DROP DATABASE large"); // Keeps the backups of other tests small.
     }
 
     private static void awaitStatement(String prefix) throws Exception {

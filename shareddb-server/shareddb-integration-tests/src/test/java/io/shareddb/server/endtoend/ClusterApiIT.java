@@ -27,13 +27,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 
 /** Manages a cluster only through its management API, including while a node is unresponsive. */
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @OnFeatureCluster
 class ClusterApiIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
@@ -263,7 +259,6 @@ class ClusterApiIT {
     }
 
     @Test
-    @Order(Integer.MAX_VALUE) // Runs last, so that other tests need not wait for the node to restart.
     void apiRespondsWhileANodeIsSuspendedAndTheNodeListsMissedEventsAfterARestart() throws Exception {
         cluster.awaitHealthy();
         int stopped = cluster.follower().index();

@@ -26,16 +26,12 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests commit outcomes, transaction origins and undo on three nodes. */
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @OnFeatureCluster
 class ClusterHistoryIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -67,7 +63,6 @@ class ClusterHistoryIT {
     }
 
     @Test
-    @Order(Integer.MAX_VALUE) // Runs last, because it kills nodes.
     @Tag(Tags.RANDOM)
     void outcomeOfAnInterruptedCommitIsCorrectAcrossLeaderChanges() throws Exception {
         int interruptions = Depth.rounds("shareddb.cuts", 200, 10_000);

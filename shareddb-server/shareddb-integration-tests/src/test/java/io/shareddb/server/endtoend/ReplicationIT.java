@@ -3,6 +3,7 @@ package io.shareddb.server.endtoend;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
@@ -26,15 +27,12 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that data written through any node is identical on every engine. */
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @OnFeatureCluster
 class ReplicationIT {
     @TempDir
@@ -47,8 +45,14 @@ class ReplicationIT {
         cluster = shared;
     }
 
+    /** The tests leave many kinds of values and objects behind. The self-check must find them equal. */
+    @AfterAll
+    static void assertSelfCheckPasses() throws Exception {
+        JsonNode report = new SelfCheckScenario(cluster).check(false);
+        assertThat(report.path("outcome").asText()).as("%s", report).isEqualTo("equal");
+    }
+
     @Test
-    @Order(Integer.MAX_VALUE) // Runs last, so that it compares the data of all other tests.
     void selfCheckFindsAndRepairsChangesThatBypassedTheLog() throws Exception {
         new SelfCheckScenario(cluster).run();
     }

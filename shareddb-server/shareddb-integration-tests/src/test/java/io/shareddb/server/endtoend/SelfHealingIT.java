@@ -19,18 +19,15 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 
 /**
  * Tests that nodes recover without an administrator after their files were damaged or lost, or after they were offline
  * for too long.
  */
 @OnFaultCluster
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SelfHealingIT {
     private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(90);
     private static final int WRITERS = 3;
@@ -40,6 +37,12 @@ class SelfHealingIT {
     @BeforeAll
     static void start(TestCluster shared) {
         cluster = shared;
+    }
+
+    /** Keeps the reseeds of other tests small. */
+    @AfterEach
+    void dropLargeTable() throws SQLException {
+        cluster.leader().execute("DROP DATABASE IF EXISTS load_test");
     }
 
     private interface Damage {
@@ -91,7 +94,6 @@ class SelfHealingIT {
 
     @Test
     @ExpectedLog("is damaged at offset")
-    @Order(1)
     void nodeWithADamagedLogRejoinsWithANewId() throws Exception {
         RowWriters writers = RowWriters.start(cluster, "damaged", WRITERS);
         try (writers) {
@@ -107,7 +109,6 @@ class SelfHealingIT {
 
     @Test
     @ExpectedLog("file 'term' is missing")
-    @Order(2)
     void leaderThatLostItsLogRejoinsWithANewId() throws Exception {
         RowWriters writers = RowWriters.start(cluster, "gone", WRITERS);
         try (writers) {
@@ -123,7 +124,6 @@ class SelfHealingIT {
 
     @Test
     @ExpectedLog("is damaged at offset")
-    @Order(4)
     void majorityWithDamagedLogsWaitsUntilTheFilesAreRestored() throws Exception {
         RowWriters writers = RowWriters.start(cluster, "majority", WRITERS);
         try (writers) {
@@ -174,8 +174,8 @@ class SelfHealingIT {
 
     @Test
     @ExpectedLog("the engine failed to start")
-    @Order(5) // An earlier test trims the log, so that the node needs a snapshot instead of a replay.
     void engineWithDamagedFilesIsReseeded() throws Exception {
+        trimLogs(cluster.nodes()); // The node then needs a snapshot instead of a replay.
         RowWriters writers = RowWriters.start(cluster, "engine", WRITERS);
         try (writers) {
             writers.awaitAcknowledged(100, RECOVERY_TIMEOUT);
@@ -197,42 +197,41 @@ class SelfHealingIT {
     }
 
     @Test
-    @Order(3)
     void nodeThatWasOfflineForTooLongRejoinsWithANewId() throws Exception {
-        TestNode leader = cluster.leader();
         TestNode suspended = cluster.follower();
         String formerId = memberId(suspended.index());
         long operator = suspended.operatorPid();
         Processes.suspend(operator);
+        try {
+            trimLogs(cluster.nodes().stream().filter(node -> node != suspended).toList());
+        } finally {
+            Processes.resume(operator);
+        }
+        awaitNewMemberId(suspended.index(), formerId);
+        cluster.assertEnginesEqual();
+    }
 
+    /** Writes more than the logs retain, and waits until {@code nodes} have deleted all earlier entries. */
+    private static void trimLogs(List<TestNode> nodes) throws Exception {
+        TestNode leader = nodes.stream().filter(TestNode::isLeader).findFirst().orElseThrow();
         try (Connection connection = leader.connect("");
                 Statement statement = connection.createStatement()) {
-            statement.execute("CREATE DATABASE IF NOT EXISTS load_test");
+            statement.execute("CREATE DATABASE load_test");
             statement.execute("CREATE TABLE load_test.large (id INT PRIMARY KEY, v LONGBLOB)");
-            // The suspended node will still receive the entries in its socket buffer, so a later segment must be
+            // A suspended node will still receive the entries in its socket buffer, so a later segment must be
             // deleted too.
             write(connection, 0, 300);
             List<Path> written = DamagedFiles.segments(leader.layout());
             // A segment's name is the zero-padded index of its first entry.
             Path lastReceivableSegment = written.get(written.size() - 1).getFileName();
             write(connection, 300, 1_800);
-            for (TestNode node : cluster.nodes()) {
+            for (TestNode node : nodes) {
                 Poll.until(
                         () -> "old segments are deleted; " + cluster.describe(),
                         RECOVERY_TIMEOUT,
-                        () -> node == suspended
-                                || DamagedFiles.segments(node.layout())
-                                                .get(0)
-                                                .getFileName()
-                                                .compareTo(lastReceivableSegment)
-                                        > 0);
+                        () -> DamagedFiles.segments(node.layout()).get(0).getFileName().compareTo(lastReceivableSegment) > 0);
             }
-        } finally {
-            Processes.resume(operator);
         }
-        awaitNewMemberId(suspended.index(), formerId);
-        cluster.assertEnginesEqual();
-        leader.execute("DROP TABLE load_test.large"); // Keeps the reseeds of later tests small.
     }
 
     private static void write(Connection connection, int from, int to) throws SQLException {

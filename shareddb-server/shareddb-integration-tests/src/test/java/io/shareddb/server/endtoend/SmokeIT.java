@@ -37,23 +37,17 @@ import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs one test per capability on a single cluster started by {@code ./shareddb up}. Other classes test each capability
- * in depth. Tests that restart nodes run last, so that the remaining tests use warm operators. Each test can also run
- * alone.
+ * in depth.
  */
 @Tag(Tags.SMOKE)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SmokeIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    private static final int FAULT_ORDER = Order.DEFAULT + 1;
 
     @TempDir
     static Path directory;
@@ -333,7 +327,6 @@ class SmokeIT {
     }
 
     @Test
-    @Order(FAULT_ORDER)
     void theSelfCheckFindsAndRepairsAPlantedRow() throws Exception {
         createTable("checked");
         TestNode follower = cluster.follower();
@@ -347,7 +340,6 @@ class SmokeIT {
     }
 
     @Test
-    @Order(FAULT_ORDER)
     void aCommitIsNotAcknowledgedWithoutAQuorum() throws Exception {
         createTable("quorum");
         TestNode leader = cluster.leader();
@@ -373,7 +365,6 @@ class SmokeIT {
     }
 
     @Test
-    @Order(FAULT_ORDER)
     void aSwitchoverRefusesNoWrite() throws Exception {
         try (RowWriters writers = RowWriters.start(cluster, "switchover", 3)) {
             writers.awaitAcknowledged(100, TIMEOUT);
@@ -389,7 +380,6 @@ class SmokeIT {
     }
 
     @Test
-    @Order(FAULT_ORDER)
     void aKilledLeaderLosesNoAcknowledgedWriteAndIsRestarted() throws Exception {
         TestNode leader = cluster.leader();
         try (RowWriters writers = RowWriters.start(cluster, "failover", 6)) {
@@ -408,7 +398,6 @@ class SmokeIT {
     }
 
     @Test
-    @Order(FAULT_ORDER + 1)
     @ExpectedLog("was removed from the cluster")
     void aNodeJoinsAndIsRemoved() throws Exception {
         createShop("joined");
@@ -426,29 +415,19 @@ class SmokeIT {
     }
 
     @Test
-    @Order(FAULT_ORDER + 2)
-    void dataSurvivesAStopAndAStart() throws Exception {
+    void nodesStopWhenUpIsKilledAndTheirDataSurvives() throws Exception {
         List<String> expected = createShop("kept");
         List<Long> processes = runningPids();
 
+        Processes.kill(up.pid());
+        Poll.until("operators and engines have exited", TIMEOUT, () -> processes.stream()
+                .noneMatch(Processes::isAlive));
         up.close();
-        assertThat(processes).noneMatch(Processes::isAlive);
         up = new UpProcess(cluster);
         up.awaitReady();
 
         assertThat(databaseState("kept")).containsExactlyElementsOf(expected);
         cluster.follower().execute("INSERT INTO kept.t (id) VALUES (3)");
-    }
-
-    @Test
-    @Order(FAULT_ORDER + 3)
-    void nodesStopWhenUpIsKilled() {
-        List<Long> processes = runningPids();
-
-        Processes.kill(up.pid());
-
-        Poll.until("operators and engines have exited", TIMEOUT, () -> processes.stream()
-                .noneMatch(Processes::isAlive));
     }
 
     private static List<Long> runningPids() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Poll;
+import io.shareddb.junit.internal.Processes;
 import io.shareddb.node.config.Setting;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -79,7 +80,7 @@ final class UpProcess implements AutoCloseable {
         cluster.awaitHealthy();
     }
 
-    /** Sends SIGTERM, and waits for the command to exit. */
+    /** Sends SIGTERM, waits for the command to exit, and asserts that it leaves no process behind. */
     @Override
     public void close() {
         List<ProcessHandle> children = process.descendants().toList();
@@ -91,6 +92,7 @@ final class UpProcess implements AutoCloseable {
             children.forEach(ProcessHandle::destroyForcibly);
             throw e;
         }
+        assertThat(children).as("the processes of 'shareddb up'").noneMatch(child -> Processes.isAlive(child.pid()));
         assertThat(output())
                 .as("the output of 'shareddb up' has no stack trace")
                 .doesNotContain("\n\tat ");
