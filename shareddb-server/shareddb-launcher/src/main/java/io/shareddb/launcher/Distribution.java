@@ -27,8 +27,6 @@ import java.util.stream.Stream;
 record Distribution(Path jar, String mainClass) {
     /** The file with the JVM flags for operators, one per line. The {@code java} launcher reads it directly. */
     private static final String JVM_FLAGS_FILE = "operator.jvm";
-    /** The optional class data sharing archive, which the start script creates. */
-    private static final String CLASS_ARCHIVE = "shareddb.jsa";
 
     /** Returns the distribution from which {@code mainClass} was loaded. */
     static Distribution of(Class<?> mainClass) {
@@ -67,19 +65,30 @@ record Distribution(Path jar, String mainClass) {
         }
     }
 
-    /** Returns the command that runs this program in a new JVM with the flags of an operator. */
-    List<String> operatorCommand(Path nodeDirectory, List<String> arguments) {
+    /** Returns the location of the optional {@link ClassArchive}. */
+    Path classArchive() {
+        return jar.resolveSibling("shareddb.jsa");
+    }
+
+    /** Returns the command that runs a new JVM with the flags of an operator. The caller may modify the list. */
+    List<String> java(String... arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         Path flags = jar.resolveSibling(JVM_FLAGS_FILE);
         if (Files.isReadable(flags)) {
             command.add("@" + flags);
         }
-        Path classes = jar.resolveSibling(CLASS_ARCHIVE);
-        if (Files.isReadable(classes)) {
-            command.addAll(List.of("-XX:SharedArchiveFile=" + classes, "-Xlog:cds=off", "-Xlog:cds+dynamic=off"));
+        command.addAll(List.of(arguments));
+        return command;
+    }
+
+    /** Returns the command that runs this program in a new JVM with the flags of an operator and {@code flags}. */
+    List<String> operatorCommand(List<String> flags, List<String> arguments) {
+        List<String> command = java("-Xlog:cds=off", "-Xlog:cds+dynamic=off");
+        if (Files.isReadable(classArchive())) {
+            command.add("-XX:SharedArchiveFile=" + classArchive());
         }
-        command.add("-XX:ErrorFile=" + nodeDirectory.resolve("operator.crash.%p.log"));
+        command.addAll(flags);
         if (Files.isDirectory(jar)) {
             command.addAll(List.of("-cp", System.getProperty("java.class.path"), mainClass));
         } else {

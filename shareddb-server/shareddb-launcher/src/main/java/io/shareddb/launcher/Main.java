@@ -11,7 +11,10 @@ import io.shareddb.launcher.terminal.Terminal;
 import io.shareddb.node.config.ConfigException;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.charset.Charset;
+import java.lang.ProcessBuilder.Redirect;
+import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -32,24 +35,54 @@ public final class Main {
     private Main() {}
 
     /** Runs one command and exits with its code. */
-    public static void main(String[] arguments) {
-        // Picocli would take a tenth of a second to parse the usual command lines of a node.
+    public static void main(String[] arguments) throws IOException, InterruptedException {
         List<String> words = List.of(arguments);
+        boolean isServerCommand = arguments.length > 0 && arguments[0].equals("server");
+        if (isServerCommand && ManagementFactory.getRuntimeMXBean().getInputArguments().isEmpty()) {
+            System.exit(runInOperatorJvm(words));
+        }
+        // Picocli would take a tenth of a second to parse the usual command lines of a node.
         if (words.equals(List.of("server")) || words.equals(List.of("server", STOP_WITH_STANDARD_INPUT))) {
             System.exit(runServer(words.contains(STOP_WITH_STANDARD_INPUT)));
         }
         // Unlike picocli's own writer, this one reports a closed pipe.
-        PrintWriter out = new PrintWriter(System.out, true, Charset.defaultCharset());
+        PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
         // Reading the annotations of all commands would take a tenth of a node's start-up time.
-        boolean isServerCommand = arguments.length > 0 && arguments[0].equals("server");
-        System.exit(commandLine(!isServerCommand).setOut(out).execute(arguments));
+        System.exit(commandLine(!isServerCommand).setOut(out).setErr(standardError()).execute(arguments));
+    }
+
+    /**
+     * Runs the node in a second JVM and returns its exit code, because a plain {@code java -jar} lacks the flags of an
+     * operator. The node stops when this process ends, even if it is killed.
+     */
+    private static int runInOperatorJvm(List<String> words) throws IOException, InterruptedException {
+        List<String> arguments = new ArrayList<>(words);
+        Redirect input = Redirect.INHERIT;
+        if (!words.contains(STOP_WITH_STANDARD_INPUT)) {
+            arguments.add(1, STOP_WITH_STANDARD_INPUT);
+            input = Redirect.PIPE;
+        }
+        Process operator = new ProcessBuilder(Distribution.of(Main.class).operatorCommand(List.of(), arguments))
+                .inheritIO()
+                .redirectInput(input)
+                .start();
+        Runnable stop = () -> {
+            operator.destroy();
+            Runtime.getRuntime().halt(operator.onExit().join().exitValue());
+        };
+        Runtime.getRuntime().addShutdownHook(new Thread(stop, "stop"));
+        return operator.waitFor();
+    }
+
+    private static PrintWriter standardError() {
+        return new PrintWriter(System.err, true, StandardCharsets.UTF_8);
     }
 
     private static int runServer(boolean stopWithStandardInput) {
         try {
             return new ServerCommand(Distribution.of(Main.class)).serve(Map.of(), stopWithStandardInput);
         } catch (RuntimeException e) {
-            return reportFailure(e, new PrintWriter(System.err, true, Charset.defaultCharset()));
+            return reportFailure(e, standardError());
         }
     }
 

@@ -27,13 +27,15 @@ final class OperatorProcess {
     private final NodePlan node;
     private final Map<Setting, String> settings;
     private final Distribution distribution;
+    private final ClassArchive classes;
 
     private @Nullable Process process; // Guarded by this.
 
-    OperatorProcess(NodePlan node, Map<Setting, String> settings, Distribution distribution) {
+    OperatorProcess(NodePlan node, Map<Setting, String> settings, Distribution distribution, ClassArchive classes) {
         this.node = node;
         this.settings = Map.copyOf(settings);
         this.distribution = distribution;
+        this.classes = classes;
     }
 
     NodePlan node() {
@@ -48,8 +50,9 @@ final class OperatorProcess {
     synchronized CompletableFuture<Integer> start() throws IOException {
         DurableFiles.createDirectories(node.layout().directory());
         List<String> command = new ArrayList<>(List.of("/bin/sh", "-c", "trap '' INT HUP; exec \"$@\"", "sh"));
-        command.addAll(distribution.operatorCommand(
-                node.layout().directory(), List.of("server", ServerCommand.STOP_WITH_STANDARD_INPUT)));
+        List<String> flags = new ArrayList<>(classes.operatorFlags(node));
+        flags.add("-XX:ErrorFile=" + node.layout().directory().resolve("operator.crash.%p.log"));
+        command.addAll(distribution.operatorCommand(flags, List.of("server", ServerCommand.STOP_WITH_STANDARD_INPUT)));
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(

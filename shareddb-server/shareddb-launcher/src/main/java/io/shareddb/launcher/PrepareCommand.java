@@ -1,49 +1,57 @@
 package io.shareddb.launcher;
 
-import io.shareddb.engine.spi.EngineProvider;
-import io.shareddb.launcher.terminal.CommandException;
-import io.shareddb.launcher.terminal.ExitCodes;
 import io.shareddb.log.io.Folders;
-import io.shareddb.node.config.Setting;
-import io.shareddb.node.config.internal.NodeConfig;
+import io.shareddb.node.lifecycle.Closer;
 import io.shareddb.node.config.internal.NodeConfig.LoggingConfig;
-import io.shareddb.node.training.TrainingCluster;
+import io.shareddb.launcher.ClusterPlan.NodePlan;
+import io.shareddb.launcher.terminal.ExitCodes;
+import io.shareddb.launcher.terminal.Terminal;
+import io.shareddb.node.config.internal.NodeConfig;
+import io.shareddb.node.config.Setting;
+import io.shareddb.node.layout.ClusterSecretFile;
+import io.shareddb.node.layout.NodeLayout;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeoutException;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /**
- * The {@code shareddb prepare} command, which the start script uses. It starts and stops a temporary cluster, so that
- * the engine is unpacked and the JVM can record the classes that a node loads.
+ * The {@code shareddb prepare} command, which writes the {@link ClassArchive} of an installation that its users cannot
+ * modify. It runs two temporary nodes, because a single node neither replicates nor forwards statements.
  */
 @Command(
         name = "prepare",
         hidden = true,
         mixinStandardHelpOptions = true,
-        description = "Runs two temporary nodes, so that the start script can record the loaded classes.",
+        description = "Run two temporary nodes, and archive their classes so that later starts are faster.",
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:done", "1:a node did not start", "3:an engine is missing"})
+        exitCodeList = {ExitCodes.Help.OK, ExitCodes.Help.CANNOT_START, ExitCodes.Help.NOT_READY})
 final class PrepareCommand implements Callable<Integer> {
+    private static final Duration READY_TIMEOUT = Duration.ofMinutes(3);
 
-    @Option(
-            names = "--engine",
-            paramLabel = "FAMILY",
-            split = ",",
-            description = "The engine families to run, one after the other. Default: mysql.")
-    private List<String> families = List.of("");
+    @Option(names = "--engine", paramLabel = "FAMILY", description = "The engine family. Default: mysql.")
+    private String familyName = "";
 
     @Option(
             names = "--engine-binary",
             paramLabel = "PATH",
             description = "The engine program to run. Default: the one that comes with Shared DB.")
     private Optional<Path> engineBinary = Optional.empty();
+
+    @Spec
+    private CommandSpec spec;
 
     private final Distribution distribution;
 
@@ -53,38 +61,53 @@ final class PrepareCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (engineBinary.isEmpty()) {
-            families.forEach(this::requireEngine);
+        LoggingSetup.apply(new LoggingConfig(Optional.empty(), "ERROR", false));
+        String family = Preflight.findFamily(familyName).name();
+        ClassArchive classes = ClassArchive.open(distribution, family);
+        if (classes.isRecording()) {
+            Map<Setting, String> settings = new EnumMap<>(Map.of(Setting.ENGINE_FAMILY, family));
+            engineBinary.ifPresent(path -> settings.put(Setting.ENGINE_BINARY, path.toAbsolutePath().toString()));
+            Path directory = Files.createTempDirectory("shareddb-prepare");
+            ClusterSecretFile.findOrCreate(directory);
+            run(new ClusterPlan(directory, planNodes(directory), settings), classes);
+            Folders.delete(directory); // After a failure, the error refers to the logs in this directory.
         }
-        Path directory = Files.createTempDirectory("shareddb-prepare");
+        return ExitCodes.OK;
+    }
+
+    private void run(ClusterPlan plan, ClassArchive classes) throws IOException, InterruptedException {
+        String password = PasswordFile.generate();
+        distribution.defaultEngine(NodeConfig.read(Map.of(), plan.settings(plan.nodes().get(0), password)).engine());
+        Terminal terminal = Terminal.of(spec);
+        NodeProbe probe = new NodeProbe();
+        Supervisor supervisor = new Supervisor(
+                plan.nodes().stream()
+                        .map(node -> new OperatorProcess(node, plan.settings(node, password), distribution, classes))
+                        .toList(),
+                terminal,
+                probe);
         try {
-            LoggingSetup.apply(new LoggingConfig(Optional.of(directory.resolve("operator.log")), "INFO", false));
-            for (String name : families) {
-                EngineProvider family = Preflight.findFamily(name);
-                try (TrainingCluster cluster = new TrainingCluster(family)) {
-                    cluster.run(directory.resolve(family.name()), engineSettings(family));
-                    var unused = new NodeProbe().fetchCluster(cluster.adminUrl());
-                }
-            }
-            return ExitCodes.OK;
-        } catch (TimeoutException e) {
-            throw new CommandException(ExitCodes.FAILED, e);
+            supervisor.start();
+            new UpCommand.StartProgress(plan.nodes(), probe, terminal).await(supervisor, READY_TIMEOUT);
+            classes.update(plan.nodes());
         } finally {
-            Folders.delete(directory);
+            supervisor.stop();
         }
     }
 
-    /** Fails before any node starts, so that {@code up} can report a missing engine without delay. */
-    private void requireEngine(String family) {
-        Map<Setting, String> settings =
-                Map.of(Setting.ENGINE_FAMILY, Preflight.findFamily(family).name(), Setting.DB_INIT_PASS, "unused");
-        distribution.defaultEngine(NodeConfig.read(Map.of(), settings).engine());
+    private static List<NodePlan> planNodes(Path directory) throws IOException {
+        List<NodePlan> nodes = new ArrayList<>();
+        try (Closer sockets = new Closer()) {
+            for (String name : List.of("node1", "node2")) {
+                NodeLayout layout = new NodeLayout(directory.resolve(name));
+                nodes.add(new NodePlan(name, layout, reservePort(sockets), reservePort(sockets), reservePort(sockets)));
+            }
+        }
+        return nodes;
     }
 
-    private Map<Setting, String> engineSettings(EngineProvider family) {
-        return engineBinary
-                .map(path -> Map.of(Setting.ENGINE_BINARY, path.toAbsolutePath().toString()))
-                .or(() -> distribution.engineJar(family).map(jar -> Map.of(Setting.ENGINE_JAR, jar.toString())))
-                .orElse(Map.of());
+    private static int reservePort(Closer sockets) throws IOException {
+        return sockets.register("port", new ServerSocket(0, 1, InetAddress.getLoopbackAddress()))
+                .getLocalPort();
     }
 }

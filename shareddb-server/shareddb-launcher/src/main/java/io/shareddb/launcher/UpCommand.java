@@ -260,16 +260,18 @@ final class UpCommand implements Callable<Integer> {
     }
 
     private void run(ClusterPlan plan, NodeConfig firstNode, Terminal terminal, long startNanos)
-            throws InterruptedException {
+            throws IOException, InterruptedException {
+        ClassArchive classes = ClassArchive.open(distribution, firstNode.engine().family());
         String initialPassword = firstNode.access().password().value();
         NodeProbe probe = new NodeProbe();
         Supervisor supervisor = new Supervisor(
                 plan.nodes().stream()
-                        .map(node -> new OperatorProcess(node, plan.settings(node, initialPassword), distribution))
+                        .map(node -> new OperatorProcess(node, plan.settings(node, initialPassword), distribution, classes))
                         .toList(),
                 terminal,
                 probe);
-        Thread hook = new Thread(() -> stop(supervisor, terminal), "stop");
+        Thread archiver = new Thread(() -> update(classes, plan.nodes(), terminal), "class-archive");
+        Thread hook = new Thread(() -> stop(supervisor, archiver, terminal), "stop");
         Runtime.getRuntime().addShutdownHook(hook);
         try {
             supervisor.start();
@@ -285,6 +287,7 @@ final class UpCommand implements Callable<Integer> {
             terminal.print("  " + clientCommand(firstNode, plan.directory().resolve("password")));
             terminal.print("That file contains the initial password. If you changed the password and lost it, run:"
                     + " shareddb account reset-password --dir '" + plan.directory() + "'");
+            archiver.start();
             new CountDownLatch(1).await(); // Block until a signal terminates this process.
         } catch (CommandException e) {
             supervisor.stop();
@@ -299,10 +302,22 @@ final class UpCommand implements Callable<Integer> {
                         ClusterPlan.HOST, node.ports().client(), node.access().user(), password);
     }
 
-    private static void stop(Supervisor supervisor, Terminal terminal) {
+    private static void update(ClassArchive classes, List<NodePlan> nodes, Terminal terminal) {
         try {
+            classes.update(nodes);
+        } catch (IOException e) {
+            terminal.printTimestamped("the next start will not be faster: " + IoErrors.describe(e));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt(); // The next start records the classes again.
+        }
+    }
+
+    private static void stop(Supervisor supervisor, Thread archiver, Terminal terminal) {
+        try {
+            archiver.interrupt();
             terminal.printTimestamped("stopping the followers, then the leader");
             supervisor.stop();
+            archiver.join();
             terminal.printTimestamped("stopped");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -310,7 +325,7 @@ final class UpCommand implements Callable<Integer> {
     }
 
     /** Waits until every node of a cluster is ready, and prints each node's progress. Not thread-safe. */
-    private static final class StartProgress {
+    static final class StartProgress {
         private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
         /** The number of consecutive exits of one operator after which the start fails. */
         private static final int MAX_ATTEMPTS = 3;

@@ -9,7 +9,7 @@ import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestPlan;
 
 /**
- * Runs the start script once before the integration tests, so that the script creates its class data sharing (CDS)
+ * Runs {@code shareddb prepare} once before the integration tests, which creates the class data sharing (CDS)
  * archive. The archive halves the startup time of each operator.
  */
 public final class ClassArchive implements TestExecutionListener {

@@ -8,16 +8,17 @@ import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
  * The standard streams of a command, and whether each one is a terminal. Thread-safe: each line is written atomically.
  */
 public final class Terminal {
-    /** The system property in which the start script lists the file descriptors (0, 1, 2) that are terminals. */
-    private static final String TERMINAL_PROPERTY = "shareddb.terminal";
-
     private final PrintWriter out;
     private final PrintWriter err;
     private final String terminalDescriptors;
@@ -30,15 +31,22 @@ public final class Terminal {
         this.coloursEnabled = coloursEnabled;
     }
 
-    // The start script detects terminals. System.console() is the fallback for other launches, and works on JDK 17.
-    @SuppressWarnings("SystemConsoleNull")
     public static Terminal of(CommandSpec command) {
-        String defaultDescriptors = System.console() == null ? "" : "012";
         return new Terminal(
                 command.commandLine().getOut(),
                 command.commandLine().getErr(),
-                System.getProperty(TERMINAL_PROPERTY, defaultDescriptors),
+                Stream.of("0", "1", "2").filter(Terminal::isTerminal).collect(Collectors.joining()),
                 System.getenv().getOrDefault("NO_COLOR", "").isEmpty() && !"dumb".equals(System.getenv("TERM")));
+    }
+
+    /** Asks Linux about a file descriptor. Elsewhere, Java only knows whether both input and output are terminals. */
+    @SuppressWarnings("SystemConsoleNull") // Java 17 lacks Console.isTerminal.
+    private static boolean isTerminal(String descriptor) {
+        try {
+            return Files.readSymbolicLink(Path.of("/proc/self/fd", descriptor)).toString().matches("/dev/(pts/|tty|console).*");
+        } catch (IOException e) {
+            return System.console() != null;
+        }
     }
 
     /** Prompts for a line of input. Returns empty if there is no terminal. */

@@ -24,6 +24,14 @@ public record MongodProgram(Path file, EngineVersion version) {
     private static final int OLDEST_MAJOR = 7;
     private static final int MAX_OUTPUT_BYTES = 4 << 10;
     private static final int VERSION_TIMEOUT_SECONDS = 60;
+    private static final String MISSING = """
+            mongod is not on the PATH. Shared DB does not include MongoDB. Install version %d or newer:
+              Debian, Ubuntu:  apt-get install mongodb-org-server
+              Fedora, RHEL:    dnf install mongodb-org-server
+              macOS:           brew install mongodb/brew/mongodb-community
+              Conda:           conda install -c conda-forge mongodb
+            For apt-get and dnf, first add MongoDB's repository: https://www.mongodb.com/docs/manual/installation/
+            If the engine is elsewhere, set ENGINE_BINARY or --engine-binary to its mongod.""".formatted(OLDEST_MAJOR);
 
     /**
      * Finds the configured program, or else the first one on the {@code PATH}. Blocks.
@@ -33,12 +41,7 @@ public record MongodProgram(Path file, EngineVersion version) {
     public static MongodProgram locate(EngineConfig config) {
         Path file = config.binary()
                 .or(MongodProgram::findOnPath)
-                .orElseThrow(() -> new NoEngineException(
-                        "mongod is not on the PATH. Shared DB does not include MongoDB. Install version "
-                                + OLDEST_MAJOR
-                                + " or newer from https://www.mongodb.com/try/download/community or with"
-                                + " 'conda install -c conda-forge mongodb',"
-                                + " or set ENGINE_BINARY to the path of mongod"));
+                .orElseThrow(() -> new NoEngineException(MISSING));
         String title = EngineFiles.call("cannot run " + file, () -> readTitle(file));
         if (!title.startsWith("db version v") || EngineVersion.parse(title).major() < OLDEST_MAJOR) {
             throw new EngineException(file + " is '" + title + "' (expected: mongod " + OLDEST_MAJOR + " or newer)");

@@ -1,0 +1,144 @@
+package io.shareddb.launcher;
+
+import io.shareddb.launcher.ClusterPlan.NodePlan;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The optional class data sharing archive beside the jar, which halves the start time of a JVM. While the archive lacks
+ * a family, that family's operators record the classes that they load. {@link #update} then writes the archive from
+ * these records, so no start has to wait for it. Thread-safe.
+ */
+final class ClassArchive {
+    private static final String NICE = "/usr/bin/nice";
+
+    private final Distribution distribution;
+    private final Path archive;
+    /** The archived classes, and a comment for each family that contributed to them. */
+    private final Path classList;
+
+    private final String familyComment;
+    private volatile boolean recording;
+
+    private ClassArchive(Distribution distribution, String family) {
+        this.distribution = distribution;
+        this.archive = distribution.classArchive();
+        this.classList = archive.resolveSibling("shareddb.classes");
+        this.familyComment = "# " + family;
+    }
+
+    /** Checks the archive, and deletes it if the JVM rejects it because the jars or the JDK have changed. */
+    static ClassArchive open(Distribution distribution, String family) throws IOException, InterruptedException {
+        ClassArchive opened = new ClassArchive(distribution, family);
+        opened.recording = Files.isRegularFile(distribution.jar())
+                && Files.isWritable(opened.archive.resolveSibling("."))
+                && !opened.coversFamily();
+        return opened;
+    }
+
+    private boolean coversFamily() throws IOException, InterruptedException {
+        String jar = distribution.jar().toString();
+        if (Files.exists(archive)
+                && Files.exists(classList)
+                && run(distribution.java("-Xshare:on", "-XX:SharedArchiveFile=" + archive, "-cp", jar, "-version"))) {
+            return Files.readAllLines(classList).contains(familyComment);
+        }
+        Files.deleteIfExists(archive);
+        Files.deleteIfExists(classList);
+        return false;
+    }
+
+    /** Returns whether the archive is writable and still lacks the family. */
+    boolean isRecording() {
+        return recording;
+    }
+
+    /** Returns the additional JVM flags for the operator of {@code node}. */
+    List<String> operatorFlags(NodePlan node) {
+        return recording ? List.of(recordTo(recordOf(node))) : List.of();
+    }
+
+    /**
+     * Writes the archive from the records of {@code nodes}, which must be running, and from a run of the client. Blocks
+     * for several seconds, and uses only idle CPU time.
+     *
+     * @throws IOException if the JVM fails to write the archive
+     * @throws InterruptedException after the method has ended its JVM and deleted its temporary files
+     */
+    void update(List<NodePlan> nodes) throws IOException, InterruptedException {
+        if (!recording) {
+            return;
+        }
+        recording = false;
+        // Several clusters may update the archive at the same time.
+        Path newList = Path.of(classList + "." + ProcessHandle.current().pid());
+        Path newArchive = Path.of(archive + "." + ProcessHandle.current().pid());
+        String jar = distribution.jar().toString();
+        try {
+            runWhenIdle(recordTo(newList), "-jar", jar, "status", "--url=" + nodes.get(0).url());
+            Set<String> classes = new LinkedHashSet<>(readClasses(newList));
+            classes.add(familyComment);
+            classes.addAll(readClasses(classList));
+            for (NodePlan node : nodes) {
+                classes.addAll(readClasses(recordOf(node)));
+                Files.deleteIfExists(recordOf(node));
+            }
+            Files.write(newList, classes);
+            if (!runWhenIdle("-Xms128m", "-Xshare:dump", "-XX:SharedClassListFile=" + newList, "-XX:SharedArchiveFile=" + newArchive, "-cp", jar)) {
+                throw new IOException("the JVM could not write the class archive " + archive);
+            }
+            Files.move(newArchive, archive, StandardCopyOption.ATOMIC_MOVE);
+            Files.move(newList, classList, StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(newArchive);
+            Files.deleteIfExists(newList);
+        }
+    }
+
+    private static Path recordOf(NodePlan node) {
+        return node.layout().directory().resolve("operator.classes");
+    }
+
+    private static String recordTo(Path file) {
+        return "-XX:DumpLoadedClassList=" + file;
+    }
+
+    /**
+     * Returns the complete lines of a class list that may still grow. The ids of classes differ between JVMs, so the
+     * result omits them, and also the classes of custom loaders, which refer to these ids.
+     */
+    private static List<String> readClasses(Path file) throws IOException {
+        String text = Files.exists(file) ? Files.readString(file) : "";
+        return text.substring(0, text.lastIndexOf('\n') + 1)
+                .lines()
+                .filter(line -> !line.contains(" source: "))
+                .map(line -> line.replaceFirst(" id: \\d+$", ""))
+                .toList();
+    }
+
+    private boolean runWhenIdle(String... arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(Files.isExecutable(Path.of(NICE)) ? List.of(NICE, "-n", "19") : List.of());
+        command.addAll(distribution.java(arguments));
+        return run(command);
+    }
+
+    /** Runs {@code command} without output, and returns whether it succeeded. */
+    private static boolean run(List<String> command) throws IOException, InterruptedException {
+        Process process = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(Redirect.DISCARD)
+                .start();
+        try {
+            return process.waitFor() == 0;
+        } finally {
+            process.destroyForcibly().onExit().join();
+        }
+    }
+}
