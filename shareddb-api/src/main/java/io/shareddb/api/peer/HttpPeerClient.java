@@ -102,7 +102,7 @@ public final class HttpPeerClient
         return send(address, "GET", "/v1/node", new byte[0], RESPONSE_TIMEOUT, PeerReport.class);
     }
 
-    /** Each watch has its own thread. An older node ignores the query, and ends its response after the first report. */
+    /** Each watch has its own thread. */
     @Override
     public CompletionStage<Void> watchReports(PeerAddress address, Predicate<PeerReport> listener) {
         CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -145,8 +145,8 @@ public final class HttpPeerClient
                 throw toException(address, status, connection.readLine().getBytes(StandardCharsets.UTF_8));
             }
             for (String line = connection.readLine(); !line.isEmpty(); line = connection.readLine()) {
-                if (report != null && !line.endsWith("\n")) {
-                    return; // The connection broke. Only the single report of an older node has no line feed.
+                if (!line.endsWith("\n")) {
+                    break; // The connection broke.
                 }
                 if (!line.isBlank()) {
                     report = parse(address, line.getBytes(StandardCharsets.UTF_8), PeerReport.class);

@@ -11,7 +11,6 @@ import io.shareddb.api.admin.Json;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.api.http.HttpServer;
-import io.shareddb.api.http.JsonResponses;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.NodeKind;
@@ -309,21 +308,6 @@ class ClusterServerTest {
         await(watch);
         assertThat(awaitFailure(client.watchReports(watched, report -> true)).reason())
                 .isEqualTo(PeerException.Reason.UNREACHABLE);
-    }
-
-    @Test
-    void watchOfAnOlderNodeEndsAfterOneReport() {
-        List<PeerReport> received = new CopyOnWriteArrayList<>();
-        try (HttpServer older = HttpServer.startForNodes(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                false,
-                TLS,
-                "node1",
-                exchange -> JsonResponses.sendJson(exchange, 200, service.report()))) {
-            await(client.watchReports(
-                    new PeerAddress("127.0.0.1", older.address().getPort()), received::add));
-        }
-        assertThat(received).containsExactly(service.report());
     }
 
     @Test

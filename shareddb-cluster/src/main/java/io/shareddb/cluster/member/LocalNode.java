@@ -4,7 +4,6 @@ import io.shareddb.log.NodeId;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
@@ -14,10 +13,10 @@ import org.jspecify.annotations.Nullable;
  * durable before it is visible to callers. Thread-safe.
  *
  * <pre>
- * node.json     {"id": "node1-5f3a…", "clusterId": null | "…", "removed": null | true, "why": null | "…",
+ * node.json     {"id": "node1-5f3a…", "clusterId": null | "…", "removed": null | "…",
  *                "logBegun": null | true, "replacing": null | "…", "former": null | {"id": …, "reason": "…"}}
  *   clusterId   set once the node has been a member
- *   removed     the node was permanently removed; "why" is the human-readable reason
+ *   removed     why the node was permanently removed
  *   logBegun    the node has a Raft log, so a missing log means data loss
  *   replacing   why the node wants to discard its log and its id
  *   former      the discarded id, and why it was discarded
@@ -35,8 +34,6 @@ import org.jspecify.annotations.Nullable;
 public final class LocalNode {
     private static final String NODE = "node";
     private static final String CLUSTER = "cluster";
-    // Earlier versions stored no reason.
-    private static final String DEFAULT_REMOVAL_REASON = "was removed from the cluster";
 
     /**
      * The identity that a node had before it discarded its log.
@@ -49,29 +46,28 @@ public final class LocalNode {
     private record NodeDocument(
             NodeId id,
             @Nullable String clusterId,
-            @Nullable Boolean removed,
-            @Nullable String why,
+            @Nullable String removed,
             @Nullable Boolean logBegun,
             @Nullable String replacing,
             @Nullable FormerIdentity former) {
         static NodeDocument fresh(NodeId id, @Nullable FormerIdentity former) {
-            return new NodeDocument(id, null, null, null, null, null, former);
+            return new NodeDocument(id, null, null, null, null, former);
         }
 
         NodeDocument withCluster(String cluster) {
-            return new NodeDocument(id, cluster, null, null, logBegun, replacing, former);
+            return new NodeDocument(id, cluster, null, logBegun, replacing, former);
         }
 
         NodeDocument withRemoval(String reason) {
-            return new NodeDocument(id, clusterId, true, reason, logBegun, replacing, former);
+            return new NodeDocument(id, clusterId, reason, logBegun, replacing, former);
         }
 
         NodeDocument withLog() {
-            return new NodeDocument(id, clusterId, removed, why, true, replacing, former);
+            return new NodeDocument(id, clusterId, removed, true, replacing, former);
         }
 
         NodeDocument withReplacementRequest(String reason) {
-            return new NodeDocument(id, clusterId, removed, why, logBegun, reason, former);
+            return new NodeDocument(id, clusterId, removed, logBegun, reason, former);
         }
 
         boolean rejoining() {
@@ -239,9 +235,7 @@ public final class LocalNode {
 
     /** Returns why this node was removed, or empty if no removal is recorded. */
     public synchronized Optional<String> removalReason() {
-        return document.removed() == null
-                ? Optional.empty()
-                : Optional.of(Objects.requireNonNullElse(document.why(), DEFAULT_REMOVAL_REASON));
+        return Optional.ofNullable(document.removed());
     }
 
     /** Records that this node has a Raft log, which must be present at every later start. Idempotent. */

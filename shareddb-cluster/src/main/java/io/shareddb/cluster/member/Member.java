@@ -1,7 +1,6 @@
 package io.shareddb.cluster.member;
 
 import io.shareddb.log.NodeId;
-import java.util.Objects;
 
 /**
  * A node and the addresses at which peers and clients reach it. Immutable.
@@ -12,12 +11,11 @@ import java.util.Objects;
  * @param clientPort the port for database clients, 1 to 65535
  * @param clusterPort the port for other nodes, which carries the cluster API and the Raft log
  * @param adminPort the port of the management API and the web UI
- * @param kind the node's function in the cluster; {@code FULL} if missing
+ * @param kind the node's function in the cluster
  */
 public record Member(
         NodeId id, String name, String host, int clientPort, int clusterPort, int adminPort, NodeKind kind) {
     public Member {
-        kind = Objects.requireNonNullElse(kind, NodeKind.FULL);
         if (host.isBlank()) {
             throw new IllegalArgumentException("host: '" + host + "' (expected: an address or name)");
         }

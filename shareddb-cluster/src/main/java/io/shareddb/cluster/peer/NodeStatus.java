@@ -8,7 +8,6 @@ import java.util.EnumSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,22 +66,15 @@ public record NodeStatus(
             this.text = text;
         }
 
-        /** Returns the description. It must not change, because older nodes detect the condition by this text. */
+        /** Returns the description for users. */
         public String text() {
             return text;
         }
     }
 
-    /**
-     * Creates a status. Older nodes report their conditions only in the reason. Unknown conditions from newer nodes are
-     * dropped.
-     */
+    /** Creates a status. Unknown conditions from newer nodes are dropped. */
     public NodeStatus {
-        if (conditions == null) {
-            conditions = Stream.of(Condition.values())
-                    .filter(condition -> reason.contains(condition.text()))
-                    .collect(Collectors.toUnmodifiableSet());
-        } else if (!conditions.isEmpty()) { // A status is built for each read, usually without conditions.
+        if (!conditions.isEmpty()) { // A status is built for each read, usually without conditions.
             conditions = conditions.stream().filter(Objects::nonNull).collect(Collectors.toUnmodifiableSet());
         }
     }

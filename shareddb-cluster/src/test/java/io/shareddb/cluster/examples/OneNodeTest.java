@@ -15,6 +15,7 @@ import io.shareddb.cluster.peer.OperationService.TransferRequest;
 import io.shareddb.cluster.peer.OperationService.TransferResult;
 import io.shareddb.cluster.peer.PeerClient;
 import io.shareddb.cluster.peer.PeerReport;
+import io.shareddb.engine.EngineContent;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineProbeResult;
 import java.io.IOException;
@@ -67,7 +68,7 @@ class OneNodeTest {
     private static final class EmptyEngine implements BootstrapEngine {
         @Override
         public Optional<EngineProbeResult> probeResult() {
-            return Optional.of(EngineProbeResult.empty(EngineKind.of("MariaDB", "11.4.5")));
+            return Optional.of(new EngineProbeResult(EngineKind.of("MariaDB", "11.4.5"), EngineContent.EMPTY, null));
         }
 
         @Override

@@ -16,6 +16,7 @@ import io.shareddb.cluster.peer.PeerClient;
 import io.shareddb.cluster.peer.PeerException;
 import io.shareddb.cluster.peer.PeerReport;
 import io.shareddb.cluster.peer.PeerStatus;
+import io.shareddb.engine.EngineContent;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineProbeResult;
 import io.shareddb.engine.role.NodeState;
@@ -100,14 +101,14 @@ class MembershipManagerTest {
     @Test
     void nodeWithIncompatibleEngineIsRejected() {
         reachableNodes.put(d.clusterAddress(), d);
-        reportedEngine = EngineProbeResult.empty(EngineKind.of("MySQL", "9.7.4"));
+        reportedEngine = new EngineProbeResult(EngineKind.of("MySQL", "9.7.4"), EngineContent.EMPTY, null);
         assertThat(refusalMessage(join(d)))
                 .contains(
                         "its engine is MySQL 9.7.4, but the cluster uses MariaDB 11.4.5 (expected: any MariaDB 11.4)");
-        reportedEngine = EngineProbeResult.empty(EngineKind.of("MariaDB", "11.8.2-MariaDB"));
+        reportedEngine = new EngineProbeResult(EngineKind.of("MariaDB", "11.8.2-MariaDB"), EngineContent.EMPTY, null);
         assertThat(refusalMessage(join(d))).contains("its engine is MariaDB 11.8.2");
         assertThat(log.changes).isEmpty();
-        reportedEngine = EngineProbeResult.empty(EngineKind.of("MariaDB", "11.4.9-MariaDB"));
+        reportedEngine = new EngineProbeResult(EngineKind.of("MariaDB", "11.4.9-MariaDB"), EngineContent.EMPTY, null);
         join(d).join();
         assertThat(log.changes).containsExactly("ADD d");
     }

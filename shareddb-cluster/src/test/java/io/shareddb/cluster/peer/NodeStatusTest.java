@@ -29,14 +29,6 @@ class NodeStatusTest {
     }
 
     @Test
-    void conditionsOfAnOlderNodeAreReadFromTheReason() throws IOException {
-        ObjectNode json = JSON.valueToTree(restoring);
-        json.remove("conditions");
-
-        assertThat(read(json)).isEqualTo(restoring);
-    }
-
-    @Test
     void unknownConditionsAndFieldsOfANewerNodeAreIgnored() throws IOException {
         ObjectNode json = JSON.valueToTree(restoring);
         json.withArray("conditions").add("UPGRADING");

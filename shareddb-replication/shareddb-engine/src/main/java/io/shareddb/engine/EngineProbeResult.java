@@ -22,9 +22,4 @@ public record EngineProbeResult(
     public EngineProbeResult(@Nullable EngineKind kind, EngineContent content, @Nullable ContentDigest digest) {
         this(kind, content, digest, null);
     }
-
-    /** Describes an empty engine. */
-    public static EngineProbeResult empty(EngineKind kind) {
-        return new EngineProbeResult(kind, EngineContent.EMPTY, null);
-    }
 }

@@ -82,7 +82,12 @@ final class ClassArchive {
         Path newArchive = Path.of(archive + "." + ProcessHandle.current().pid());
         String jar = distribution.jar().toString();
         try {
-            runWhenIdle(recordTo(newList), "-jar", jar, "status", "--url=" + nodes.get(0).url());
+            runWhenIdle(
+                    recordTo(newList),
+                    "-jar",
+                    jar,
+                    "status",
+                    "--url=" + nodes.get(0).url());
             Set<String> classes = new LinkedHashSet<>(readClasses(newList));
             classes.add(familyComment);
             classes.addAll(readClasses(classList));
@@ -91,7 +96,13 @@ final class ClassArchive {
                 Files.deleteIfExists(recordOf(node));
             }
             Files.write(newList, classes);
-            if (!runWhenIdle("-Xms128m", "-Xshare:dump", "-XX:SharedClassListFile=" + newList, "-XX:SharedArchiveFile=" + newArchive, "-cp", jar)) {
+            if (!runWhenIdle(
+                    "-Xms128m",
+                    "-Xshare:dump",
+                    "-XX:SharedClassListFile=" + newList,
+                    "-XX:SharedArchiveFile=" + newArchive,
+                    "-cp",
+                    jar)) {
                 throw new IOException("the JVM could not write the class archive " + archive);
             }
             Files.move(newArchive, archive, StandardCopyOption.ATOMIC_MOVE);
@@ -124,7 +135,8 @@ final class ClassArchive {
     }
 
     private boolean runWhenIdle(String... arguments) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(Files.isExecutable(Path.of(NICE)) ? List.of(NICE, "-n", "19") : List.of());
+        List<String> command =
+                new ArrayList<>(Files.isExecutable(Path.of(NICE)) ? List.of(NICE, "-n", "19") : List.of());
         command.addAll(distribution.java(arguments));
         return run(command);
     }

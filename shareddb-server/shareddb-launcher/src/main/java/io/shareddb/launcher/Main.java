@@ -38,7 +38,8 @@ public final class Main {
     public static void main(String[] arguments) throws IOException, InterruptedException {
         List<String> words = List.of(arguments);
         boolean isServerCommand = arguments.length > 0 && arguments[0].equals("server");
-        if (isServerCommand && ManagementFactory.getRuntimeMXBean().getInputArguments().isEmpty()) {
+        if (isServerCommand
+                && ManagementFactory.getRuntimeMXBean().getInputArguments().isEmpty()) {
             System.exit(runInOperatorJvm(words));
         }
         // Picocli would take a tenth of a second to parse the usual command lines of a node.
@@ -48,7 +49,10 @@ public final class Main {
         // Unlike picocli's own writer, this one reports a closed pipe.
         PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
         // Reading the annotations of all commands would take a tenth of a node's start-up time.
-        System.exit(commandLine(!isServerCommand).setOut(out).setErr(standardError()).execute(arguments));
+        System.exit(commandLine(!isServerCommand)
+                .setOut(out)
+                .setErr(standardError())
+                .execute(arguments));
     }
 
     /**

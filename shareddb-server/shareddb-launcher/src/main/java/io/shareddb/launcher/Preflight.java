@@ -6,7 +6,7 @@ import io.shareddb.launcher.terminal.CommandException;
 import io.shareddb.launcher.terminal.ExitCodes;
 import io.shareddb.launcher.terminal.IoErrors;
 import io.shareddb.log.io.DurableFiles;
-import io.shareddb.node.layout.FamilyFile;
+import io.shareddb.node.layout.FormatFile;
 import io.shareddb.node.layout.NodeDirectories;
 import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.node.layout.PidFile;
@@ -54,7 +54,7 @@ final class Preflight {
     static EngineProvider selectFamily(Path directory, String requested) throws IOException {
         String name = requested;
         for (NodeLayout node : NodeDirectories.of(directory).nodes()) {
-            String existing = FamilyFile.read(node).map(EngineProvider::name).orElse(name);
+            String existing = FormatFile.read(node).map(EngineProvider::name).orElse(name);
             if (name.isEmpty()) {
                 name = existing;
             } else if (!name.equals(existing) && Files.exists(node.log())) {

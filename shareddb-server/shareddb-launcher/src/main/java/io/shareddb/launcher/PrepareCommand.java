@@ -1,15 +1,15 @@
 package io.shareddb.launcher;
 
-import io.shareddb.log.io.Folders;
-import io.shareddb.node.lifecycle.Closer;
-import io.shareddb.node.config.internal.NodeConfig.LoggingConfig;
 import io.shareddb.launcher.ClusterPlan.NodePlan;
 import io.shareddb.launcher.terminal.ExitCodes;
 import io.shareddb.launcher.terminal.Terminal;
-import io.shareddb.node.config.internal.NodeConfig;
+import io.shareddb.log.io.Folders;
 import io.shareddb.node.config.Setting;
+import io.shareddb.node.config.internal.NodeConfig;
+import io.shareddb.node.config.internal.NodeConfig.LoggingConfig;
 import io.shareddb.node.layout.ClusterSecretFile;
 import io.shareddb.node.layout.NodeLayout;
+import io.shareddb.node.lifecycle.Closer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -66,7 +66,8 @@ final class PrepareCommand implements Callable<Integer> {
         ClassArchive classes = ClassArchive.open(distribution, family);
         if (classes.isRecording()) {
             Map<Setting, String> settings = new EnumMap<>(Map.of(Setting.ENGINE_FAMILY, family));
-            engineBinary.ifPresent(path -> settings.put(Setting.ENGINE_BINARY, path.toAbsolutePath().toString()));
+            engineBinary.ifPresent(path ->
+                    settings.put(Setting.ENGINE_BINARY, path.toAbsolutePath().toString()));
             Path directory = Files.createTempDirectory("shareddb-prepare");
             ClusterSecretFile.findOrCreate(directory);
             run(new ClusterPlan(directory, planNodes(directory), settings), classes);
@@ -77,7 +78,9 @@ final class PrepareCommand implements Callable<Integer> {
 
     private void run(ClusterPlan plan, ClassArchive classes) throws IOException, InterruptedException {
         String password = PasswordFile.generate();
-        distribution.defaultEngine(NodeConfig.read(Map.of(), plan.settings(plan.nodes().get(0), password)).engine());
+        distribution.defaultEngine(
+                NodeConfig.read(Map.of(), plan.settings(plan.nodes().get(0), password))
+                        .engine());
         Terminal terminal = Terminal.of(spec);
         NodeProbe probe = new NodeProbe();
         Supervisor supervisor = new Supervisor(

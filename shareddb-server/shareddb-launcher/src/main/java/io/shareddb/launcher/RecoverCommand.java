@@ -23,6 +23,7 @@ import io.shareddb.node.config.ConfigException;
 import io.shareddb.node.config.Setting;
 import io.shareddb.node.config.internal.NodeConfig;
 import io.shareddb.node.layout.ClusterSecretFile;
+import io.shareddb.node.layout.FormatFile;
 import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.node.layout.PidFile;
 import io.shareddb.node.layout.PidFile.DirectoryInUseException;
@@ -226,6 +227,7 @@ final class RecoverCommand implements Callable<Integer> {
                 throw new RecoveryException(
                         dataDirectory + " is not the data directory of a node, because it lacks " + layout.log());
             }
+            var unused = FormatFile.read(layout); // Refuses another format.
             openResources.push(PidFile.acquire(layout.operatorPid())::close);
             if (ReplicaCopy.read(new FileStateStore(layout.directory())).isPresent()
                     && EngineProvider.all().stream().noneMatch(provider -> provider.holdsReplica(layout.data()))) {

@@ -7,7 +7,7 @@ import io.shareddb.launcher.terminal.ExitCodes.Help;
 import io.shareddb.launcher.terminal.Terminal;
 import io.shareddb.node.config.Setting;
 import io.shareddb.node.config.internal.SettingSources;
-import io.shareddb.node.layout.FamilyFile;
+import io.shareddb.node.layout.FormatFile;
 import io.shareddb.node.layout.NodeDirectories;
 import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.node.layout.PasswordInbox;
@@ -99,7 +99,7 @@ final class ResetPasswordCommand implements Callable<Integer> {
     }
 
     private String defaultUser() throws IOException {
-        return FamilyFile.read(findRunningNode())
+        return FormatFile.read(findRunningNode())
                 .map(family -> SettingSources.defaultText(Setting.DB_USER, family))
                 .orElse(Setting.DB_USER.defaultText());
     }

@@ -261,12 +261,14 @@ final class UpCommand implements Callable<Integer> {
 
     private void run(ClusterPlan plan, NodeConfig firstNode, Terminal terminal, long startNanos)
             throws IOException, InterruptedException {
-        ClassArchive classes = ClassArchive.open(distribution, firstNode.engine().family());
+        ClassArchive classes =
+                ClassArchive.open(distribution, firstNode.engine().family());
         String initialPassword = firstNode.access().password().value();
         NodeProbe probe = new NodeProbe();
         Supervisor supervisor = new Supervisor(
                 plan.nodes().stream()
-                        .map(node -> new OperatorProcess(node, plan.settings(node, initialPassword), distribution, classes))
+                        .map(node ->
+                                new OperatorProcess(node, plan.settings(node, initialPassword), distribution, classes))
                         .toList(),
                 terminal,
                 probe);

@@ -5,14 +5,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.node.config.Setting;
 import io.shareddb.node.config.internal.NodeConfig;
-import io.shareddb.node.layout.FamilyFile;
+import io.shareddb.node.layout.FormatFile;
 import io.shareddb.node.layout.NodeLayout;
+import io.shareddb.node.runtime.NodeRuntime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the choice between the families of the distribution. */
 class EngineFamilySelectionTest {
@@ -46,25 +51,42 @@ class EngineFamilySelectionTest {
     @Test
     void familyIsPermanentOnceTheNodeHasALog() throws IOException {
         NodeLayout node = createNode();
-        FamilyFile.claim(node, "mysql");
+        FormatFile.claim(node, "mysql");
         assertThat(Preflight.selectFamily(cluster, "postgresql").name()).isEqualTo("postgresql");
-        FamilyFile.claim(node, "postgresql");
+        FormatFile.claim(node, "postgresql");
         Files.createDirectory(node.log());
 
         assertThat(Preflight.selectFamily(cluster, "").name()).isEqualTo("postgresql");
         assertThatThrownBy(() -> Preflight.selectFamily(cluster, "mysql"))
                 .hasMessageStartingWith("--engine: mysql (expected: postgresql");
-        assertThatThrownBy(() -> FamilyFile.claim(node, "mysql"))
+        assertThatThrownBy(() -> FormatFile.claim(node, "mysql"))
                 .hasMessageStartingWith("ENGINE_FAMILY: mysql (expected: postgresql");
     }
 
-    @Test
-    void logOfAnEarlierVersionBelongsToMySql() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"family=mysql", "format=2 mysql"})
+    void dataInAnotherFormatIsRefusedAndUnchanged(String marker) throws IOException {
         NodeLayout node = createNode();
+        String[] nameAndContent = marker.split("=", -1);
+        Files.writeString(node.directory().resolve(nameAndContent[0]), nameAndContent[1]);
         Files.createDirectory(node.log());
+        List<String> before = listFiles(node);
+        NodeConfig config = NodeConfig.read(
+                Map.of("DB_INIT_PASS", "secret"),
+                Map.of(Setting.DATA_DIR, node.directory().toString()));
+        String refusal = "(expected: format version 1). This version of Shared DB cannot read the directory";
 
-        FamilyFile.claim(node, "mysql");
-        assertThatThrownBy(() -> FamilyFile.claim(node, "postgresql")).hasMessageContaining("expected: mysql");
+        assertThatThrownBy(() -> NodeRuntime.start(config, role -> {})).hasMessageContaining(refusal);
+        assertThatThrownBy(() -> Preflight.selectFamily(cluster, "")).hasMessageContaining(refusal);
+        assertThat(listFiles(node)).isEqualTo(before);
+    }
+
+    private static List<String> listFiles(NodeLayout node) throws IOException {
+        try (Stream<Path> files = Files.walk(node.directory())) {
+            return files.map(file -> file + " " + file.toFile().length())
+                    .sorted()
+                    .toList();
+        }
     }
 
     private NodeLayout createNode() throws IOException {

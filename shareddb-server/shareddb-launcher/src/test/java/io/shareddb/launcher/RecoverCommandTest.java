@@ -37,6 +37,7 @@ import io.shareddb.log.segment.Disk;
 import io.shareddb.log.segment.TermStore;
 import io.shareddb.log.tls.NodeTls;
 import io.shareddb.node.config.internal.NodeConfig;
+import io.shareddb.node.layout.FormatFile;
 import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.node.tls.NodeTrust;
 import java.io.IOException;
@@ -93,6 +94,7 @@ class RecoverCommandTest {
      * @param port the cluster port of the second node
      */
     private Membership createSurvivor(int port) throws IOException {
+        FormatFile.claim(new NodeLayout(Files.createDirectories(nodeDirectory)), "mysql");
         FileStateStore store = new FileStateStore(nodeDirectory);
         LocalNode local = LocalNode.open(store, "node1");
         Membership membership = new Membership(

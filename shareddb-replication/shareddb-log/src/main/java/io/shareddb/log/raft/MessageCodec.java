@@ -39,16 +39,13 @@ import java.util.List;
  *  9 behind     int&lt;4&gt; term | int&lt;8&gt; committed index | int&lt;8&gt; query
  * 10 fetch      int&lt;8&gt; request id | int&lt;8&gt; from index | int&lt;8&gt; to index
  * 11 fetched    int&lt;8&gt; request id | int&lt;8&gt; first index | int&lt;8&gt; from index | entries
+ * 12 expedite   int&lt;1&gt; 1 if a read waits, 0 if clients read without waiting
  *
  * entries: int&lt;4&gt; count, then for each entry, with consecutive indexes:
  *          int&lt;4&gt; term | int&lt;1&gt; kind | int&lt;4&gt; length | payload
  * query, flow: MicroRaft's query and flow control sequence numbers
  * A question mark denotes a request.
  * </pre>
- *
- * <p>A success message with last index 0 is an {@link InboundMessage.Expedite} if its flow is 2^63 - 1 (a read waits)
- * or 2^63 - 2 (clients read). It has this form because earlier versions close the connection on an unknown type,
- * whereas they ignore an outdated success.
  */
 final class MessageCodec {
     /** The size after which no more entries are added to a message. The first entry is always included. */
@@ -72,10 +69,9 @@ final class MessageCodec {
     private static final int BEHIND = 9;
     private static final int FETCH_REQUEST = 10;
     private static final int FETCH_RESPONSE = 11;
+    private static final int EXPEDITE = 12;
 
     private static final int ENTRY_HEADER_BYTES = 9;
-    private static final long WAITING_FLOW = Long.MAX_VALUE;
-    private static final long READING_FLOW = Long.MAX_VALUE - 1;
 
     private final RaftModels models = new RaftModels();
 
@@ -123,9 +119,8 @@ final class MessageCodec {
         }
     }
 
-    void writeExpedite(ByteBuf out, int term, ReadDemand demand) {
-        long flow = demand == ReadDemand.WAITING ? WAITING_FLOW : READING_FLOW;
-        out.writeByte(APPEND_SUCCESS).writeInt(term).writeLong(0).writeLong(0).writeLong(flow);
+    void writeExpedite(ByteBuf out, ReadDemand demand) {
+        out.writeByte(EXPEDITE).writeBoolean(demand == ReadDemand.WAITING);
     }
 
     void writeFetchRequest(ByteBuf out, InboundMessage.FetchRequest fetch) {
@@ -249,23 +244,20 @@ final class MessageCodec {
                 new InboundMessage.FetchRequest(
                         readNonNegativeLong(in), readNonNegativeLong(in), readNonNegativeLong(in));
             case FETCH_RESPONSE -> readFetchResponse(in);
-            default -> throw new IllegalArgumentException("message type " + type + " (expected: 1 to 11)");
+            case EXPEDITE -> new InboundMessage.Expedite(in.readBoolean() ? ReadDemand.WAITING : ReadDemand.READING);
+            default -> throw new IllegalArgumentException("message type " + type + " (expected: 1 to 12)");
         };
     }
 
     private InboundMessage readSuccess(Endpoint sender, ByteBuf in) {
-        AppendEntriesSuccessResponse success = models.createAppendEntriesSuccessResponseBuilder()
+        return new InboundMessage.Plain(models.createAppendEntriesSuccessResponseBuilder()
                 .setGroupId(GROUP)
                 .setSender(sender)
                 .setTerm(readTerm(in))
                 .setLastLogIndex(readNonNegativeLong(in))
                 .setQuerySequenceNumber(readNonNegativeLong(in))
                 .setFlowControlSequenceNumber(readNonNegativeLong(in))
-                .build();
-        long flow = success.getFlowControlSequenceNumber();
-        return flow >= READING_FLOW
-                ? new InboundMessage.Expedite(flow == WAITING_FLOW ? ReadDemand.WAITING : ReadDemand.READING)
-                : new InboundMessage.Plain(success);
+                .build());
     }
 
     private InboundMessage readAppend(Endpoint sender, ByteBuf in) {

@@ -382,7 +382,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         }
         if (!stopped && leader != null && node.state().leaderState() == null) {
             ByteBuf frame = transport.allocateFrame(32);
-            codec.writeExpedite(frame, node.state().term(), demand);
+            codec.writeExpedite(frame, demand);
             transport.send(Endpoint.id(leader), frame);
             transport.flush();
         }

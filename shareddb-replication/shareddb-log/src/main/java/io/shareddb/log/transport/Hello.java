@@ -30,7 +30,7 @@ record Hello(String cluster, NodeId from, NodeId to) {
     static final int TIMEOUT_SECONDS = 10;
 
     private static final int MAGIC = 0x5344424c;
-    private static final short VERSION = 2;
+    private static final short VERSION = 3;
 
     /** Encodes this message with its length prefix. The caller owns the buffer. */
     ByteBuf toFrame() {

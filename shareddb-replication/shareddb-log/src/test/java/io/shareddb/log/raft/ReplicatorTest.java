@@ -163,7 +163,7 @@ class ReplicatorTest {
     void expeditedFollowerLearnsEachCommitAtOnceUntilThePeriodEnds() {
         commitUntilBatching();
 
-        node.receiveExpedite(N3, 1, ReadDemand.WAITING);
+        node.receiveExpedite(N3, ReadDemand.WAITING);
         var unused = append();
         node.replicateTo(N2);
 
@@ -201,7 +201,7 @@ class ReplicatorTest {
         node.advance(2 * readingMillis);
         assertThat(sentTo(N3)).isEmpty();
 
-        node.receiveExpedite(N3, 1, ReadDemand.READING);
+        node.receiveExpedite(N3, ReadDemand.READING);
         node.replicateTo(N3);
         commitUntilBatching();
         unused = append();

@@ -234,8 +234,8 @@ final class ScriptedNode {
         receive(leader, frame -> frame.writeByte(8).writeInt(term).writeInt(0).writeLong(0));
     }
 
-    void receiveExpedite(NodeId follower, int term, ReadDemand demand) {
-        receive(follower, frame -> codec.writeExpedite(frame, term, demand));
+    void receiveExpedite(NodeId follower, ReadDemand demand) {
+        receive(follower, frame -> codec.writeExpedite(frame, demand));
     }
 
     void receiveBehind(NodeId leader, int term, long committedIndex) {

@@ -438,7 +438,8 @@ class ApiAccessIT {
             sendForJson(leader, "PUT", "/v1/secrets/after", "{\"value\":\"x\"}", ROOT);
             awaitAuditEntry("PUT /v1/secrets/after");
 
-            assertThat(send(leader, "POST", "/v1/audit/verify", "", ROOT).body()).contains("audit-altered");
+            assertThat(send(leader, "POST", "/v1/audit/verify", "", ROOT).body())
+                    .contains("audit-altered");
         } finally {
             execute(
                     "BEGIN",

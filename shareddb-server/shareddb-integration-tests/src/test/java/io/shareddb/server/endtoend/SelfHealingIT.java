@@ -229,7 +229,11 @@ class SelfHealingIT {
                 Poll.until(
                         () -> "old segments are deleted; " + cluster.describe(),
                         RECOVERY_TIMEOUT,
-                        () -> DamagedFiles.segments(node.layout()).get(0).getFileName().compareTo(lastReceivableSegment) > 0);
+                        () -> DamagedFiles.segments(node.layout())
+                                        .get(0)
+                                        .getFileName()
+                                        .compareTo(lastReceivableSegment)
+                                > 0);
             }
         }
     }

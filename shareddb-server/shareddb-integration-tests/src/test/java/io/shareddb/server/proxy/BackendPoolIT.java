@@ -47,7 +47,8 @@ class BackendPoolIT {
     /** Starts the proxies with one event loop, so that each client uses the same pool as the previous client. */
     @BeforeEach
     void start() throws Exception {
-        ProxyConfig defaults = TestProxy.config().withInactivityTimeouts(Duration.ofSeconds(10), Duration.ofSeconds(5));
+        ProxyConfig defaults =
+                ProxyConfigs.withInactivityTimeouts(TestProxy.config(), Duration.ofSeconds(10), Duration.ofSeconds(5));
         ProxyConfig config = new ProxyConfig(
                 defaults.host(),
                 defaults.port(),

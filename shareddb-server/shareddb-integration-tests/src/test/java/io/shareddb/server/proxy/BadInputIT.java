@@ -42,10 +42,13 @@ class BadInputIT {
         engine = ProxyEngine.started(directory);
         proxy = TestProxy.startLeader(
                 engine,
-                TestProxy.config()
-                        .withTimeouts(Duration.ofSeconds(3), Duration.ofMinutes(10))
-                        .withInactivityTimeouts(TestProxy.config().timeouts().slowReader(), Duration.ofSeconds(1))
-                        .withMaxPayloadBytes(32 << 20));
+                ProxyConfigs.withMaxPayloadBytes(
+                        ProxyConfigs.withInactivityTimeouts(
+                                ProxyConfigs.withTimeouts(
+                                        TestProxy.config(), Duration.ofSeconds(3), Duration.ofMinutes(10)),
+                                TestProxy.config().timeouts().slowReader(),
+                                Duration.ofSeconds(1)),
+                        32 << 20));
         bystander = proxy.connect();
     }
 
@@ -211,7 +214,7 @@ class BadInputIT {
             strict.cluster.becomeLeader(1);
             assertThat(loginError(strict)).isEqualTo(1130);
         }
-        try (TestProxy small = new TestProxy(TestProxy.config().withMaxConnections(2))) {
+        try (TestProxy small = new TestProxy(ProxyConfigs.withMaxConnections(TestProxy.config(), 2))) {
             small.cluster.engine(engine.localEngine());
             small.cluster.becomeLeader(1);
             try (Connection one = small.connect();
@@ -261,8 +264,8 @@ class BadInputIT {
 
     @Test
     void idleClientIsDisconnected() throws Exception {
-        try (TestProxy shortTimeoutProxy =
-                new TestProxy(TestProxy.config().withTimeouts(Duration.ofSeconds(5), Duration.ofMillis(300)))) {
+        try (TestProxy shortTimeoutProxy = new TestProxy(
+                ProxyConfigs.withTimeouts(TestProxy.config(), Duration.ofSeconds(5), Duration.ofMillis(300)))) {
             shortTimeoutProxy.cluster.engine(engine.localEngine());
             shortTimeoutProxy.cluster.becomeLeader(1);
             try (Connection idle = shortTimeoutProxy.connect()) {

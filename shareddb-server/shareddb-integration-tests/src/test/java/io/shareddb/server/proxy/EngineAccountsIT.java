@@ -64,8 +64,10 @@ class EngineAccountsIT {
                 "DELETE FROM test.t",
                 "INSERT INTO test.t (name) VALUES ('first')");
         accounts = new EngineAccounts(user -> true, () -> Optional.of(engine.accountSource()), user -> List.of());
-        ProxyConfig config = ProxyConfig.of("127.0.0.1", 0, AddressAllowList.parse("127.0.0.0/8"))
-                .withWaits(Duration.ofSeconds(2), Duration.ofMillis(200));
+        ProxyConfig config = ProxyConfigs.withWaits(
+                ProxyConfig.of("127.0.0.1", 0, AddressAllowList.parse("127.0.0.0/8")),
+                Duration.ofSeconds(2),
+                Duration.ofMillis(200));
         leader = TestProxy.startLeader(engine, config, accounts);
         follower = TestProxy.startFollower(leader, engine, config, accounts);
     }

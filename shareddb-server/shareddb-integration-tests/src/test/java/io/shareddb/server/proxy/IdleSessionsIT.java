@@ -61,7 +61,8 @@ class IdleSessionsIT {
 
     @BeforeEach
     void start() throws Exception {
-        ProxyConfig config = TestProxy.config().withInactivityTimeouts(Duration.ofSeconds(1), SHORT_TIMEOUT);
+        ProxyConfig config =
+                ProxyConfigs.withInactivityTimeouts(TestProxy.config(), Duration.ofSeconds(1), SHORT_TIMEOUT);
         leader = TestProxy.startLeader(engine, config);
         follower = TestProxy.startFollower(leader, engine, config);
     }
@@ -347,7 +348,7 @@ class IdleSessionsIT {
 
     @Test
     void connectionsPerAddressAreLimited() throws Exception {
-        try (TestProxy limitedProxy = new TestProxy(TestProxy.config().withMaxPerAddress(2))) {
+        try (TestProxy limitedProxy = new TestProxy(ProxyConfigs.withMaxPerAddress(TestProxy.config(), 2))) {
             limitedProxy.cluster.engine(engine.localEngine());
             limitedProxy.cluster.becomeLeader(1);
             try (Connection first = limitedProxy.connect()) {
@@ -366,7 +367,7 @@ class IdleSessionsIT {
 
     @Test
     void unauthenticatedConnectionsAreLimited() throws Exception {
-        try (TestProxy limitedProxy = new TestProxy(TestProxy.config().withMaxUnauthenticated(2))) {
+        try (TestProxy limitedProxy = new TestProxy(ProxyConfigs.withMaxUnauthenticated(TestProxy.config(), 2))) {
             limitedProxy.cluster.engine(engine.localEngine());
             limitedProxy.cluster.becomeLeader(1);
             try (Connection authenticated = limitedProxy.connect();

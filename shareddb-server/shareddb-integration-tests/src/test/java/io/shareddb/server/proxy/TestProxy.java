@@ -73,8 +73,10 @@ final class TestProxy implements AutoCloseable {
     }
 
     static ProxyConfig config() {
-        return ProxyConfig.of("127.0.0.1", 0, AddressAllowList.parse("127.0.0.1"))
-                .withWaits(Duration.ofSeconds(2), Duration.ofMillis(200));
+        return ProxyConfigs.withWaits(
+                ProxyConfig.of("127.0.0.1", 0, AddressAllowList.parse("127.0.0.1")),
+                Duration.ofSeconds(2),
+                Duration.ofMillis(200));
     }
 
     int port() {

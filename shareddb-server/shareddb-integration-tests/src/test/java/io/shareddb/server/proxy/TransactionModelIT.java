@@ -51,9 +51,10 @@ class TransactionModelIT {
     private long epoch = 1;
 
     TransactionModelIT() throws IOException {
-        ProxyConfig config = TestProxy.config()
-                .withWaits(Duration.ofSeconds(10), Duration.ofMillis(1))
-                .withInactivityTimeouts(Duration.ofSeconds(10), Duration.ofMillis(50));
+        ProxyConfig config = ProxyConfigs.withInactivityTimeouts(
+                ProxyConfigs.withWaits(TestProxy.config(), Duration.ofSeconds(10), Duration.ofMillis(1)),
+                Duration.ofSeconds(10),
+                Duration.ofMillis(50));
         leader = TestProxy.startLeader(engine, config);
         follower = TestProxy.startFollower(leader, engine, config);
     }

@@ -13,7 +13,8 @@ import java.nio.file.Path;
  * dumps/         backups, unless BACKUP_DIR names another directory
  * scratch/       scratch engines for restores and branches
  * former/        a retired log and its indexes, kept until their replacements are complete
- * family         see {@link FamilyFile}
+ * format         see {@link FormatFile}
+ * node.json      the node's identity
  * operator.pid   the operator's process ID, locked while it runs
  * engine.pid     the engine's process ID
  * operator.log   the operator's messages
@@ -63,8 +64,12 @@ public record NodeLayout(Path directory) {
         return directory.resolve("former");
     }
 
-    public Path family() {
-        return directory.resolve("family");
+    public Path format() {
+        return directory.resolve("format");
+    }
+
+    public Path identity() {
+        return directory.resolve("node.json");
     }
 
     public Path operatorPid() {

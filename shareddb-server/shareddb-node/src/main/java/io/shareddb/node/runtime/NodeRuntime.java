@@ -39,7 +39,7 @@ import io.shareddb.node.config.internal.Ports;
 import io.shareddb.node.engine.EngineProbe;
 import io.shareddb.node.engine.NodeEngineFactory;
 import io.shareddb.node.layout.DirectoryDiagnosis;
-import io.shareddb.node.layout.FamilyFile;
+import io.shareddb.node.layout.FormatFile;
 import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.node.layout.PasswordInbox;
 import io.shareddb.node.layout.PidFile;
@@ -118,10 +118,11 @@ public final class NodeRuntime implements AutoCloseable {
 
     private NodeRuntime(NodeConfig initialConfig) throws IOException {
         this.layout = new NodeLayout(initialConfig.dataDirectory());
+        var unused = FormatFile.read(layout); // Refuses another format before the lock changes a file.
         DurableFiles.createDirectories(layout.directory());
         closer.register("lock", PidFile.acquire(layout.operatorPid()));
         try {
-            FamilyFile.claim(layout, initialConfig.engine().family());
+            FormatFile.claim(layout, initialConfig.engine().family());
             store = new FileStateStore(layout.directory());
             settings = new RuntimeSettings(initialConfig, store);
             config = settings.current();

@@ -39,9 +39,7 @@ public record MongodProgram(Path file, EngineVersion version) {
      * @throws EngineException if the program is missing or unsupported
      */
     public static MongodProgram locate(EngineConfig config) {
-        Path file = config.binary()
-                .or(MongodProgram::findOnPath)
-                .orElseThrow(() -> new NoEngineException(MISSING));
+        Path file = config.binary().or(MongodProgram::findOnPath).orElseThrow(() -> new NoEngineException(MISSING));
         String title = EngineFiles.call("cannot run " + file, () -> readTitle(file));
         if (!title.startsWith("db version v") || EngineVersion.parse(title).major() < OLDEST_MAJOR) {
             throw new EngineException(file + " is '" + title + "' (expected: mongod " + OLDEST_MAJOR + " or newer)");

@@ -1,6 +1,5 @@
 package io.shareddb.engine.mysql.flavor;
 
-import io.netty.buffer.ByteBuf;
 import java.util.Optional;
 
 /**
@@ -20,17 +19,6 @@ public interface StatementPolicy {
      * @return the reason for the refusal and an alternative, or empty if the text is allowed
      */
     Optional<Refusal> findRefusal(CharSequence sql, boolean backslashEscapes);
-
-    /**
-     * Checks text like {@link #findRefusal(CharSequence, boolean)}, but without decoding it. The check is cheap for
-     * harmless statements.
-     *
-     * @param sql the readable bytes, in a character set that extends ASCII; the caller retains ownership, and the
-     *     buffer's indexes are not modified
-     */
-    default Optional<Refusal> findRefusal(ByteBuf sql, boolean backslashEscapes) {
-        return findRefusal(new AsciiText(sql, sql.readerIndex(), sql.readableBytes()), backslashEscapes);
-    }
 
     /**
      * Rewrites refused text so that a full server dump can be loaded. Such a dump contains statements that would

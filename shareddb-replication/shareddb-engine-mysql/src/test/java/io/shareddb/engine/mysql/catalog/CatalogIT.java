@@ -145,7 +145,7 @@ class CatalogIT {
     }
 
     @Test
-    void recordsEventStatesUnderTheKeyOfEarlierVersions() {
+    void recordsEventStatesUnderAHashOfTheEventsName() {
         String key = session.value("SELECT CONCAT('EVENT ', SHA2(CONCAT(HEX(event_schema), '.', HEX(event_name)), 256))"
                 + " FROM information_schema.events");
 

@@ -239,7 +239,7 @@ class IndexedHistoryTest {
             throws InterruptedException {
         List<Long> seqs = new ArrayList<>();
         for (long before = Long.MAX_VALUE; before > 0; ) {
-            HistoryPage page = history.findNewest(filter, before, 0, limit);
+            HistoryPage page = history.findNewest(filter, seq -> seq, before, 0, limit);
             page.transactions().forEach(transaction -> seqs.add(transaction.seq()));
             assertThat(page.before()).isLessThan(before);
             before = page.before();

@@ -56,8 +56,7 @@ final class EmbeddedPrograms {
                 return archive;
             }
         }
-        throw new NoEngineException(
-                config.jar().map(Path::toString).orElse("the class path") + " does not contain " + name
-                        + ", the packaged PostgreSQL for this platform.\n" + INSTALL_ADVICE);
+        throw new NoEngineException(config.jar().map(Path::toString).orElse("the class path") + " does not contain "
+                + name + ", the packaged PostgreSQL for this platform.\n" + INSTALL_ADVICE);
     }
 }

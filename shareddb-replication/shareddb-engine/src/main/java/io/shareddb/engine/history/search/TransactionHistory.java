@@ -104,18 +104,6 @@ public final class TransactionHistory {
     }
 
     /**
-     * Returns the newest transactions that match the filter.
-     *
-     * @param beforeSeq the exclusive upper bound on sequence numbers
-     * @param fromMillis the earliest commit time, in milliseconds since 1970
-     * @param limit the maximum number of transactions to return
-     */
-    public HistoryPage findNewest(HistoryFilter filter, long beforeSeq, long fromMillis, int limit)
-            throws InterruptedException {
-        return findNewest(filter, seq -> seq, beforeSeq, fromMillis, limit);
-    }
-
-    /**
      * Returns the newest transactions in {@code selection} that match the filter.
      *
      * @param beforeSeq the exclusive upper bound on sequence numbers

@@ -3,14 +3,11 @@ package io.shareddb.engine.mysql.flavor.mariadb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.shareddb.engine.mysql.flavor.StatementPolicy;
 import io.shareddb.engine.mysql.flavor.StatementPolicy.Refusal;
 import io.shareddb.engine.mysql.sql.DdlParser;
 import io.shareddb.engine.mysql.sql.RefusalTableCheck;
 import io.shareddb.engine.mysql.sql.TextTooLargeException;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -260,12 +257,7 @@ class MariaDbStatementPolicyTest {
     }
 
     private Optional<Refusal> refusalOf(String sql) {
-        Optional<Refusal> textResult = policy.findRefusal(sql, true);
-        ByteBuf bytes =
-                Unpooled.copiedBuffer("xx" + sql, StandardCharsets.UTF_8).skipBytes(2);
-        assertThat(policy.findRefusal(bytes, true)).isEqualTo(textResult);
-        assertThat(bytes.readerIndex()).isEqualTo(2);
-        return textResult;
+        return policy.findRefusal(sql, true);
     }
 
     @ParameterizedTest
