@@ -11,6 +11,7 @@ import io.shareddb.launcher.admin.ClusterSummary;
 import io.shareddb.launcher.terminal.CommandException;
 import io.shareddb.launcher.terminal.ExitCodes;
 import io.shareddb.launcher.terminal.ExitCodes.Help;
+import io.shareddb.launcher.terminal.IoErrors;
 import io.shareddb.launcher.terminal.Terminal;
 import io.shareddb.node.config.Setting;
 import io.shareddb.node.config.internal.NodeConfig;

@@ -10,6 +10,7 @@ import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.FileTrees;
+import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Processes;
 import io.shareddb.launcher.terminal.ExitCodes;
@@ -29,6 +30,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -115,6 +117,49 @@ class SmokeIT {
             assertThat(node.at("/engine/product").asText()).isEqualTo(EngineUnderTest.isMySql() ? "MySQL" : "MariaDB");
             assertThat(node.path("operatorPid").asLong()).isPositive();
         });
+    }
+
+    @Test
+    void operatorsUseTheClassArchive() throws IOException {
+        assertThat(Files.readString(Path.of("/proc/" + cluster.leader().operatorPid() + "/maps")))
+                .contains("shareddb.jsa");
+    }
+
+    @Test
+    void plainJarRunsANodeWithTheOperatorsFlagsAndStopsIt() throws Exception {
+        int port = FreePorts.allocate(3);
+        ProcessBuilder builder = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-jar",
+                        System.getProperty("shareddb.launcher"),
+                        "server",
+                        "--data-dir=" + directory.resolve("a witness"),
+                        "--node-kind=witness",
+                        "--discovery=wait",
+                        "--client-port=" + port,
+                        "--admin-port=" + (port + 1),
+                        "--cluster-port=" + (port + 2))
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve("witness.out").toFile());
+        builder.environment().clear(); // JVM options from the environment would keep the node in the first JVM.
+        builder.environment().putAll(Map.of("DB_INIT_PASS", "unused", "CLUSTER_SECRET", "a secret of this test".repeat(2)));
+        Process launcher = builder.start();
+        try {
+            Poll.until("the node listens", TIMEOUT, () -> {
+                assertThat(launcher.isAlive()).as(Files.readString(directory.resolve("witness.out"))).isTrue();
+                new Socket(InetAddress.getLoopbackAddress(), port + 1).close();
+                return true;
+            });
+            ProcessHandle operator = launcher.children().findFirst().orElseThrow();
+            assertThat(operator.info().commandLine().orElseThrow()).contains("operator.jvm");
+
+            launcher.destroy();
+
+            assertThat(launcher.waitFor()).isZero();
+            assertThat(operator.isAlive()).isFalse();
+        } finally {
+            launcher.destroyForcibly();
+        }
     }
 
     @Test
