@@ -67,12 +67,13 @@ final class ClassArchive {
 
     /**
      * Writes the archive from the records of {@code nodes}, which must be running, and from a run of the client. Blocks
-     * for several seconds, and uses only idle CPU time.
+     * for several seconds.
      *
+     * @param niceness lowers the priority of this work, from 0 to 19 as for {@code nice}
      * @throws IOException if the JVM fails to write the archive
      * @throws InterruptedException after the method has ended its JVM and deleted its temporary files
      */
-    void update(List<NodePlan> nodes) throws IOException, InterruptedException {
+    void update(List<NodePlan> nodes, int niceness) throws IOException, InterruptedException {
         if (!recording) {
             return;
         }
@@ -82,7 +83,8 @@ final class ClassArchive {
         Path newArchive = Path.of(archive + "." + ProcessHandle.current().pid());
         String jar = distribution.jar().toString();
         try {
-            runWhenIdle(
+            runJava(
+                    niceness,
                     recordTo(newList),
                     "-jar",
                     jar,
@@ -96,7 +98,8 @@ final class ClassArchive {
                 Files.deleteIfExists(recordOf(node));
             }
             Files.write(newList, classes);
-            if (!runWhenIdle(
+            if (!runJava(
+                    niceness,
                     "-Xms128m",
                     "-Xshare:dump",
                     "-XX:SharedClassListFile=" + newList,
@@ -134,9 +137,9 @@ final class ClassArchive {
                 .toList();
     }
 
-    private boolean runWhenIdle(String... arguments) throws IOException, InterruptedException {
-        List<String> command =
-                new ArrayList<>(Files.isExecutable(Path.of(NICE)) ? List.of(NICE, "-n", "19") : List.of());
+    private boolean runJava(int niceness, String... arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(
+                Files.isExecutable(Path.of(NICE)) ? List.of(NICE, "-n", String.valueOf(niceness)) : List.of());
         command.addAll(distribution.java(arguments));
         return run(command);
     }

@@ -92,7 +92,7 @@ final class PrepareCommand implements Callable<Integer> {
         try {
             supervisor.start();
             new UpCommand.StartProgress(plan.nodes(), probe, terminal).await(supervisor, READY_TIMEOUT);
-            classes.update(plan.nodes());
+            classes.update(plan.nodes(), /* niceness= */ 0);
         } finally {
             supervisor.stop();
         }

@@ -307,7 +307,7 @@ final class UpCommand implements Callable<Integer> {
 
     private static void update(ClassArchive classes, List<NodePlan> nodes, Terminal terminal) {
         try {
-            classes.update(nodes);
+            classes.update(nodes, /* niceness= */ 10);
         } catch (IOException e) {
             terminal.printTimestamped("the next start will not be faster: " + IoErrors.describe(e));
         } catch (InterruptedException e) {

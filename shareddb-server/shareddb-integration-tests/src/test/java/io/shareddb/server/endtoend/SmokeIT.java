@@ -142,11 +142,14 @@ class SmokeIT {
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("witness.out").toFile());
         builder.environment().clear(); // JVM options from the environment would keep the node in the first JVM.
-        builder.environment().putAll(Map.of("DB_INIT_PASS", "unused", "CLUSTER_SECRET", "a secret of this test".repeat(2)));
+        builder.environment()
+                .putAll(Map.of("DB_INIT_PASS", "unused", "CLUSTER_SECRET", "a secret of this test".repeat(2)));
         Process launcher = builder.start();
         try {
             Poll.until("the node listens", TIMEOUT, () -> {
-                assertThat(launcher.isAlive()).as(Files.readString(directory.resolve("witness.out"))).isTrue();
+                assertThat(launcher.isAlive())
+                        .as(Files.readString(directory.resolve("witness.out")))
+                        .isTrue();
                 new Socket(InetAddress.getLoopbackAddress(), port + 1).close();
                 return true;
             });
