@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Detects problems that would make {@code up} fail, before any node is started. */
 final class Preflight {
@@ -54,7 +55,7 @@ final class Preflight {
     static EngineProvider selectFamily(Path directory, String requested) throws IOException {
         String name = requested;
         for (NodeLayout node : NodeDirectories.of(directory).nodes()) {
-            String existing = FormatFile.read(node).map(EngineProvider::name).orElse(name);
+            String existing = readFamily(node).orElse(name);
             if (name.isEmpty()) {
                 name = existing;
             } else if (!name.equals(existing) && Files.exists(node.log())) {
@@ -65,6 +66,14 @@ final class Preflight {
             }
         }
         return findFamily(name);
+    }
+
+    private static Optional<String> readFamily(NodeLayout node) {
+        try {
+            return FormatFile.read(node).map(EngineProvider::name);
+        } catch (IOException e) {
+            throw new CommandException(ExitCodes.CANNOT_START, IoErrors.describe(e));
+        }
     }
 
     /** Returns the family that the option {@code --engine} names, or the default family for an empty name. */
