@@ -6,7 +6,7 @@ import io.shareddb.launcher.terminal.CommandException;
 import io.shareddb.launcher.terminal.ExitCodes;
 import io.shareddb.launcher.terminal.IoErrors;
 import io.shareddb.log.io.DurableFiles;
-import io.shareddb.node.layout.FamilyFile;
+import io.shareddb.node.layout.FormatFile;
 import io.shareddb.node.layout.NodeDirectories;
 import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.node.layout.PidFile;
@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Detects problems that would make {@code up} fail, before any node is started. */
 final class Preflight {
@@ -54,7 +55,7 @@ final class Preflight {
     static EngineProvider selectFamily(Path directory, String requested) throws IOException {
         String name = requested;
         for (NodeLayout node : NodeDirectories.of(directory).nodes()) {
-            String existing = FamilyFile.read(node).map(EngineProvider::name).orElse(name);
+            String existing = readFamily(node).orElse(name);
             if (name.isEmpty()) {
                 name = existing;
             } else if (!name.equals(existing) && Files.exists(node.log())) {
@@ -65,6 +66,14 @@ final class Preflight {
             }
         }
         return findFamily(name);
+    }
+
+    private static Optional<String> readFamily(NodeLayout node) {
+        try {
+            return FormatFile.read(node).map(EngineProvider::name);
+        } catch (IOException e) {
+            throw new CommandException(ExitCodes.CANNOT_START, IoErrors.describe(e));
+        }
     }
 
     /** Returns the family that the option {@code --engine} names, or the default family for an empty name. */

@@ -10,6 +10,7 @@ import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.FileTrees;
+import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Processes;
 import io.shareddb.launcher.terminal.ExitCodes;
@@ -29,6 +30,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -37,23 +39,17 @@ import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs one test per capability on a single cluster started by {@code ./shareddb up}. Other classes test each capability
- * in depth. Tests that restart nodes run last, so that the remaining tests use warm operators. Each test can also run
- * alone.
+ * in depth.
  */
 @Tag(Tags.SMOKE)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SmokeIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    private static final int FAULT_ORDER = Order.DEFAULT + 1;
 
     @TempDir
     static Path directory;
@@ -121,6 +117,52 @@ class SmokeIT {
             assertThat(node.at("/engine/product").asText()).isEqualTo(EngineUnderTest.isMySql() ? "MySQL" : "MariaDB");
             assertThat(node.path("operatorPid").asLong()).isPositive();
         });
+    }
+
+    @Test
+    void operatorsUseTheClassArchive() throws IOException {
+        assertThat(Files.readString(Path.of("/proc/" + cluster.leader().operatorPid() + "/maps")))
+                .contains("shareddb.jsa");
+    }
+
+    @Test
+    void plainJarRunsANodeWithTheOperatorsFlagsAndStopsIt() throws Exception {
+        int port = FreePorts.allocate(3);
+        ProcessBuilder builder = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-jar",
+                        System.getProperty("shareddb.launcher"),
+                        "server",
+                        "--data-dir=" + directory.resolve("a witness"),
+                        "--node-kind=witness",
+                        "--discovery=wait",
+                        "--client-port=" + port,
+                        "--admin-port=" + (port + 1),
+                        "--cluster-port=" + (port + 2))
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve("witness.out").toFile());
+        builder.environment().clear(); // JVM options from the environment would keep the node in the first JVM.
+        builder.environment()
+                .putAll(Map.of("DB_INIT_PASS", "unused", "CLUSTER_SECRET", "a secret of this test".repeat(2)));
+        Process launcher = builder.start();
+        try {
+            Poll.until("the node listens", TIMEOUT, () -> {
+                assertThat(launcher.isAlive())
+                        .as(Files.readString(directory.resolve("witness.out")))
+                        .isTrue();
+                new Socket(InetAddress.getLoopbackAddress(), port + 1).close();
+                return true;
+            });
+            ProcessHandle operator = launcher.children().findFirst().orElseThrow();
+            assertThat(operator.info().commandLine().orElseThrow()).contains("operator.jvm");
+
+            launcher.destroy();
+
+            assertThat(launcher.waitFor()).isZero();
+            assertThat(operator.isAlive()).isFalse();
+        } finally {
+            launcher.destroyForcibly();
+        }
     }
 
     @Test
@@ -333,7 +375,6 @@ class SmokeIT {
     }
 
     @Test
-    @Order(FAULT_ORDER)
     void theSelfCheckFindsAndRepairsAPlantedRow() throws Exception {
         createTable("checked");
         TestNode follower = cluster.follower();
@@ -347,7 +388,6 @@ class SmokeIT {
     }
 
     @Test
-    @Order(FAULT_ORDER)
     void aCommitIsNotAcknowledgedWithoutAQuorum() throws Exception {
         createTable("quorum");
         TestNode leader = cluster.leader();
@@ -373,7 +413,6 @@ class SmokeIT {
     }
 
     @Test
-    @Order(FAULT_ORDER)
     void aSwitchoverRefusesNoWrite() throws Exception {
         try (RowWriters writers = RowWriters.start(cluster, "switchover", 3)) {
             writers.awaitAcknowledged(100, TIMEOUT);
@@ -389,7 +428,6 @@ class SmokeIT {
     }
 
     @Test
-    @Order(FAULT_ORDER)
     void aKilledLeaderLosesNoAcknowledgedWriteAndIsRestarted() throws Exception {
         TestNode leader = cluster.leader();
         try (RowWriters writers = RowWriters.start(cluster, "failover", 6)) {
@@ -408,7 +446,6 @@ class SmokeIT {
     }
 
     @Test
-    @Order(FAULT_ORDER + 1)
     @ExpectedLog("was removed from the cluster")
     void aNodeJoinsAndIsRemoved() throws Exception {
         createShop("joined");
@@ -426,29 +463,19 @@ class SmokeIT {
     }
 
     @Test
-    @Order(FAULT_ORDER + 2)
-    void dataSurvivesAStopAndAStart() throws Exception {
+    void nodesStopWhenUpIsKilledAndTheirDataSurvives() throws Exception {
         List<String> expected = createShop("kept");
         List<Long> processes = runningPids();
 
+        Processes.kill(up.pid());
+        Poll.until("operators and engines have exited", TIMEOUT, () -> processes.stream()
+                .noneMatch(Processes::isAlive));
         up.close();
-        assertThat(processes).noneMatch(Processes::isAlive);
         up = new UpProcess(cluster);
         up.awaitReady();
 
         assertThat(databaseState("kept")).containsExactlyElementsOf(expected);
         cluster.follower().execute("INSERT INTO kept.t (id) VALUES (3)");
-    }
-
-    @Test
-    @Order(FAULT_ORDER + 3)
-    void nodesStopWhenUpIsKilled() {
-        List<Long> processes = runningPids();
-
-        Processes.kill(up.pid());
-
-        Poll.until("operators and engines have exited", TIMEOUT, () -> processes.stream()
-                .noneMatch(Processes::isAlive));
     }
 
     private static List<Long> runningPids() {
