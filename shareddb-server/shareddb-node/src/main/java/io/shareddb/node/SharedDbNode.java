@@ -174,15 +174,17 @@ public final class SharedDbNode implements AutoCloseable {
     }
 
     /**
-     * Configures and starts a {@link SharedDbNode}. Unset values use the defaults of {@link Setting}. The builder does not
-     * read environment variables. Not thread-safe.
+     * Configures and starts a {@link SharedDbNode}. Unset values use the defaults of {@link Setting}. The builder does
+     * not read environment variables. Not thread-safe.
      */
     public static final class Builder {
         private final Map<Setting, String> settings = new EnumMap<>(Setting.class);
 
         private Builder() {}
 
-        /** Sets the data directory, which must not be shared with another node. The node creates it if it is missing. */
+        /**
+         * Sets the data directory, which must not be shared with another node. The node creates it if it is missing.
+         */
         public Builder dataDirectory(Path directory) {
             return set(Setting.DATA_DIR, directory.toString());
         }
@@ -197,7 +199,8 @@ public final class SharedDbNode implements AutoCloseable {
 
         /**
          * Sets all nodes of the cluster, including this one, as {@code host:port} of their cluster ports. Also sets the
-         * number of nodes that form the cluster at its first start. Without peers, the node forms a single-node cluster.
+         * number of nodes that form the cluster at its first start. Without peers, the node forms a single-node
+         * cluster.
          */
         public Builder peers(String... peers) {
             set(Setting.PEERS, String.join(",", peers));

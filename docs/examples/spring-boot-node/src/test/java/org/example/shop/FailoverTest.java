@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -21,6 +22,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 /** Runs three instances of the application, and stops the one that leads. */
 class FailoverTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final Executor NEW_THREAD = task -> new Thread(task).start();
 
     private final List<ConfigurableApplicationContext> instances = new CopyOnWriteArrayList<>();
 
@@ -31,7 +33,7 @@ class FailoverTest {
     void ordersSurviveTheLossOfTheLeader() {
         // The instances start in parallel, because each one waits for the cluster.
         CompletableFuture.allOf(IntStream.of(14440, 14450, 14460)
-                        .mapToObj(port -> CompletableFuture.runAsync(() -> start(port), task -> new Thread(task).start()))
+                        .mapToObj(port -> CompletableFuture.runAsync(() -> start(port), NEW_THREAD))
                         .toArray(CompletableFuture[]::new))
                 .join();
         ConfigurableApplicationContext leader = awaitLeader();

@@ -274,8 +274,8 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
     }
 
     /**
-     * Returns the sequence number of {@code transactionId} if it is one of the last 65,536 transactions, or else 0. Does not
-     * block.
+     * Returns the sequence number of {@code transactionId} if it is one of the last 65,536 transactions, or else 0.
+     * Does not block.
      */
     public long recentSeq(TransactionId transactionId) {
         return commitWaiters.seqOf(transactionId);

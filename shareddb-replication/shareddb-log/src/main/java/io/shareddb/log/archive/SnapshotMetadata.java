@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * int&lt;1&gt; layout version: 1 | {@link Checkpoint} | int&lt;1&gt; an epoch is open | if so: {@link EpochHeader}
- * int&lt;1&gt; a transaction is incomplete | if so: text transactionId, int&lt;8&gt; timestamp, int&lt;8&gt; bytes so far
+ * int&lt;1&gt; a transaction is incomplete | if so: text id, int&lt;8&gt; timestamp, int&lt;8&gt; bytes so far
  * </pre>
  */
 final class SnapshotMetadata {

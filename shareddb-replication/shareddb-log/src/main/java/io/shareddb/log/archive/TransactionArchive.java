@@ -15,8 +15,8 @@ public interface TransactionArchive {
     CommitPoint committed();
 
     /**
-     * Returns whether {@code transactionId}, which this node's engine reported in the open epoch, is durable on a quorum. Never
-     * blocks.
+     * Returns whether {@code transactionId}, which this node's engine reported in the open epoch, is durable on a
+     * quorum. Never blocks.
      */
     boolean isCommitted(TransactionId transactionId);
 

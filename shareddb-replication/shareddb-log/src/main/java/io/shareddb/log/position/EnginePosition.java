@@ -11,7 +11,10 @@ public interface EnginePosition {
      */
     String text();
 
-    /** Returns whether an engine at this position has applied {@code transactionId}. Both must belong to the same history. */
+    /**
+     * Returns whether an engine at this position has applied {@code transactionId}. Both must belong to the same
+     * history.
+     */
     boolean contains(TransactionId transactionId);
 
     /** Returns the position after applying {@code transactionId}, which must be the next transaction of the history. */

@@ -1,6 +1,5 @@
 package io.shareddb.server.chaos;
 
-import io.shareddb.server.endtoend.Layout;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.FileTrees;
@@ -8,6 +7,7 @@ import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Processes;
 import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.server.endtoend.DamagedFiles;
+import io.shareddb.server.endtoend.Layout;
 import io.shareddb.server.endtoend.SmallDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;

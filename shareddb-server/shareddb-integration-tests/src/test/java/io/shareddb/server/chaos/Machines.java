@@ -1,6 +1,5 @@
 package io.shareddb.server.chaos;
 
-import io.shareddb.server.endtoend.Layout;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.shareddb.junit.TestCluster;
@@ -9,6 +8,7 @@ import io.shareddb.junit.internal.FileTrees;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Processes;
 import io.shareddb.node.config.Setting;
+import io.shareddb.server.endtoend.Layout;
 import io.shareddb.server.endtoend.SmallDisk;
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -89,13 +89,12 @@ final class Machines implements AutoCloseable {
     }
 
     private void mountDisk(TestNode node) throws IOException {
-        SmallDisk.mount(node.directory(), file(node, "disk"), DISK_MEGABYTES)
-                .ifPresent(disk -> {
-                    disks.put(node.index(), disk);
-                    node.set(Setting.DISK_WARN, "1GB")
-                            .set(Setting.DISK_REFUSE, "300MB")
-                            .set(Setting.HISTORY_RETENTION_SIZE, "1GB");
-                });
+        SmallDisk.mount(node.directory(), file(node, "disk"), DISK_MEGABYTES).ifPresent(disk -> {
+            disks.put(node.index(), disk);
+            node.set(Setting.DISK_WARN, "1GB")
+                    .set(Setting.DISK_REFUSE, "300MB")
+                    .set(Setting.HISTORY_RETENTION_SIZE, "1GB");
+        });
     }
 
     /** Returns a file that belongs to the node but is not on its disk. */
@@ -137,8 +136,7 @@ final class Machines implements AutoCloseable {
         Poll.until("no process of " + node + " runs", TIMEOUT, () -> {
             List<Long> remaining = ProcessHandle.allProcesses()
                     .map(ProcessHandle::pid)
-                    .filter(pid ->
-                            Processes.commandLineContains(pid, node.directory()))
+                    .filter(pid -> Processes.commandLineContains(pid, node.directory()))
                     .toList();
             remaining.forEach(Processes::killTree);
             return remaining.isEmpty();

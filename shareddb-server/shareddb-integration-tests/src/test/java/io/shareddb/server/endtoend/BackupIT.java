@@ -337,7 +337,8 @@ class BackupIT {
     void damagedBackupIsSkippedAndFailsVerification() throws Exception {
         createDatabaseWithRows("damaged");
         JsonNode backup = backups.run("/v1/backups", "{'node':'node1'}");
-        Path file = Layout.of(cluster.node(0)).dumps().resolve(backup.path("file").asText());
+        Path file =
+                Layout.of(cluster.node(0)).dumps().resolve(backup.path("file").asText());
         Files.write(file, Arrays.copyOf(Files.readAllBytes(file), 300));
         execute("DROP TABLE t");
         backups.rollBack(backup.path("seq").asText(), "damaged");

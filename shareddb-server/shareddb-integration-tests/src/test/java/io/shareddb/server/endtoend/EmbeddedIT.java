@@ -85,7 +85,9 @@ class EmbeddedIT {
                 () -> "the threads have ended: " + leakedThreads(before),
                 Duration.ofSeconds(30),
                 () -> leakedThreads(before).isEmpty());
-        assertThat(roles).containsAnyOf(SharedDbNode.Role.LEADER, SharedDbNode.Role.FOLLOWER).endsWith(SharedDbNode.Role.NONE);
+        assertThat(roles)
+                .containsAnyOf(SharedDbNode.Role.LEADER, SharedDbNode.Role.FOLLOWER)
+                .endsWith(SharedDbNode.Role.NONE);
         assertThat(ProcessHandle.current()
                         .children()
                         .map(child -> child.info().commandLine().orElse("")))

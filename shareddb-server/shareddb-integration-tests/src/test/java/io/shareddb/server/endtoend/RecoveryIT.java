@@ -66,9 +66,7 @@ class RecoveryIT {
         List<String> arguments = new ArrayList<>(List.of("cluster", "recover"));
         arguments.addAll(List.of(extraArguments));
         return Launcher.run(
-                survivor.directory().resolveSibling("."),
-                survivor.environment(),
-                arguments.toArray(String[]::new));
+                survivor.directory().resolveSibling("."), survivor.environment(), arguments.toArray(String[]::new));
     }
 
     @Test
@@ -141,9 +139,7 @@ class RecoveryIT {
 
         TestNode staleNode =
                 cluster.addNode().set(Setting.NODE_NAME, lost.get(0).name());
-        Files.move(
-                cluster.directory().resolve("lost-" + staleNode.name()),
-                staleNode.directory());
+        Files.move(cluster.directory().resolve("lost-" + staleNode.name()), staleNode.directory());
         staleNode.start();
         staleNode.await(
                 "is rejected by the cluster",

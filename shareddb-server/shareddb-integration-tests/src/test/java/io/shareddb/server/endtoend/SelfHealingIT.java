@@ -100,8 +100,7 @@ class SelfHealingIT {
             writers.awaitAcknowledged(100, RECOVERY_TIMEOUT);
             int node = cluster.follower().index();
             String formerId = memberId(node);
-            damageAndRestart(
-                    index -> DamagedFiles.flipBitInLog(Layout.of(cluster.node(index))), node);
+            damageAndRestart(index -> DamagedFiles.flipBitInLog(Layout.of(cluster.node(index))), node);
             awaitNewMemberId(node, formerId);
             assertRecovered(writers);
         }
@@ -135,12 +134,10 @@ class SelfHealingIT {
             List<String> formerIds = new ArrayList<>(List.of(memberId(nodes[0]), memberId(nodes[1])));
             damageAndRestart(
                     node -> {
-                        List<Path> segments =
-                                DamagedFiles.segments(Layout.of(cluster.node(node)));
+                        List<Path> segments = DamagedFiles.segments(Layout.of(cluster.node(node)));
                         Path newest = segments.get(segments.size() - 1);
                         Files.copy(newest, backupPath(newest), StandardCopyOption.REPLACE_EXISTING);
-                        damaged[node] =
-                                DamagedFiles.flipBitInLog(Layout.of(cluster.node(node)));
+                        damaged[node] = DamagedFiles.flipBitInLog(Layout.of(cluster.node(node)));
                     },
                     nodes);
             for (int node : nodes) {
@@ -183,8 +180,7 @@ class SelfHealingIT {
             String formerId = memberId(node);
             Path log = Layout.of(cluster.node(node)).operatorLog();
             int logLength = Files.readString(log).length();
-            damageAndRestart(
-                    index -> DamagedFiles.truncateTablespace(Layout.of(cluster.node(index))), node);
+            damageAndRestart(index -> DamagedFiles.truncateTablespace(Layout.of(cluster.node(index))), node);
             Poll.until(
                     () -> "the node reports that its engine failed to start; " + cluster.describe(),
                     RECOVERY_TIMEOUT,

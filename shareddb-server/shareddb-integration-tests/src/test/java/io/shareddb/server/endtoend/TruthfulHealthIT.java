@@ -49,7 +49,8 @@ class TruthfulHealthIT {
         leader.execute("INSERT INTO " + table + " VALUES (1)");
         long engine = leader.enginePid();
         // The files vanish at once. Otherwise the node could start a new engine during the deletion.
-        FileTrees.delete(Files.move(Layout.of(leader).data(), cluster.directory().resolve("deleted-data")));
+        FileTrees.delete(
+                Files.move(Layout.of(leader).data(), cluster.directory().resolve("deleted-data")));
         Poll.until("the engine is replaced", Duration.ofMinutes(1), () -> leader.enginePid() != engine);
         cluster.awaitHealthy();
         cluster.leader().execute("INSERT INTO " + table + " VALUES (2)");

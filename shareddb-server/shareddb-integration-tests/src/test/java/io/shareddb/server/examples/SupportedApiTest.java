@@ -56,7 +56,7 @@ class SupportedApiTest {
 
     @Test
     void fewTypesAreSupported() {
-        
+
         assertThat(supported).hasSizeBetween(1, MAX_TYPES);
     }
 

@@ -1,6 +1,5 @@
 package io.shareddb.server.mongodb;
 
-import io.shareddb.server.endtoend.Layout;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import io.shareddb.junit.TestCluster;

@@ -1,6 +1,5 @@
 package io.shareddb.server.mongodb;
 
-import io.shareddb.server.endtoend.Layout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,6 +19,7 @@ import io.shareddb.server.endtoend.ApiClient;
 import io.shareddb.server.endtoend.ApiClient.Response;
 import io.shareddb.server.endtoend.Browser;
 import io.shareddb.server.endtoend.Launcher;
+import io.shareddb.server.endtoend.Layout;
 import io.shareddb.testing.Tags;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -200,8 +200,7 @@ class MongoApiIT {
                             .first())
                     .isNotNull();
         }
-        String key = Files.readString(leader.directory().resolve("engine.key"))
-                .split("'", -1)[1];
+        String key = Files.readString(leader.directory().resolve("engine.key")).split("'", -1)[1];
 
         assertThat(Layout.of(leader).engineLog()).content().contains("confidential");
         assertThat(api.get("/v1/nodes/" + leader.name() + "/diagnostics").text())

@@ -1,6 +1,5 @@
 package io.shareddb.server.mongodb;
 
-import io.shareddb.server.endtoend.Layout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.client.MongoClient;
@@ -8,6 +7,7 @@ import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.node.config.Setting;
+import io.shareddb.server.endtoend.Layout;
 import io.shareddb.testing.ExpectedLog;
 import java.nio.file.Files;
 import java.nio.file.Path;

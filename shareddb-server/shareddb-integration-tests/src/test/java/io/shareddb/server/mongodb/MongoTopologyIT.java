@@ -1,6 +1,5 @@
 package io.shareddb.server.mongodb;
 
-import io.shareddb.server.endtoend.Layout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.ReadPreference;
@@ -14,6 +13,7 @@ import io.shareddb.junit.internal.FileTrees;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.node.config.Setting;
 import io.shareddb.server.endtoend.Launcher;
+import io.shareddb.server.endtoend.Layout;
 import io.shareddb.server.endtoend.LeaderlessAccess;
 import io.shareddb.testing.ExpectedLog;
 import io.shareddb.testing.Tags;

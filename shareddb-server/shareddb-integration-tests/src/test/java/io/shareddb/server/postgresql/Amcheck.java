@@ -1,6 +1,5 @@
 package io.shareddb.server.postgresql;
 
-import io.shareddb.server.endtoend.Layout;
 import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.postgresql.server.Sql;
 import io.shareddb.junit.TestCluster;
@@ -8,6 +7,7 @@ import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.PostgresContent;
 import io.shareddb.junit.internal.PostgresSocket;
+import io.shareddb.server.endtoend.Layout;
 import io.shareddb.server.proxy.Programs;
 import java.io.IOException;
 import java.sql.Connection;

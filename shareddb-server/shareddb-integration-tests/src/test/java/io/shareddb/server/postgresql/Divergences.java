@@ -1,6 +1,5 @@
 package io.shareddb.server.postgresql;
 
-import io.shareddb.server.endtoend.Layout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -112,8 +111,7 @@ final class Divergences {
                 .orElseThrow());
         EngineVersion version =
                 EngineVersion.parse(node.status().at("/engine/version").asText());
-        ServerHome home = new ServerHome(
-                new Programs(program.resolveSibling(""), version), node.directory());
+        ServerHome home = new ServerHome(new Programs(program.resolveSibling(""), version), node.directory());
         node.stop();
         home.createSockets();
         Postmaster server =

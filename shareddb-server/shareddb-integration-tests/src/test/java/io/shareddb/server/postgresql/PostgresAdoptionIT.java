@@ -1,6 +1,5 @@
 package io.shareddb.server.postgresql;
 
-import io.shareddb.server.endtoend.Layout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +10,7 @@ import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.node.config.Setting;
 import io.shareddb.server.endtoend.Launcher;
+import io.shareddb.server.endtoend.Layout;
 import io.shareddb.testing.Tags;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -40,8 +40,7 @@ class PostgresAdoptionIT {
     @Test
     void clusterAdoptsADataDirectoryAndRejectsLaterWritesByHand() throws Exception {
         try (TestCluster cluster = builder().nodes(3).build()) {
-            try (PlainServer server =
-                            new PlainServer(MAJOR, cluster.node(1).directory());
+            try (PlainServer server = new PlainServer(MAJOR, cluster.node(1).directory());
                     Connection connection = server.connect("dba")) {
                 Sql.execute(
                         connection,
@@ -91,8 +90,7 @@ class PostgresAdoptionIT {
             publisher
                     .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                     .configureBlocking(false);
-            try (PlainServer server =
-                            new PlainServer(MAJOR, cluster.node(0).directory());
+            try (PlainServer server = new PlainServer(MAJOR, cluster.node(0).directory());
                     Connection connection = server.connect("dba")) {
                 Sql.execute(
                         connection,

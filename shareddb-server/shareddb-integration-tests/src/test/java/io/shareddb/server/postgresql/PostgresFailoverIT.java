@@ -1,6 +1,5 @@
 package io.shareddb.server.postgresql;
 
-import io.shareddb.server.endtoend.Layout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,6 +8,7 @@ import io.shareddb.junit.TestDatabase;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.Processes;
+import io.shareddb.server.endtoend.Layout;
 import io.shareddb.server.endtoend.RowWriters;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

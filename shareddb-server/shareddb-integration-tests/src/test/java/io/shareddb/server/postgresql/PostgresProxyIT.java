@@ -1,6 +1,5 @@
 package io.shareddb.server.postgresql;
 
-import io.shareddb.server.endtoend.Layout;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,6 +10,7 @@ import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.node.layout.PasswordInbox;
+import io.shareddb.server.endtoend.Layout;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;

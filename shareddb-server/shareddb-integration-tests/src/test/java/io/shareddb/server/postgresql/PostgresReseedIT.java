@@ -1,6 +1,5 @@
 package io.shareddb.server.postgresql;
 
-import io.shareddb.server.endtoend.Layout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.junit.TestCluster;
@@ -10,6 +9,7 @@ import io.shareddb.junit.internal.FileTrees;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.server.endtoend.DamagedFiles;
 import io.shareddb.server.endtoend.Launcher;
+import io.shareddb.server.endtoend.Layout;
 import io.shareddb.server.endtoend.RowWriters;
 import io.shareddb.testing.ExpectedLog;
 import java.nio.file.Files;

@@ -1,6 +1,5 @@
 package io.shareddb.server.postgresql;
 
-import io.shareddb.server.endtoend.Layout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.junit.NodeMode;
@@ -13,6 +12,7 @@ import io.shareddb.junit.internal.Processes;
 import io.shareddb.log.io.Folders;
 import io.shareddb.node.config.Setting;
 import io.shareddb.server.endtoend.Launcher;
+import io.shareddb.server.endtoend.Layout;
 import io.shareddb.server.endtoend.LeaderlessAccess;
 import io.shareddb.server.endtoend.RowWriters;
 import io.shareddb.testing.ExpectedLog;

@@ -1,7 +1,7 @@
 package io.shareddb.server.postgresql;
 
-import io.shareddb.server.endtoend.Layout;
 import io.shareddb.junit.TestNode;
+import io.shareddb.server.endtoend.Layout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.shareddb.server.proxy;
 
-import io.shareddb.server.endtoend.Layout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -12,6 +11,7 @@ import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.node.layout.PasswordInbox;
+import io.shareddb.server.endtoend.Layout;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.ResultSet;
