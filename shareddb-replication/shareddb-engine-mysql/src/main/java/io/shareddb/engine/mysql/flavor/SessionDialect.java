@@ -21,8 +21,6 @@ import java.util.function.UnaryOperator;
  * @param protectedVariables the tracked variables that clients may not change, each with its value as the engine
  *     reports it. A session that bypasses {@link StatementPolicy}, for example with dynamic SQL, is closed when the
  *     engine reports another value. Engines also report assignments that change nothing.
- * @param gtidVariable the session variable that reports the GTID of a commit; empty if the flavor has a dedicated GTID
- *     tracker
  * @param awaitQuery builds the query of {@link #awaitAppliedQuery} from a GTID or position and a timeout
  * @param killCommand the form of {@code KILL} that does not interrupt a commit that is waiting for its quorum
  * @param resetRestoresDefaultCharset whether a reset restores the engine's default character set and collation instead
@@ -36,7 +34,6 @@ public record SessionDialect(
         String setupFormat,
         Set<String> trackedVariables,
         Map<String, String> protectedVariables,
-        String gtidVariable,
         BiFunction<String, Duration, String> awaitQuery,
         String killCommand,
         boolean resetRestoresDefaultCharset,

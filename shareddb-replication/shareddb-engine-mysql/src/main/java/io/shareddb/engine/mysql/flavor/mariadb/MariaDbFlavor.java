@@ -27,7 +27,6 @@ public final class MariaDbFlavor extends MySqlFlavor {
                     + " session_track_transaction_info='CHARACTERISTICS'",
             SessionDialect.commonVariablesAnd("tx_isolation", "last_gtid", "sql_log_bin", "binlog_format"),
             Map.of("sql_log_bin", "ON", "binlog_format", "ROW"),
-            /* gtidVariable= */ "last_gtid",
             (position, timeout) -> String.format(
                     Locale.ROOT,
                     "SELECT MASTER_GTID_WAIT(%s, %.3f)",

@@ -37,7 +37,6 @@ public final class OracleMySqlFlavor extends MySqlFlavor {
                     "AUTOMATIC",
                     "session_track_gtids",
                     "OWN_GTID"),
-            /* gtidVariable= */ "",
             // The timeout is at least 1 ms, because MySQL treats 0 as no timeout.
             (gtidSet, timeout) -> String.format(
                     Locale.ROOT,
