@@ -3,6 +3,7 @@ package io.shareddb.log.io;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
@@ -52,10 +53,11 @@ public final class SocketConnector {
         List<SocketAddress> remaining = addresses.subList(1, addresses.size());
         ChannelFuture connectFuture = bootstrap(loop, address)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(timeout.toMillis()))
-                .handler(new ChannelInboundHandlerAdapter())
+                .handler(new CloseOnError())
                 .connect(EventLoops.addressFor(loop, address));
         connectFuture.addListener(future -> {
             if (future.isSuccess()) {
+                connectFuture.channel().pipeline().remove(CloseOnError.class);
                 listener.onConnected(connectFuture.channel());
             } else if (remaining.isEmpty()) {
                 listener.onConnectFailed(future.cause());
@@ -63,6 +65,14 @@ public final class SocketConnector {
                 connectToFirst(loop, remaining, timeout, listener);
             }
         });
+    }
+
+    /** Netty may read from a socket whose connection attempt failed. The attempt's future reports that failure. */
+    private static final class CloseOnError extends ChannelInboundHandlerAdapter {
+        @Override
+        public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+            var unused = ctx.close();
+        }
     }
 
     private static Bootstrap bootstrap(EventLoop loop, SocketAddress address) {
