@@ -930,7 +930,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Deploys into a directory. Each POM is flattened: it has resolved values, no parent and no test dependency. -->
+      <!-- Deploys into a directory. Each POM is flattened: resolved values, no parent and no test dependency. -->
       <id>staging</id>
       <properties>
         <maven.install.skip>true</maven.install.skip>
@@ -956,7 +956,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Requires the publisher's properties, and signs the files. It follows "staging" to sign the flattened POMs. -->
+      <!-- Requires the publisher's properties, and signs the files. It must follow the profile "staging". -->
       <id>signed</id>
       <build>
         <plugins>

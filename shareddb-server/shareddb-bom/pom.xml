@@ -113,7 +113,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Removes the parent, also for "mvn install". An import would otherwise set the versions of its libraries. -->
+        <!-- Removes the parent, also for "mvn install". An import must not set the versions of its libraries. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
         <executions>
