@@ -1,5 +1,6 @@
 /** A Netty codec for the client protocol and the binlog of MySQL and MariaDB. */
-@SuppressWarnings("module") // The proxy's module is compiled later.
+// The proxy's module is compiled later, and an application does not need the annotations.
+@SuppressWarnings({"module", "exports"})
 module io.shareddb.protocol {
     requires transitive io.netty.buffer;
     requires transitive io.netty.codec;

@@ -10,6 +10,9 @@ package io.shareddb.protocol.wire;
 public final class SequenceCounter {
     private int next;
 
+    /** Creates a counter whose next packet has number 0. */
+    public SequenceCounter() {}
+
     /** Starts a new exchange: the next packet has number 0. */
     public void reset() {
         next = 0;

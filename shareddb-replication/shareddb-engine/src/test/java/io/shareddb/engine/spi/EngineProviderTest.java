@@ -40,8 +40,11 @@ class EngineProviderTest {
         List<EngineProvider> providers = load(Toy.class, DefaultToy.class);
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> EngineProvider.select(providers, "postgresql"))
+                .isThrownBy(() -> EngineProvider.select(providers, "db2"))
                 .withMessage("one of the families on the class path: default, toy");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> EngineProvider.select(providers, "postgresql"))
+                .withMessage("a dependency on io.shareddb:shareddb-proxy-postgresql");
     }
 
     @Test
