@@ -99,6 +99,24 @@ class EmbeddedProxyIT {
         }
     }
 
+    /** MariaDB's driver sends the execution without waiting for the response to the preparation. */
+    @Test
+    void refusalKeepsTheSessionIfALargeExecutionIsAlreadyOnItsWay() throws Exception {
+        StatementListener listener =
+                statement -> statement.sql().contains("LENGTH") ? Decision.refuse("kept") : Decision.allow();
+        try (MySqlProxy proxy = builder().listener(listener).start();
+                Connection client = DriverManager.getConnection(
+                        url(proxy, "&useServerPrepStmts=true&sslMode=disable").replace(":mysql:", ":mariadb:"),
+                        "root",
+                        PASSWORD);
+                PreparedStatement refused = client.prepareStatement("SELECT LENGTH(?)")) {
+            refused.setString(1, LONG_COMMENT);
+            assertThatThrownBy(refused::execute).hasMessageEndingWith("kept");
+
+            assertThat(column(client, "SELECT 1")).containsExactly("1");
+        }
+    }
+
     @Test
     void rewriteKeepsTheOtherCharactersOrIsRefused() throws Exception {
         StatementListener listener = statement ->
@@ -125,18 +143,24 @@ class EmbeddedProxyIT {
                 if (statement.sql().equals("SELECT 13")) {
                     throw new IllegalStateException("unlucky");
                 }
+                if (statement.sql().startsWith("SELECT 17")) {
+                    throw new AssertionError("very unlucky");
+                }
                 return statement.prepared() ? Decision.rewrite(statement.sql() + " + 1") : Decision.allow();
             }
 
             @Override
             public void onExecute(ClientStatement statement) {
                 executions.add(statement);
+                throw new AssertionError("only an observer");
             }
         };
         try (MySqlProxy proxy = builder().listener(listener).start();
                 Connection client = connect(proxy, "&useServerPrepStmts=true");
                 PreparedStatement next = client.prepareStatement("SELECT ?")) {
-            assertThatThrownBy(() -> column(client, "SELECT 13")).hasMessageContaining("listener failed");
+            for (String sql : List.of("SELECT 13", "SELECT 17", "SELECT 17" + LONG_COMMENT)) {
+                assertThatThrownBy(() -> column(client, sql)).hasMessageContaining("listener failed");
+            }
             for (int value : List.of(1, 2)) {
                 next.setInt(1, value);
                 try (ResultSet row = next.executeQuery()) {

@@ -511,7 +511,10 @@ final class CommandParser {
             case CommandCode.STMT_EXECUTE, CommandCode.STMT_BULK_EXECUTE -> {
                 PreparedStatement prepared = session.state().prepared().find(statementId(head, 1));
                 if (prepared == null || prepared.isLongDataLost()) {
-                    return Plan.fatal(ProxyErrors.unknownPrepared(statementId(head, 1), "mysqld_stmt_execute"));
+                    // A driver may send the execution before it learns that the preparation has failed.
+                    return new Plan.Reject(
+                            ProxyErrors.unknownPrepared(statementId(head, 1), "mysqld_stmt_execute"),
+                            prepared == null ? Plan.Reject.Mode.WHEN_RECEIVED : Plan.Reject.Mode.AND_CLOSE);
                 }
                 listenerCall().ifPresent(call -> call.reportExecution(prepared.text()));
                 trackCursor(command, head, 0);

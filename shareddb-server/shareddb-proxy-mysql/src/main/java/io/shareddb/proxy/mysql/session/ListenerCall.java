@@ -48,7 +48,7 @@ record ListenerCall(
         Decision decision;
         try {
             decision = Objects.requireNonNull(listener.onStatement(statement), "decision");
-        } catch (RuntimeException e) {
+        } catch (Throwable e) { // Includes errors, and the checked exceptions that other JVM languages throw.
             log.warn("the statement listener failed in session {}", sessionId, e);
             throw refusal("this statement", "the proxy's listener failed; see the proxy's log");
         }
@@ -83,7 +83,7 @@ record ListenerCall(
     void reportExecution(String text) {
         try {
             listener.onExecute(describe(text, true));
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             log.warn("the statement listener failed in session {}", sessionId, e);
         }
     }
