@@ -42,6 +42,7 @@ public final class SharedDbNode implements AutoCloseable {
     private static final int MAX_PENDING_CALLBACKS = 1_000;
 
     private final NodeRuntime runtime;
+    private final CompletionStage<Throwable> failure;
     private final ThreadPoolExecutor callbacks = new ThreadPoolExecutor(
             0,
             1,
@@ -65,6 +66,9 @@ public final class SharedDbNode implements AutoCloseable {
 
     private SharedDbNode(NodeConfig config) throws IOException {
         runtime = NodeRuntime.start(config, view -> changeRole(roleOf(view)));
+        // A callback that closes the node must not run on a thread that the shutdown needs or interrupts.
+        failure =
+                runtime.failure().thenApplyAsync(cause -> cause, task -> DaemonThreads.start("shareddb-failure", task));
     }
 
     /** Returns a builder for a node. Nothing runs before {@link Builder#start} is called. */
@@ -108,6 +112,7 @@ public final class SharedDbNode implements AutoCloseable {
      * lock. The cluster itself never acknowledges a commit of a deposed leader.
      */
     public synchronized Role role() {
+        changeRole(roleOf(runtime.role())); // The node can be ready before it has announced its role.
         return role;
     }
 
@@ -116,8 +121,8 @@ public final class SharedDbNode implements AutoCloseable {
      * on one thread that does no other work, so they may block and use the database. The node logs their exceptions.
      */
     public synchronized void onRoleChange(Consumer<Role> listener) {
+        announce(role(), listener);
         listeners.add(listener);
-        announce(role, listener);
     }
 
     private static Role roleOf(RoleView view) {
@@ -146,10 +151,10 @@ public final class SharedDbNode implements AutoCloseable {
 
     /**
      * Returns a stage that completes with the cause when the node cannot continue and must be closed, for example
-     * because its disk failed or its cluster rejected it. See also {@link #needsRestart}.
+     * because its disk failed or its cluster rejected it. A callback may close the node. See {@link #needsRestart}.
      */
     public CompletionStage<Throwable> failure() {
-        return runtime.failure();
+        return failure;
     }
 
     /**
@@ -157,7 +162,7 @@ public final class SharedDbNode implements AutoCloseable {
      * on the same directory at once. That node rejoins the cluster.
      */
     public boolean needsRestart() {
-        return failure().toCompletableFuture().getNow(null) instanceof LogReplacedException;
+        return runtime.failure().toCompletableFuture().getNow(null) instanceof LogReplacedException;
     }
 
     /**

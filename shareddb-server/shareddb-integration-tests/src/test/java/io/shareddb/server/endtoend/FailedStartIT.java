@@ -68,6 +68,7 @@ class FailedStartIT {
         });
         try (SharedDbNode healthy = start()) {
             healthy.awaitReady(Duration.ofMinutes(2));
+            assertThat(healthy.role()).isEqualTo(SharedDbNode.Role.LEADER);
         }
     }
 

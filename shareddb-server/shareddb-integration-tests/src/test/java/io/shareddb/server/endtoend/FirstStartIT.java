@@ -17,6 +17,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -77,9 +78,16 @@ class FirstStartIT {
     void failedSqlFileKeepsTheNodeUnreadyAfterARestart() throws Exception {
         SharedDbNode.Builder builder = nodeBuilder("CREATE TABLE t (id INT);\nINSERT INTO missing VALUES (1);");
         try (SharedDbNode node = builder.start()) {
-            assertThat(node.failure().toCompletableFuture().get(2, TimeUnit.MINUTES))
+            CompletionStage<Throwable> closed = node.failure().thenApply(cause -> {
+                assertThat(node.isReady()).isFalse();
+                node.close();
+                assertThat(Thread.interrupted())
+                        .as("the node has interrupted its own shutdown")
+                        .isFalse();
+                return cause;
+            });
+            assertThat(closed.toCompletableFuture().get(2, TimeUnit.MINUTES))
                     .hasMessageContainingAll("0.sql, line 2", "missing");
-            assertThat(node.isReady()).isFalse();
         }
 
         try (SharedDbNode node = builder.start()) {

@@ -466,6 +466,11 @@ public final class NodeRuntime implements AutoCloseable {
                 management.monitor().reportVersion());
     }
 
+    /** Returns the current role, which the listener may not have received yet. Does not block. */
+    public RoleView role() {
+        return view.role();
+    }
+
     /** Returns the port for clients, which opens when the node has started; see {@link #awaitReady}. */
     public int clientPort() {
         return proxy.endpoint().port();
