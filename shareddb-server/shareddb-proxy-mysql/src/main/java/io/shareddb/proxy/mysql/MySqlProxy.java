@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>This is the proxy of a cluster node, so it too refuses statements that control replication or stop the server.
+ * It also rewrites or refuses schema changes whose result could differ between nodes, after the listener has seen them.
  */
 public final class MySqlProxy implements AutoCloseable {
     private final MySqlEndpoint endpoint;
