@@ -1,5 +1,6 @@
 package io.shareddb.proxy.endpoint;
 
+import io.netty.util.NetUtil;
 import io.shareddb.log.tls.RefusalLog;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.stats.ProxyCounter;
@@ -58,11 +59,13 @@ public final class Admission {
         this.metrics = metrics;
     }
 
-    /** Returns whether {@code address} belongs to an allowed client or a node. A new node can be unknown. */
+    /** Returns whether {@code address} belongs to an allowed client or to a node that advertises it. */
     public boolean isKnown(InetAddress address) {
         return address.isLoopbackAddress()
                 || config.get().clients().allows(address)
-                || otherNodes.get().stream().anyMatch(other -> address.equals(other.getAddress()));
+                || otherNodes.get().stream()
+                        .map(other -> NetUtil.createInetAddressFromIpAddressString(other.getHostString()))
+                        .anyMatch(address::equals);
     }
 
     /**

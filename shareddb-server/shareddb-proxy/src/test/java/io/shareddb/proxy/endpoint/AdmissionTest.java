@@ -7,6 +7,7 @@ import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.endpoint.Admission.Refusal;
 import io.shareddb.proxy.stats.ProxyMetrics;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -20,7 +21,10 @@ class AdmissionTest {
     private static Admission admission(int maxConnections, int maxPerAddress, int maxUnauthenticated) {
         ProxyConfig config = ProxyConfig.of("127.0.0.1", 0, AddressAllowList.parse("127.0.0.0/8"))
                 .with(new ProxyConfig.Limits(maxConnections, maxPerAddress, maxUnauthenticated, 1 << 20));
-        return new Admission(() -> config, List::of, new ProxyMetrics(List.of()));
+        return new Admission(
+                () -> config,
+                () -> List.of(InetSocketAddress.createUnresolved("10.0.0.200", 3307)),
+                new ProxyMetrics(List.of()));
     }
 
     /** Opens connections until one is refused, and returns the number of the others. */
@@ -47,6 +51,11 @@ class AdmissionTest {
         assertThat(flood(admission, Origin.CLIENT, LOCAL)).isEqualTo(499);
         LongStream.range(0, nextId).forEach(admission::release);
         assertThat(flood(admission, Origin.CLIENT, unknown(1))).isEqualTo(101);
+    }
+
+    @Test
+    void anotherNodeMayUseAllSlotsForLogins() throws UnknownHostException {
+        assertThat(flood(admission(6000, 0, 1000), Origin.CLIENT, unknown(200))).isEqualTo(1000);
     }
 
     @Test
