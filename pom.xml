@@ -747,7 +747,8 @@
               <showWarnings>true</showWarnings>
               <compilerArgs>
                 <!-- processing: annotation processors that claim nothing; classfile: annotations of optional libraries -->
-                <arg>-Xlint:all,-processing,-classfile,-serial</arg>
+                <!-- exports: the annotations in signatures, which an application does not need -->
+                <arg>-Xlint:all,-processing,-classfile,-serial,-exports</arg>
                 <arg>-Werror</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>

@@ -1,6 +1,5 @@
 /** A Netty codec for the client protocol and the binlog of MySQL and MariaDB. */
-// The proxy's module is compiled later, and an application does not need the annotations.
-@SuppressWarnings({"module", "exports"})
+@SuppressWarnings("module") // The proxy's module is compiled later.
 module io.shareddb.protocol {
     requires transitive io.netty.buffer;
     requires transitive io.netty.codec;

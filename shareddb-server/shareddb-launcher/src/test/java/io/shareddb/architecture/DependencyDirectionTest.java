@@ -50,7 +50,14 @@ class DependencyDirectionTest {
                 .resideInAPackage(PROTOCOL)
                 .should()
                 .onlyDependOnClassesThat()
-                .resideInAnyPackage(PROTOCOL, "java..", "javax..", "io.netty..", "org.slf4j..", "org.jspecify.."));
+                .resideInAnyPackage(
+                        PROTOCOL,
+                        "java..",
+                        "javax..",
+                        "io.netty..",
+                        "org.slf4j..",
+                        "org.jspecify..",
+                        "org.jetbrains.annotations"));
     }
 
     /** Neither the neutral code nor another family may use a family's packages. */
