@@ -400,7 +400,7 @@ final class UpCommand implements Callable<Integer> {
         }
 
         private void printIfChanged(NodePlan node, Optional<JsonNode> status, boolean ready) {
-            String text = status.isEmpty() ? "starting" : ready ? "ready" : ownState(node, status.get());
+            String text = status.isEmpty() ? "launched" : ready ? "ready" : ownState(node, status.get());
             if (!text.equals(printedStates.put(node.name(), text))) {
                 terminal.printTimestamped(node.name() + ": " + text);
             }
@@ -422,7 +422,7 @@ final class UpCommand implements Callable<Integer> {
         private CommandException startFailure(String reason) {
             String logs = nodes.stream()
                     .map(node -> System.lineSeparator() + "  " + node.name() + " ("
-                            + printedStates.getOrDefault(node.name(), "starting") + "): "
+                            + printedStates.getOrDefault(node.name(), "launched") + "): "
                             + node.layout().operatorLog())
                     .collect(Collectors.joining());
             return new CommandException(ExitCodes.NOT_READY, reason + ". See the logs of the nodes:" + logs);
