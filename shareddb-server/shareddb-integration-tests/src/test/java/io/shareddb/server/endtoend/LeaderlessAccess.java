@@ -12,12 +12,26 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.Comparator;
+import java.util.List;
 
 /** Checks the access to the API of a node that has lost its quorum. */
 public final class LeaderlessAccess {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     private LeaderlessAccess() {}
+
+    /**
+     * Returns all nodes but {@code survivor}, with the leader last. If they are killed in this order, the survivor
+     * cannot win an election in between, and be left with a failed promotion and an engine that serves no reads.
+     */
+    public static List<TestNode> othersInKillOrder(TestCluster cluster, TestNode survivor) {
+        TestNode leader = cluster.leader();
+        return cluster.nodes().stream()
+                .filter(node -> node != survivor)
+                .sorted(Comparator.comparing(node -> node == leader))
+                .toList();
+    }
 
     /** Asserts that the administrator {@code user} may only read, and that the node's machine keeps all rights. */
     public static void assertOnlyTheLocalTokenAdministers(TestNode node, String user) throws Exception {

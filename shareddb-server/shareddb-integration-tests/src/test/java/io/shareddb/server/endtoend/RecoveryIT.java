@@ -16,7 +16,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -84,11 +83,7 @@ class RecoveryIT {
     private void loseQuorumAndRecover(TestCluster cluster) throws Exception {
         TestNode leader = cluster.leader();
         TestNode survivor = cluster.follower();
-        // The leader dies last. Otherwise the survivor could win an election between the two kills.
-        List<TestNode> lost = cluster.nodes().stream()
-                .filter(node -> node != survivor)
-                .sorted(Comparator.comparing(node -> node == leader))
-                .toList();
+        List<TestNode> lost = LeaderlessAccess.othersInKillOrder(cluster, survivor);
         try (Connection connection = leader.connect("");
                 Statement statement = connection.createStatement()) {
             statement.execute("CREATE DATABASE drill");

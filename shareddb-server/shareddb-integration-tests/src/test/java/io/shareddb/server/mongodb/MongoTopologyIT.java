@@ -45,7 +45,7 @@ class MongoTopologyIT {
             TestNode survivor = cluster.node(0);
             set.add(survivor, "before");
             set.assertEverywhere("before");
-            for (TestNode lost : cluster.nodes().subList(1, 3)) {
+            for (TestNode lost : LeaderlessAccess.othersInKillOrder(cluster, survivor)) {
                 lost.kill();
                 FileTrees.delete(lost.directory());
             }

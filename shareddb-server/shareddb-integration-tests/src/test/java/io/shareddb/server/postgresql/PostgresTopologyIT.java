@@ -161,11 +161,9 @@ class PostgresTopologyIT {
             TestNode survivor = cluster.follower();
             notes.add(survivor, "before");
             cluster.awaitApplied();
-            for (TestNode node : cluster.nodes()) {
-                if (node != survivor) {
-                    node.kill();
-                    FileTrees.delete(node.directory());
-                }
+            for (TestNode node : LeaderlessAccess.othersInKillOrder(cluster, survivor)) {
+                node.kill();
+                FileTrees.delete(node.directory());
             }
             LeaderlessAccess.assertOnlyTheLocalTokenAdministers(survivor, "postgres");
             survivor.kill();
