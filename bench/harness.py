@@ -202,7 +202,9 @@ class Cluster:
         """
         self._testbed, checkout = testbed, pathlib.Path(checkout).resolve()
         family = (environment or {}).get("ENGINE_FAMILY", "mysql")
-        run(checkout / "shareddb", "prepare", "--engine", family)  # builds once, instead of in each node
+        # This command builds once, instead of in each node.
+        run(checkout / "shareddb", "prepare", "--engine", family,
+            *(("--engine-binary", engine_binary) if engine_binary else ()))
         self.nodes = [Node(testbed, name, f"node{number + 1}", checkout) for number in range(size)]
         for node in self.nodes if network else ():
             node.environment |= {"ADVERTISE_CLIENT_PORT": network.route(node.port),

@@ -35,12 +35,18 @@ final class ClassArchive {
     }
 
     /** Checks the archive, and deletes it if the JVM rejects it because the jars or the JDK have changed. */
-    static ClassArchive open(Distribution distribution, String family) throws IOException, InterruptedException {
+    static ClassArchive open(Distribution distribution, String family) throws InterruptedException {
         ClassArchive opened = new ClassArchive(distribution, family);
-        opened.recording = Files.isRegularFile(distribution.jar())
-                && Files.isWritable(opened.archive.resolveSibling("."))
-                && !opened.coversFamily();
+        try {
+            opened.recording = Files.isRegularFile(distribution.jar()) && opened.isWritable() && !opened.coversFamily();
+        } catch (IOException e) { // Another user or process owns the archive, and a start does not need it.
+            opened.recording = false;
+        }
         return opened;
+    }
+
+    boolean isWritable() {
+        return Files.isWritable(archive.resolveSibling("."));
     }
 
     private boolean coversFamily() throws IOException, InterruptedException {

@@ -64,6 +64,9 @@ final class PrepareCommand implements Callable<Integer> {
         LoggingSetup.apply(new LoggingConfig(Optional.empty(), "ERROR", false));
         String family = Preflight.findFamily(familyName).name();
         ClassArchive classes = ClassArchive.open(distribution, family);
+        if (!classes.isWritable()) {
+            throw new IOException("cannot write " + distribution.classArchive() + "; run this command as its owner");
+        }
         if (classes.isRecording()) {
             Map<Setting, String> settings = new EnumMap<>(Map.of(Setting.ENGINE_FAMILY, family));
             engineBinary.ifPresent(path ->
