@@ -1,6 +1,7 @@
 package io.shareddb.junit.internal;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -56,9 +57,18 @@ public final class Processes {
         }
     }
 
-    /** Sends SIGSTOP. */
+    /** Sends SIGSTOP, and waits until all threads have stopped. On a busy machine, they can run on for a while. */
     public static void suspend(long pid) {
         signal("STOP", pid);
+        Poll.until("process " + pid + " has stopped", Duration.ofSeconds(30), () -> !hasRunningThread(pid));
+    }
+
+    private static boolean hasRunningThread(long pid) {
+        try (Stream<Path> threads = Files.list(Path.of("/proc", String.valueOf(pid), "task"))) {
+            return threads.anyMatch(thread -> "RSD".indexOf(state(thread)) >= 0);
+        } catch (IOException | UncheckedIOException e) { // The process has exited, or the system has no /proc.
+            return false;
+        }
     }
 
     /** Sends SIGCONT. */
@@ -73,15 +83,18 @@ public final class Processes {
 
     /** Returns whether the process is running. A zombie does not count as running. */
     public static boolean isAlive(long pid) {
-        return pid > 0 && ProcessHandle.of(pid).map(ProcessHandle::isAlive).orElse(false) && !isZombie(pid);
+        return pid > 0
+                && ProcessHandle.of(pid).map(ProcessHandle::isAlive).orElse(false)
+                && state(Path.of("/proc", String.valueOf(pid))) != 'Z';
     }
 
-    private static boolean isZombie(long pid) {
+    /** Returns the state letter of a process or thread in {@code /proc}, or a question mark if it is unknown. */
+    private static char state(Path task) {
         try {
-            String state = Files.readString(Path.of("/proc", String.valueOf(pid), "stat"));
-            return state.substring(state.lastIndexOf(')')).startsWith(") Z");
+            String stat = Files.readString(task.resolve("stat"));
+            return stat.charAt(stat.lastIndexOf(')') + 2);
         } catch (IOException e) {
-            return false; // The system has no /proc, or the process has exited.
+            return '?';
         }
     }
 
