@@ -75,6 +75,7 @@ class FirstStartIT {
     }
 
     @Test
+    @SuppressWarnings("try") // The callback closes the node first.
     void failedSqlFileKeepsTheNodeUnreadyAfterARestart() throws Exception {
         SharedDbNode.Builder builder = nodeBuilder("CREATE TABLE t (id INT);\nINSERT INTO missing VALUES (1);");
         try (SharedDbNode node = builder.start()) {
