@@ -926,7 +926,7 @@ class FollowerProxyIT {
     @Test
     void pingDoesNotHideALostTransaction() throws Exception {
         try (Connection connection = DriverManager.getConnection(
-                "jdbc:mariadb://127.0.0.1:" + leader.port() + "/test?allowPublicKeyRetrieval=true",
+                "jdbc:mariadb://127.0.0.1:" + leader.port() + "/test?sslMode=disable&allowPublicKeyRetrieval=true",
                 ProxyEngine.CLIENT.user(),
                 ProxyEngine.CLIENT.password())) {
             loseTransaction(connection, 2);
