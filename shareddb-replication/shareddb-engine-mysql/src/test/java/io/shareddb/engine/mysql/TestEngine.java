@@ -14,6 +14,8 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** A managed engine with a small configuration and helpers that run SQL on it. */
@@ -108,6 +110,21 @@ public final class TestEngine implements AutoCloseable {
 
     public String queryValue(String sql) throws SQLException {
         return String.valueOf(query(sql).get(0).get(0));
+    }
+
+    /** Polls until {@code condition} holds, and fails after one minute. */
+    public static void await(String description, Callable<Boolean> condition) {
+        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+        try {
+            while (!condition.call()) {
+                if (System.nanoTime() - deadline > 0) {
+                    throw new AssertionError("timed out while waiting for " + description);
+                }
+                TimeUnit.MILLISECONDS.sleep(5);
+            }
+        } catch (Exception e) {
+            throw new IllegalStateException("waiting for " + description, e);
+        }
     }
 
     public static int freePort() {

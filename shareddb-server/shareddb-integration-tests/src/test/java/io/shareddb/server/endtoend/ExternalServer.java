@@ -9,7 +9,6 @@ import io.shareddb.engine.mysql.managed.ManagedEngine;
 import io.shareddb.engine.mysql.managed.ManagedEngineConfig;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
-import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.node.config.Setting;
@@ -77,16 +76,15 @@ final class ExternalServer implements AutoCloseable {
             try (Connection connection = engine.access().administration().getConnection();
                     Statement statement = connection.createStatement()) {
                 statement.execute("SET sql_log_bin=0");
+                List<String> tables = List.of("global_priv");
                 if (binaries.product() == EngineBinaries.Product.MYSQL) {
                     statement.execute("SET GLOBAL super_read_only=0");
+                    tables = List.of("user", "global_grants", "proxies_priv");
                 }
-                statement.execute("DROP USER "
-                        + String.join(
-                                ", ",
-                                Engines.column(
-                                        statement,
-                                        "SELECT CONCAT(QUOTE(user), '@', QUOTE(host)) FROM mysql.user"
-                                                + " WHERE user='shareddb_operator'")));
+                // The operator would restore a dropped account, but it does not see deleted rows before a reload.
+                for (String table : tables) {
+                    statement.execute("DELETE FROM mysql." + table + " WHERE user='shareddb_operator'");
+                }
             }
             engine.stop(Duration.ofSeconds(20));
         }

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,16 +38,18 @@ public final class OperatorAccountGuard implements AutoCloseable {
     private final Runnable onLockedOut;
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile CountDownLatch active = new CountDownLatch(0); // Open unless the engine is idle.
-    private @Nullable List<String> expectedState; // The account's intact state. Guard thread only.
+    private List<String> expectedState; // The account's intact state. Guard thread only.
 
     /**
-     * Starts the guard thread.
+     * Connects, reads the intact account and starts the guard thread. The account is protected once this constructor
+     * returns.
      *
      * @param name the display name of the engine
      * @param administration supplies connections that use the operator's account
      * @param hosts the hosts from which the operator logs in
      * @param restore recreates the account without replicating the change
      * @param onLockedOut called while the account is missing and no connection remains that could restore it
+     * @throws EngineException if the engine does not respond
      */
     public OperatorAccountGuard(
             String name,
@@ -59,36 +61,46 @@ public final class OperatorAccountGuard implements AutoCloseable {
         this.hosts = List.copyOf(hosts);
         this.restore = restore;
         this.onLockedOut = onLockedOut;
-        DaemonThreads.start("operator-guard-" + name, this::run);
+        AdminSession first = connect();
+        try {
+            this.expectedState = describeAccount(first);
+        } catch (EngineException e) {
+            first.close();
+            throw e;
+        }
+        DaemonThreads.start("operator-guard-" + name, () -> run(first));
     }
 
-    private void run() {
+    private AdminSession connect() {
+        AdminSession session = AdminSession.open(administration, READ_TIMEOUT);
+        session.discardOnClose(); // The session's settings must not leak into the pool.
+        return session;
+    }
+
+    private void run(AdminSession first) {
+        watch(() -> first);
         while (!isClosed()) {
-            try (AdminSession session = AdminSession.open(administration, READ_TIMEOUT)) {
-                session.discardOnClose(); // The session's settings must not leak into the pool.
-                while (!isClosed()) {
-                    checkAccount(session);
-                    pause();
-                    awaitActivity();
-                }
-            } catch (EngineException e) { // The engine is down or shutting down.
-                log.debug("cannot check the operator's account: {}", e.getMessage());
-                if (isAccessDenied(e) && !isClosed()) {
-                    log.error("the engine no longer accepts the operator's account");
-                    onLockedOut.run();
-                }
-                pause();
-            }
+            watch(this::connect);
         }
     }
 
-    private void checkAccount(AdminSession session) {
-        List<String> found = describeAccount(session);
-        List<String> expected = expectedState;
-        if (expected == null) {
-            expectedState = found;
-        } else if (!found.equals(expected)) {
-            restore(session);
+    /** Checks the account on one connection, until that connection fails or the guard is closed. */
+    private void watch(Supplier<AdminSession> connection) {
+        try (AdminSession session = connection.get()) {
+            while (!isClosed()) {
+                if (!describeAccount(session).equals(expectedState)) {
+                    restore(session);
+                }
+                pause();
+                awaitActivity();
+            }
+        } catch (EngineException e) { // The engine is down or shutting down.
+            log.debug("cannot check the operator's account: {}", e.getMessage());
+            if (isAccessDenied(e) && !isClosed()) {
+                log.error("the engine no longer accepts the operator's account");
+                onLockedOut.run();
+            }
+            pause();
         }
     }
 

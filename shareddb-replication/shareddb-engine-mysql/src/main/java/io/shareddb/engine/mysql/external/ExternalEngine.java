@@ -242,9 +242,16 @@ public final class ExternalEngine implements MySqlProcess {
         DataSourceFactory.Connections opened = config.connections().open(address, config.port(), operator);
         connections = opened;
         CompletableFuture<Integer> exitFuture = new CompletableFuture<>();
+        List<String> allowedHosts = operatorHosts;
         try {
             restartMonitor = new RestartMonitor(
                     config.address(), opened.dataSource(), reason -> onEngineLost(exitFuture, reason));
+            guard = new OperatorAccountGuard(
+                    config.address(),
+                    opened.dataSource(),
+                    allowedHosts,
+                    session -> dialect.restoreOperatorAccount(session, operator, allowedHosts),
+                    () -> {}); // The next start falls back to the bootstrap account.
         } catch (EngineException e) {
             disconnect();
             throw new EngineException(
@@ -254,13 +261,7 @@ public final class ExternalEngine implements MySqlProcess {
         }
         lease = new OwnerLease(
                 config.address(), opened.dataSource(), dialect, config.owner().node());
-        List<String> allowedHosts = operatorHosts;
-        guard = new OperatorAccountGuard(
-                config.address(),
-                opened.dataSource(),
-                allowedHosts,
-                session -> dialect.restoreOperatorAccount(session, operator, allowedHosts),
-                () -> {}); // The next start falls back to the bootstrap account.
+
         access = new EngineAccess(address, config.port(), Optional.empty(), operator, opened.dataSource(), false);
         exited = exitFuture;
         alive = true;

@@ -34,6 +34,23 @@ class ManagedEngineIT {
     Path directory;
 
     @Test
+    void operatorAccountThatIsDroppedRightAfterTheStartIsRestored() throws Exception {
+        try (TestEngine engine = TestEngine.started(directory)) {
+            engine.execute(
+                    EngineUnderTest.isMySql() ? "SET GLOBAL super_read_only=0" : "DO 1",
+                    "SET sql_log_bin=0",
+                    "DROP USER shareddb_operator@'127.0.0.1', shareddb_operator@'localhost'");
+            try (Connection client = engine.connectAsClient()) {
+                String accounts = "SELECT host FROM mysql.user WHERE user='shareddb_operator'";
+                TestEngine.await(
+                        "the account is restored",
+                        () -> TestEngine.query(client, accounts).size() == 2);
+            }
+            assertThat(engine.process().isAlive()).isTrue();
+        }
+    }
+
+    @Test
     void keepsDataAcrossRestartsUntilWiped() throws Exception {
         try (TestEngine engine = new TestEngine(TestEngine.config(directory))) {
             long coldStartNanos = System.nanoTime();

@@ -29,7 +29,7 @@ final class ConcurrentWriters implements AutoCloseable {
     /** Waits until several more transactions have run. */
     void awaitProgress() {
         int target = attempts.get() + 4 * WRITERS;
-        ReplicationFixture.await("writers", () -> attempts.get() >= target);
+        TestEngine.await("writers", () -> attempts.get() >= target);
     }
 
     private void write(TestEngine engine, String table, Random random) {

@@ -1,5 +1,6 @@
 package io.shareddb.engine.mysql.relay;
 
+import static io.shareddb.engine.mysql.TestEngine.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.EventLoopGroup;
@@ -29,7 +30,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -169,18 +169,6 @@ final class ReplicationFixture implements AutoCloseable {
             assertThat(state.followError()).isEmpty();
             return state.applied().text().equals(archive.committed().position().text());
         });
-    }
-
-    static void await(String description, Callable<Boolean> condition) {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        try {
-            while (!condition.call()) {
-                assertThat(System.nanoTime()).as("waiting for " + description).isLessThan(deadline);
-                TimeUnit.MILLISECONDS.sleep(5);
-            }
-        } catch (Exception e) {
-            throw new IllegalStateException("waiting for " + description, e);
-        }
     }
 
     static void run(TestEngine engine, String... statements) throws SQLException {

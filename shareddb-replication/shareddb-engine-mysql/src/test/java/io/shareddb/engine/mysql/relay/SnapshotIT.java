@@ -1,6 +1,6 @@
 package io.shareddb.engine.mysql.relay;
 
-import static io.shareddb.engine.mysql.relay.ReplicationFixture.await;
+import static io.shareddb.engine.mysql.TestEngine.await;
 import static io.shareddb.engine.mysql.relay.ReplicationFixture.checksums;
 import static io.shareddb.engine.mysql.relay.ReplicationFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,5 +1,6 @@
 package io.shareddb.engine.mysql.flavor.mariadb;
 
+import static io.shareddb.engine.mysql.TestEngine.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -125,7 +125,7 @@ class MariaDbEngineIT {
                     throw new IllegalStateException(e);
                 }
             });
-            await(() -> admin.state().originated().isPresent());
+            await("the engine", () -> admin.state().originated().isPresent());
             assertThat(admin.state().originated()).contains(MariaDbTransactionId.parse("0-107-1"));
             assertThat(admin.closeForWrites(Duration.ofMillis(200))).isFalse();
             assertThat(admin.state().readOnly()).isFalse();
@@ -180,14 +180,6 @@ class MariaDbEngineIT {
             for (String sql : statements) {
                 statement.execute(sql);
             }
-        }
-    }
-
-    private static void await(BooleanSupplier condition) {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).isLessThan(deadline);
-            Thread.onSpinWait();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.shareddb.engine.mysql.flavor.mariadb;
 
+import static io.shareddb.engine.mysql.TestEngine.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -28,7 +29,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -118,10 +118,10 @@ class MariaDbSnapshotIT {
             ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
             EnginePosition position;
             try {
-                await(() -> written.get() > 20 || writer.isDone());
+                await("the engine", () -> written.get() > 20 || writer.isDone());
                 position = source.administration().snapshotSource().writeTo(snapshot, ignored -> {});
                 int writtenAtSnapshot = written.get();
-                await(() -> written.get() > writtenAtSnapshot + 20 || writer.isDone());
+                await("the engine", () -> written.get() > writtenAtSnapshot + 20 || writer.isDone());
             } finally {
                 stop.set(true);
             }
@@ -210,13 +210,5 @@ class MariaDbSnapshotIT {
         // Replicas of one source need distinct server IDs. In a cluster, each replica has its own operator as its
         // source.
         engine.execute("STOP SLAVE", "SET GLOBAL server_id=" + engine.port(), "START SLAVE");
-    }
-
-    private static void await(BooleanSupplier condition) {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).isLessThan(deadline);
-            Thread.onSpinWait();
-        }
     }
 }

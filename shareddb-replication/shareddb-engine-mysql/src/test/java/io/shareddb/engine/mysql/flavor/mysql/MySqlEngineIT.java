@@ -1,5 +1,6 @@
 package io.shareddb.engine.mysql.flavor.mysql;
 
+import static io.shareddb.engine.mysql.TestEngine.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,7 +23,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,7 +49,7 @@ class MySqlEngineIT {
             admin.openForWrites();
             CompletableFuture<Void> insert = executeAsync(engine, "INSERT INTO d.t VALUES (2)");
             CompletableFuture<Void> create = executeAsync(engine, "CREATE TABLE d.u (id INT PRIMARY KEY)");
-            await(() -> countWaitingCommits(engine) > 0);
+            await("the engine", () -> countWaitingCommits(engine) > 0);
             assertThat(admin.closeForWrites(Duration.ofMillis(200))).isFalse();
             String id = engine.queryValue(
                     "SELECT id FROM information_schema.processlist WHERE info LIKE 'INSERT%' AND user='root'");
@@ -178,14 +178,6 @@ class MySqlEngineIT {
                     "SELECT COUNT(*) FROM information_schema.processlist WHERE state LIKE '%semi-sync ACK%'"));
         } catch (SQLException e) {
             throw new IllegalStateException(e);
-        }
-    }
-
-    private static void await(BooleanSupplier condition) {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).isLessThan(deadline);
-            Thread.onSpinWait();
         }
     }
 }
