@@ -95,14 +95,19 @@ public abstract class FamilyContract {
                 closeLater(new Socket(node.host(), node.clientPort()));
             }
         } while (succeeds(() -> startLogin(node).execute()));
+        assertApiWorks(node, limit.name());
+    }
 
-        ApiClient account = new ApiClient(node.adminPort(), ApiClient.basic(cluster.user(), cluster.password()));
+    /** Uses the API of {@code target} with a password and with a new token, which is named {@code tokenName}. */
+    protected final void assertApiWorks(TestNode target, String tokenName) throws Exception {
+        ApiClient account = new ApiClient(target.adminPort(), ApiClient.basic(cluster.user(), cluster.password()));
         String login = "{'user': '" + cluster.user() + "', 'password': '" + cluster.password() + "'}";
         assertSucceeded(account.send("POST", "/v1/login", login));
-        ApiClient.Response token = account.send("POST", "/v1/tokens", "{'name': '" + limit + "', 'scope': 'admin'}");
+        ApiClient.Response token =
+                account.send("POST", "/v1/tokens", "{'name': '" + tokenName + "', 'scope': 'admin'}");
         assertSucceeded(token);
         ApiClient bearer = new ApiClient(
-                node.adminPort(), "Bearer " + token.json().path("token").asText());
+                target.adminPort(), "Bearer " + token.json().path("token").asText());
         assertSucceeded(bearer.get("/v1/sessions"));
         assertSucceeded(
                 account.send("DELETE", "/v1/tokens/" + token.json().path("id").asText(), ""));

@@ -199,6 +199,11 @@ public final class ManagedPostgres implements EngineProcess, DataDirectory, Post
     }
 
     @Override
+    public int sessionLimit() {
+        return settings.sessionLimit();
+    }
+
+    @Override
     public Connection operatorConnection() throws SQLException {
         return server().orElseThrow(() -> new SQLException("the engine is not running", "57P03"))
                 .connection();

@@ -117,7 +117,16 @@ public record ServerSettings(Map<String, String> values) {
     }
 
     public int port() {
-        return Integer.parseInt(Objects.requireNonNull(values.get("port")));
+        return number("port");
+    }
+
+    /** Returns the number of connections that are not reserved for the operator. */
+    public int sessionLimit() {
+        return number("max_connections") - number("superuser_reserved_connections");
+    }
+
+    private int number(String name) {
+        return Integer.parseInt(Objects.requireNonNull(values.get(name)));
     }
 
     List<String> arguments() {

@@ -35,6 +35,9 @@ public interface PostgresServer {
      */
     Path socket();
 
+    /** Returns the number of sessions that the engine accepts in addition to the operator's own. */
+    int sessionLimit();
+
     /**
      * Borrows a pooled connection of {@link #OPERATOR_ROLE} to {@link #METADATA_DATABASE}, for short statements.
      * Blocks. The caller closes the connection.

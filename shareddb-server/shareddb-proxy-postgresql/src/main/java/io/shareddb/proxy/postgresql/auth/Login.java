@@ -34,6 +34,7 @@ public record Login(String user, String database, Map<String, String> settings, 
     private static final String ATTRIBUTE_PREFIX = "shareddb_";
     private static final String PEER_ROLE = ATTRIBUTE_PREFIX + "role";
     private static final String PEER_LOOKUP = ATTRIBUTE_PREFIX + "lookup";
+    private static final String PEER_API = ATTRIBUTE_PREFIX + "for_api";
     private static final int MAX_NAME_LENGTH = 63;
     private static final int MAX_PARAMETERS = 100;
     private static final Set<String> NOT_SETTINGS = Set.of("", "user", "database", "options", "replication");
@@ -145,12 +146,24 @@ public record Login(String user, String database, Map<String, String> settings, 
         return parameters;
     }
 
-    /** Returns the parameters with which the proxy logs in to the leader's proxy on behalf of this login. */
-    public Map<String, String> forPeer() {
+    /**
+     * Returns the parameters with which the proxy logs in to the leader's proxy on behalf of this login.
+     *
+     * @param api whether the login belongs to the management API
+     */
+    public Map<String, String> forPeer(boolean api) {
         Map<String, String> parameters = forEngine();
         parameters.put("user", WireProtocol.PEER_USER);
         parameters.put(PEER_ROLE, user);
+        if (api) {
+            parameters.put(PEER_API, "");
+        }
         return parameters;
+    }
+
+    /** Returns whether a peer has forwarded this login for its management API. */
+    public boolean isForPeerApi() {
+        return attributes.containsKey(PEER_API);
     }
 
     /** Returns the parameters with which the proxy asks the leader's proxy for this login's role. */
@@ -166,7 +179,7 @@ public record Login(String user, String database, Map<String, String> settings, 
     /** Returns the login on whose behalf a peer connects; empty for a control connection. */
     public Optional<Login> forwarded() {
         return Optional.ofNullable(attributes.get(PEER_ROLE))
-                .map(role -> new Login(role, database, settings, Map.of()));
+                .map(role -> new Login(role, database, settings, isForPeerApi() ? Map.of(PEER_API, "") : Map.of()));
     }
 
     @Override

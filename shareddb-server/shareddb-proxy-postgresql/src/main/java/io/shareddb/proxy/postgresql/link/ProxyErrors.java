@@ -46,6 +46,7 @@ public final class ProxyErrors {
             ErrorResponse.error("53300", "this node has reached its limit of client connections");
     public static final ErrorResponse TOO_MANY_FROM_ADDRESS =
             ErrorResponse.error("53300", "this node has reached its limit of connections from one address");
+    public static final ErrorResponse ENGINE_FULL = ErrorResponse.fatal("53300", "sorry, too many clients already");
     public static final ErrorResponse TLS_REQUIRED =
             ErrorResponse.error("28000", "this node accepts only connections with TLS; use sslmode=require");
 

@@ -17,6 +17,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,12 +25,14 @@ import org.jspecify.annotations.Nullable;
 public final class LocalEngine implements AutoCloseable {
     private static final int THREADS = 4;
     private static final int MAX_QUEUED = 2_000;
+    private static final int API_RESERVE = 8;
 
     // Canceling a commit's wait would make the commit visible before a quorum has it.
     private static final String CANCEL =
             "SELECT pg_cancel_backend(pid) FROM pg_stat_get_activity(?) WHERE wait_event IS DISTINCT FROM 'SyncRep'";
 
     private final ProxyHost host;
+    private final AtomicInteger clientSessions = new AtomicInteger();
     private final ThreadPoolExecutor workers = newWorkers(THREADS, "proxy-engine");
     private volatile @Nullable PostgresServer cached; // The host's check of the process is too slow for each read.
 
@@ -71,6 +74,20 @@ public final class LocalEngine implements AutoCloseable {
     public Optional<PostgresServer> server() {
         PostgresServer server = cached;
         return Optional.ofNullable(server == null ? refresh() : server);
+    }
+
+    /**
+     * Counts a client's connection to {@code server}. Returns false instead if only the connections remain that are
+     * reserved for the management API.
+     */
+    public boolean admitClient(PostgresServer server) {
+        int limit = server.sessionLimit() - Math.min(API_RESERVE, server.sessionLimit() / 4);
+        return clientSessions.getAndUpdate(count -> count < limit ? count + 1 : count) < limit;
+    }
+
+    /** Ends a connection that {@link #admitClient} has counted. */
+    public void releaseClient() {
+        clientSessions.decrementAndGet();
     }
 
     synchronized @Nullable PostgresServer refresh() {

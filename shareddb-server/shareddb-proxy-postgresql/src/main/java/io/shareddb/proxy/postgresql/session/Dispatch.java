@@ -1,5 +1,6 @@
 package io.shareddb.proxy.postgresql.session;
 
+import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.postgresql.wire.ErrorResponse;
 import io.shareddb.engine.postgresql.wire.TransactionStatus;
 import io.shareddb.engine.role.RoleView;
@@ -7,6 +8,7 @@ import io.shareddb.proxy.core.Router;
 import io.shareddb.proxy.postgresql.auth.Login;
 import io.shareddb.proxy.postgresql.link.FatalException;
 import io.shareddb.proxy.postgresql.link.ProxyErrors;
+import io.shareddb.proxy.postgresql.node.Connector;
 import io.shareddb.proxy.postgresql.node.ProxyNode;
 import io.shareddb.proxy.postgresql.node.Role;
 import io.shareddb.proxy.postgresql.sql.CatalogEffects;
@@ -121,17 +123,27 @@ final class Dispatch implements Router.RoutingContext {
     }
 
     private void connect(Backend.Kind kind, RoleView role) {
+        Optional<PostgresServer> local = node.engine().server().filter(server -> kind != Backend.Kind.PEER);
         Optional<? extends SocketAddress> address = kind == Backend.Kind.PEER
                 ? node.host().leaderEndpoint()
-                : node.engine().server().map(server -> UnixDomainSocketAddress.of(server.socket()));
+                : local.map(server -> UnixDomainSocketAddress.of(server.socket()));
         if (address.isEmpty()) {
             retryLater();
             return;
         }
+        boolean api = session.principal().isApi();
+        boolean counted = local.isPresent() && !api;
+        if (counted && !node.engine().admitClient(local.get())) {
+            failure = ProxyErrors.ENGINE_FULL;
+            session.pump().run();
+            return;
+        }
         Login login = session.login();
         var attempt = node.connector()
-                .connect(
-                        session.loop(), address.get(), kind == Backend.Kind.PEER ? login.forPeer() : login.forEngine());
+                .connect(session.loop(), address.get(), local.isPresent() ? login.forEngine() : login.forPeer(api));
+        if (counted) {
+            attempt.whenComplete((connected, error) -> releaseWhenClosed(connected));
+        }
         connecting = attempt;
         attempt.thenAccept(connected -> session.attach(new Backend(kind, role, connected)));
         session.pump()
@@ -139,6 +151,15 @@ final class Dispatch implements Router.RoutingContext {
                         attempt.handle((connected, error) -> error),
                         session.timeouts().handshake().multipliedBy(2),
                         error -> error.ifPresent(cause -> onConnectFailed(kind, cause)));
+    }
+
+    private void releaseWhenClosed(Connector.@Nullable Connected connected) {
+        if (connected == null) {
+            node.engine().releaseClient();
+        } else {
+            connected.link().channel().closeFuture().addListener(closed -> node.engine()
+                    .releaseClient());
+        }
     }
 
     private void onConnectFailed(Backend.Kind kind, Throwable cause) {

@@ -17,6 +17,11 @@ public record Principal(Login login, Origin origin, InetSocketAddress address, l
     boolean isReadOnly() {
         return origin == Origin.READ_ONLY_API || (origin == Origin.CLIENT && login.isReadOnly());
     }
+    /** Returns whether the session belongs to the management API of this node or of a peer. */
+    boolean isApi() {
+        return origin == Origin.PEER ? login.isForPeerApi() : origin != Origin.CLIENT;
+    }
+
     /** The kind of program that has logged in. */
     public enum Origin {
         CLIENT,
