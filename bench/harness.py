@@ -211,6 +211,8 @@ class Cluster:
                                  "ADVERTISE_CLUSTER_PORT": network.route(node.cluster_port)}
         peers = (node.environment.get("ADVERTISE_CLUSTER_PORT", node.cluster_port) for node in self.nodes)
         common = {"CLUSTER_SIZE": size, "PEERS": ",".join(f"{HOST}:{port}" for port in peers)}
+        if "ENGINE_HOST" not in (environment or {}):  # The nodes share this machine.
+            common["ENGINE_MEMORY"] = "512MiB" if family == "mongodb" else "128MiB"
         if engine_binary:
             common["ENGINE_BINARY"] = engine_binary
         for node in self.nodes:

@@ -3,9 +3,11 @@ package io.shareddb.junit;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.shareddb.engine.spi.EngineProvider;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Processes;
 import io.shareddb.node.config.Setting;
+import io.shareddb.node.config.internal.SettingSources;
 import io.shareddb.node.layout.ClusterSecretFile;
 import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.node.layout.PidFile;
@@ -21,6 +23,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -195,7 +198,13 @@ public final class TestNode {
                 Path secret = ClusterSecretFile.findOrCreate(clusterDirectory);
                 set(Setting.CLUSTER_SECRET_FILE, secret.toString());
             }
-            operator.start(environment());
+            Map<String, String> variables = new HashMap<>(environment);
+            if (setting(Setting.ENGINE_HOST).isEmpty()) { // An operator process would size the cache for the machine.
+                EngineProvider provider = EngineProvider.find(setting(Setting.ENGINE_FAMILY));
+                variables.putIfAbsent(
+                        Setting.ENGINE_MEMORY.name(), SettingSources.defaultText(Setting.ENGINE_MEMORY, provider));
+            }
+            operator.start(variables);
             lifecycle = Lifecycle.STARTED;
         }
         return this;

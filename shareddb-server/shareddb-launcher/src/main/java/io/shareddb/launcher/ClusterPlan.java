@@ -1,6 +1,8 @@
 package io.shareddb.launcher;
 
+import io.shareddb.engine.spi.EngineProvider;
 import io.shareddb.node.config.Setting;
+import io.shareddb.node.config.internal.SettingSources;
 import io.shareddb.node.layout.ClusterSecretFile;
 import io.shareddb.node.layout.NodeLayout;
 import java.nio.file.Path;
@@ -99,6 +101,9 @@ record ClusterPlan(Path directory, List<NodePlan> nodes, Map<Setting, String> co
                 nodes.stream().map(n -> HOST + ":" + n.clusterPort()).collect(Collectors.joining(",")));
         settings.put(Setting.DB_INIT_PASS, password);
         ClusterSecretFile.find(directory).ifPresent(file -> settings.put(Setting.CLUSTER_SECRET_FILE, file.toString()));
+        // The nodes share a machine, so each keeps the small default cache.
+        EngineProvider family = EngineProvider.find(common.getOrDefault(Setting.ENGINE_FAMILY, ""));
+        settings.put(Setting.ENGINE_MEMORY, SettingSources.defaultText(Setting.ENGINE_MEMORY, family));
         settings.putAll(common);
         return settings;
     }

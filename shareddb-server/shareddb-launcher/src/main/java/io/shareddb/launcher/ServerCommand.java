@@ -1,6 +1,7 @@
 package io.shareddb.launcher;
 
 import io.netty.util.NetUtil;
+import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.repair.LogReplacedException;
 import io.shareddb.engine.NoEngineException;
 import io.shareddb.launcher.terminal.CommandException;
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.security.Security;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -72,9 +74,10 @@ final class ServerCommand implements Callable<Integer> {
     int serve(Map<Setting, String> options, boolean stopWithInput) {
         shortenDnsCache();
         LoggingSetup.suppressDebugMessages();
-        NodeConfig config = readConfig(options);
-        LoggingSetup.apply(config.logging());
+        NodeConfig given = readConfig(options);
+        LoggingSetup.apply(given.logging());
         Logger log = LoggerFactory.getLogger(ServerCommand.class);
+        NodeConfig config = withSizedCache(given, options, log);
         CompletableFuture<Void> stopRequested = new CompletableFuture<>();
         CompletableFuture<Integer> exitCode = new CompletableFuture<>();
         Thread hook = new Thread(
@@ -167,6 +170,22 @@ final class ServerCommand implements Callable<Integer> {
                                 Optional.empty()),
                 https ? "https" : "http",
                 NetUtil.toSocketAddressString(ports.advertiseHost(), ports.admin()));
+    }
+
+    /** Derives the cache size of a managed engine from the available memory, unless the user has set it. */
+    private NodeConfig withSizedCache(NodeConfig config, Map<Setting, String> options, Logger log) {
+        if (config.settings().isSet(Setting.ENGINE_MEMORY)
+                || config.engine().external().isPresent()
+                || config.cluster().kind() == NodeKind.WITNESS) {
+            return config;
+        }
+        long available = CacheSize.availableMegabytes();
+        long size = CacheSize.choose(
+                available, config.engineProvider().cacheShare(), config.engine().memoryMegabytes());
+        log.info("the engine's cache gets {} MiB of {} MiB; ENGINE_MEMORY sets another size", size, available);
+        Map<Setting, String> sized = new HashMap<>(options);
+        sized.put(Setting.ENGINE_MEMORY, size + "MiB");
+        return readConfig(sized);
     }
 
     private NodeConfig readConfig(Map<Setting, String> options) {

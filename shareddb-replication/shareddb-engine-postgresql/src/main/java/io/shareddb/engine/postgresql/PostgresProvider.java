@@ -64,6 +64,12 @@ public final class PostgresProvider implements EngineProvider {
         return "postgres";
     }
 
+    /** Returns the manual's starting value, which leaves room for the operating system's cache. */
+    @Override
+    public double cacheShare() {
+        return 0.25;
+    }
+
     @Override
     public int defaultPort() {
         return DEFAULT_PORT;

@@ -118,6 +118,11 @@ public interface EngineProvider {
         return false;
     }
 
+    /** Returns the share of a machine's spare memory that the engine's own cache should use, from 0 to 1. */
+    default double cacheShare() {
+        return 0.5;
+    }
+
     /** Returns the default port of an external engine. */
     int defaultPort();
 

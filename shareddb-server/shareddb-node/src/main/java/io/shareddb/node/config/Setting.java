@@ -281,7 +281,9 @@ public enum Setting {
             Group.ENGINE,
             "128MiB",
             "The size of the managed engine's InnoDB buffer pool, shared_buffers or WiredTiger cache, at least"
-                    + " 16MiB. MongoDB uses at least 256MiB."),
+                    + " 16MiB. MongoDB uses at least 256MiB. The default applies to shareddb up and to embedded nodes."
+                    + " Without this setting, shareddb server takes half of the memory above 1GiB, or a quarter for"
+                    + " PostgreSQL."),
     ENGINE_JAR(
             Group.ENGINE,
             "",

@@ -116,7 +116,7 @@ public final class SettingSources {
     }
 
     /** Returns whether any source gives {@code setting} a non-empty value. */
-    boolean isSet(Setting setting) {
+    public boolean isSet(Setting setting) {
         return !values.getOrDefault(setting, "").isEmpty();
     }
 
