@@ -34,6 +34,7 @@ import io.shareddb.log.NodeId;
 import io.shareddb.log.Position;
 import io.shareddb.log.ReadDemand;
 import io.shareddb.log.RemovedException;
+import io.shareddb.log.ReplicatedLog;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.raft.internal.PublishedLogState;
 import io.shareddb.log.raft.internal.RecordedTimings;
@@ -152,7 +153,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
                 .setConfig(config)
                 .setExecutor(raftThread)
                 .setTransport(outbox)
-                .setStateMachine(new StateMachineAdapter(listener, this))
+                .setStateMachine(new StateMachineAdapter(listener, this, settings.segmentBytes()))
                 .setModelFactory(new RaftModels())
                 .setStore(store)
                 .setRandom(new Elections.Jitter(dependencies.random()))
@@ -474,6 +475,16 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
             publishRole();
             notifyListener(() -> listener.onLeader(position.term()));
         }
+    }
+
+    @Override
+    public void requestSnapshot() {
+        // A direct call could run inline, within the delivery.
+        transport.thread().tryExecute(() -> {
+            if (!stopped) {
+                var unused = node.takeSnapshot();
+            }
+        });
     }
 
     @Override

@@ -27,13 +27,24 @@ final class StateMachineAdapter implements StateMachine, InternalCommitAware {
         /** Called after an entry has been delivered to the listener. */
         void onDelivered(Position position, boolean newTerm);
 
+        /** Requests a snapshot, which must not be taken during this call. */
+        void requestSnapshot();
+
         void fail(Throwable cause);
     }
 
     private final LogListener listener;
     private final Callbacks callbacks;
+    private final long snapshotBytes;
+    private long bytesSinceSnapshot;
 
-    StateMachineAdapter(LogListener listener, Callbacks callbacks) {
+    /**
+     * Creates an adapter.
+     *
+     * @param snapshotBytes the size of the entries after which a snapshot is due, because MicroRaft only counts them
+     */
+    StateMachineAdapter(LogListener listener, Callbacks callbacks, long snapshotBytes) {
+        this.snapshotBytes = snapshotBytes;
         this.listener = listener;
         this.callbacks = callbacks;
     }
@@ -41,7 +52,12 @@ final class StateMachineAdapter implements StateMachine, InternalCommitAware {
     @Override
     public Object runOperation(long commitIndex, Object operation) {
         if (operation instanceof EntryData data) {
+            bytesSinceSnapshot += data.length();
             deliver(data, data.kind() == EntryKind.NEW_TERM);
+            if (bytesSinceSnapshot >= snapshotBytes) {
+                bytesSinceSnapshot = 0;
+                callbacks.requestSnapshot();
+            }
         }
         return operation;
     }
@@ -68,6 +84,7 @@ final class StateMachineAdapter implements StateMachine, InternalCommitAware {
 
     @Override
     public void takeSnapshot(long commitIndex, Consumer<Object> chunks) {
+        bytesSinceSnapshot = 0;
         try {
             ByteBuffer snapshot = listener.takeSnapshot();
             if (snapshot.remaining() > MAX_SNAPSHOT_BYTES) {
