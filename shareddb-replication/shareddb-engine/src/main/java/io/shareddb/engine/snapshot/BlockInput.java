@@ -1,5 +1,7 @@
 package io.shareddb.engine.snapshot;
 
+import com.github.luben.zstd.Zstd;
+import com.github.luben.zstd.ZstdException;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -7,8 +9,6 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.zip.CRC32;
-import java.util.zip.DataFormatException;
-import java.util.zip.Inflater;
 
 /**
  * Reads the output of {@link BlockOutput}, one block at a time. Not thread-safe. The caller retains ownership of the
@@ -70,7 +70,7 @@ final class BlockInput {
                 throw new SnapshotFormatException("copy is damaged: checksum does not match");
             }
             uncompressedBytes += uncompressedLength;
-            return inflate(compressed, uncompressedLength);
+            return decompress(compressed, uncompressedLength);
         } catch (EOFException e) {
             throw new SnapshotFormatException("copy is truncated after " + uncompressedBytes + " bytes", e);
         }
@@ -81,28 +81,15 @@ final class BlockInput {
         return uncompressedBytes;
     }
 
-    private static byte[] inflate(byte[] compressed, int uncompressedLength) throws IOException {
-        if (compressed.length == uncompressedLength) {
-            return compressed;
-        }
-        Inflater inflater = new Inflater();
+    private static byte[] decompress(byte[] body, int length) throws IOException {
         try {
-            inflater.setInput(compressed);
-            byte[] uncompressed = new byte[uncompressedLength];
-            int offset = 0;
-            while (offset < uncompressedLength) {
-                int inflated = inflater.inflate(uncompressed, offset, uncompressedLength - offset);
-                if (inflated == 0) {
-                    throw new SnapshotFormatException(
-                            "block has " + offset + " bytes (expected: " + uncompressedLength + ")");
-                }
-                offset += inflated;
+            byte[] bytes = body.length == length ? body : Zstd.decompress(body, length);
+            if (bytes.length != length) {
+                throw new SnapshotFormatException("block has " + bytes.length + " bytes (expected: " + length + ")");
             }
-            return uncompressed;
-        } catch (DataFormatException e) {
+            return bytes;
+        } catch (ZstdException e) {
             throw new SnapshotFormatException("copy is damaged: " + e.getMessage(), e);
-        } finally {
-            inflater.end();
         }
     }
 }

@@ -1,12 +1,12 @@
 package io.shareddb.engine.snapshot;
 
+import com.github.luben.zstd.Zstd;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.CRC32;
-import java.util.zip.Deflater;
 
 /**
  * Writes compressed, checksummed blocks of bytes. Thread-safe: each thread's blocks keep their order, and threads
@@ -15,15 +15,11 @@ import java.util.zip.Deflater;
  * <pre>
  * magic, 8 bytes | u16 version | block …
  * block: u32 body length | u32 uncompressed length | u32 CRC-32 of the body
- *        | body, compressed with deflate (zlib) unless both lengths are equal
+ *        | body, compressed with zstd unless both lengths are equal
  * </pre>
  */
 final class BlockOutput {
-    /**
-     * The size of the prefix that is compressed as a trial, to avoid wasting time on incompressible data such as
-     * photos.
-     */
-    private static final int SAMPLE_BYTES = 4096;
+    private static final int LEVEL = 1;
 
     private final DataOutputStream out; // Guarded by this.
     private final AtomicLong uncompressedBytes = new AtomicLong();
@@ -35,40 +31,17 @@ final class BlockOutput {
     }
 
     void write(byte[] uncompressed) throws IOException {
-        byte[] body = uncompressed;
-        int length = uncompressed.length;
-        if (uncompressed.length <= SAMPLE_BYTES || deflate(uncompressed, SAMPLE_BYTES, new byte[SAMPLE_BYTES]) > 0) {
-            byte[] compressed = new byte[uncompressed.length];
-            int compressedLength = deflate(uncompressed, uncompressed.length, compressed);
-            if (compressedLength > 0) {
-                body = compressed;
-                length = compressedLength;
-            }
-        }
+        byte[] compressed = Zstd.compress(uncompressed, LEVEL);
+        byte[] body = compressed.length < uncompressed.length ? compressed : uncompressed;
         CRC32 crc = new CRC32();
-        crc.update(body, 0, length);
+        crc.update(body);
         synchronized (this) {
-            out.writeInt(length);
+            out.writeInt(body.length);
             out.writeInt(uncompressed.length);
             out.writeInt((int) crc.getValue());
-            out.write(body, 0, length);
+            out.write(body);
         }
         uncompressedBytes.addAndGet(uncompressed.length);
-    }
-
-    /**
-     * Compresses the first {@code length} bytes and returns the compressed size, or 0 if compression saves no space.
-     */
-    private static int deflate(byte[] uncompressed, int length, byte[] output) {
-        Deflater deflater = new Deflater(Deflater.BEST_SPEED);
-        try {
-            deflater.setInput(uncompressed, 0, length);
-            deflater.finish();
-            int compressedLength = deflater.deflate(output, 0, length - 1);
-            return deflater.finished() ? compressedLength : 0;
-        } finally {
-            deflater.end();
-        }
     }
 
     /** Returns the total size of all blocks before compression. */
