@@ -49,7 +49,7 @@ public record NodeStatus(
     /** The prefix of the reason while a draining node is shutting down. */
     public static final String STOPPING = "is stopping";
 
-    /** A condition that keeps clients from using a node, although its role is healthy. */
+    /** A condition that keeps clients from using a node, and that its state does not express. */
     public enum Condition {
         /** The initial database does not exist yet, or the initial SQL files have not all run. */
         INITIALIZING("the initial data is not complete"),
@@ -58,7 +58,13 @@ public record NodeStatus(
         RESTORING("writes are refused during a restore"),
 
         /** No account remains with which a client could log in. */
-        LOCKED_OUT("no client can log in");
+        LOCKED_OUT("no client can log in"),
+
+        /** The Raft log has not started, so the node counts toward no quorum. */
+        NOT_VOTING("its Raft log has not started"),
+
+        /** The node recovers, copies or rebuilds its data, which takes longer for more data. */
+        LOADING_DATA("");
 
         private final String text;
 
@@ -148,6 +154,11 @@ public record NodeStatus(
         Set<Condition> all = EnumSet.of(condition);
         all.addAll(conditions);
         return copy(reason, disk, all).withAddedReason(condition.text() + detail);
+    }
+
+    /** Returns a copy that reports long work on the data, or this status if {@code description} is empty. */
+    public NodeStatus withProgress(String description) {
+        return description.isEmpty() ? this : withCondition(Condition.LOADING_DATA, description);
     }
 
     /** Returns a copy of this status with the given disk status. */

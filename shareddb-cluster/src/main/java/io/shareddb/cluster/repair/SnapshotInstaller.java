@@ -8,6 +8,7 @@ import io.shareddb.engine.snapshot.FileSnapshots;
 import io.shareddb.engine.snapshot.PhysicalReplica;
 import io.shareddb.engine.snapshot.SnapshotFormat;
 import io.shareddb.engine.snapshot.SnapshotProgress;
+import io.shareddb.log.io.Estimate;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.position.EnginePosition;
 import java.io.Closeable;
@@ -43,6 +44,7 @@ public final class SnapshotInstaller {
     private final SnapshotFetcher fetcher;
     private @Nullable InputStream activeStream; // guarded by this
     private boolean cancelled; // guarded by this
+    private final Estimate estimate = new Estimate(System::nanoTime); // guarded by this
     private volatile @Nullable Double percent;
 
     /**
@@ -201,12 +203,17 @@ public final class SnapshotInstaller {
         percent = update.percent();
         progress.accept(String.format(
                 Locale.ROOT,
-                "copy from %s: %d %%, %s,%s %d MB",
+                "copy from %s: %d %%, %s,%s %d MB%s",
                 donor.name(),
                 (long) update.percent(),
                 update.phase(),
                 update.rows() == 0 ? "" : " " + update.rows() + " rows,",
-                update.bytes() / 1_000_000));
+                update.bytes() / 1_000_000,
+                describeRemainingTime(update)));
+    }
+
+    private synchronized String describeRemainingTime(SnapshotProgress update) {
+        return estimate.describe(100 - update.percent());
     }
 
     /** The engine into which a snapshot is loaded. */

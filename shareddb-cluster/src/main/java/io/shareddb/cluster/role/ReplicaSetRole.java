@@ -239,6 +239,7 @@ public final class ReplicaSetRole implements Role {
                                 .orElse(null),
                         null,
                         null)
+                .withProgress(process.startProgress())
                 .withAddedReason(
                         view.state() == NodeState.FAILED
                                 ? ""

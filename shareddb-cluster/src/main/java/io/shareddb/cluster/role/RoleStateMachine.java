@@ -1,12 +1,15 @@
 package io.shareddb.cluster.role;
 
+import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.cluster.role.loop.Lifecycle;
 import io.shareddb.cluster.role.loop.RoleInputs;
 import io.shareddb.engine.DataDirectory;
+import io.shareddb.engine.role.NodeState;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +44,7 @@ final class RoleStateMachine {
 
     private Lifecycle lifecycle = Lifecycle.NEW;
     private long startedNanos;
+    private long nextPeerCheckNanos;
     private int engineGeneration;
 
     RoleStateMachine(
@@ -64,6 +68,7 @@ final class RoleStateMachine {
     void start() {
         lifecycle = Lifecycle.AWAITING_ENGINE;
         startedNanos = context.nanoTime();
+        nextPeerCheckNanos = startedNanos;
         if (durability.lostUnsyncedData()) {
             reseeding.request("the machine lost power while this node was the leader");
         }
@@ -183,7 +188,26 @@ final class RoleStateMachine {
 
     private boolean isLogStartDue() {
         boolean overdue = context.nanoTime() - startedNanos >= MAX_LOG_START_DELAY.toNanos();
-        return lifecycle == Lifecycle.AWAITING_ENGINE && (supervisor.startAttempted() || overdue);
+        if (lifecycle != Lifecycle.AWAITING_ENGINE) {
+            return false;
+        }
+        if (supervisor.startAttempted() || overdue || hasServingPeer()) {
+            return true;
+        }
+        if (context.nanoTime() - nextPeerCheckNanos >= 0) {
+            nextPeerCheckNanos =
+                    context.nanoTime() + context.settings().pollInterval().toNanos();
+            context.wakeAfter(context.settings().pollInterval());
+        }
+        return false;
+    }
+
+    /** A running cluster needs this node's vote at once. While all nodes start, an election would only fail. */
+    private boolean hasServingPeer() {
+        return context.dependencies().peers().get().stream()
+                .filter(PeerStatus::reachable)
+                .flatMap(peer -> Stream.ofNullable(peer.lastKnown()))
+                .anyMatch(status -> status.state() == NodeState.LEADING || status.state() == NodeState.FOLLOWING);
     }
 
     /**

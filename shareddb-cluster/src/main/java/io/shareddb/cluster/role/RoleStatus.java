@@ -46,6 +46,9 @@ public final class RoleStatus {
                 summary.orElse(null),
                 null,
                 snapshots.percent().orElse(null));
+        if (!view.readable()) {
+            status = status.withProgress(engine.startProgress());
+        }
         boolean reportsMissingLeader = view.state() == NodeState.FOLLOWING || view.state() == NodeState.STARTING;
         return reportsMissingLeader ? status.withAddedReason(staleReadPolicy.describe()) : status;
     }

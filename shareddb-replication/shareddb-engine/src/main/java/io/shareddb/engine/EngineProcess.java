@@ -17,6 +17,11 @@ public interface EngineProcess extends AutoCloseable {
      */
     boolean start() throws InterruptedException;
 
+    /** Describes the progress of a long {@link #start} that is still running, or returns an empty string. Cheap. */
+    default String startProgress() {
+        return "";
+    }
+
     /**
      * Returns the engine's files, or empty for an external engine. The result is either always present or always empty.
      */

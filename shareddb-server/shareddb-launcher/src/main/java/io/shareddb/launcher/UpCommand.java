@@ -129,7 +129,7 @@ final class UpCommand implements Callable<Integer> {
             paramLabel = "SECONDS",
             defaultValue = "180",
             showDefaultValue = Visibility.ALWAYS,
-            description = "The time to wait for the cluster to become ready.")
+            description = "The time to wait for the cluster to become ready while no node makes progress.")
     private int timeoutSeconds;
 
     @Spec
@@ -330,6 +330,8 @@ final class UpCommand implements Callable<Integer> {
     /** Waits until every node of a cluster is ready, and prints each node's progress. Not thread-safe. */
     static final class StartProgress {
         private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+        private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
+
         /** The number of consecutive exits of one operator after which the start fails. */
         private static final int MAX_ATTEMPTS = 3;
 
@@ -337,6 +339,8 @@ final class UpCommand implements Callable<Integer> {
         private final NodeProbe probe;
         private final Terminal terminal;
         private final Map<String, String> printedStates = new HashMap<>();
+        private final Map<String, Long> printedNanos = new HashMap<>();
+        private boolean progressing; // Whether a node did long work at the last poll.
 
         StartProgress(List<NodePlan> nodes, NodeProbe probe, Terminal terminal) {
             this.nodes = nodes;
@@ -358,6 +362,9 @@ final class UpCommand implements Callable<Integer> {
                 if (readyStatus.isPresent()) {
                     return readyStatus.get();
                 }
+                if (progressing) {
+                    startNanos = System.nanoTime();
+                }
                 if (supervisor.isCrashLooping(MAX_ATTEMPTS)) {
                     throw startFailure("an operator exited " + MAX_ATTEMPTS + " times");
                 }
@@ -368,6 +375,7 @@ final class UpCommand implements Callable<Integer> {
 
         /** Polls each node once. Returns the cluster status if the whole cluster is ready. */
         private Optional<JsonNode> poll() throws InterruptedException {
+            progressing = false;
             boolean allReady = true;
             boolean hasLeader = false;
             Optional<JsonNode> lastStatus = Optional.empty();
@@ -400,23 +408,36 @@ final class UpCommand implements Callable<Integer> {
         }
 
         private void printIfChanged(NodePlan node, Optional<JsonNode> status, boolean ready) {
-            String text = status.isEmpty() ? "launched" : ready ? "ready" : ownState(node, status.get());
-            if (!text.equals(printedStates.put(node.name(), text))) {
-                terminal.printTimestamped(node.name() + ": " + text);
+            Optional<JsonNode> own = status.flatMap(cluster -> ownEntry(node, cluster));
+            String text = status.isEmpty()
+                    ? "launched"
+                    : ready ? "ready" : own.map(StartProgress::describe).orElse("forming the cluster");
+            boolean working = !ready && own.filter(StartProgress::isWorking).isPresent();
+            progressing |= working;
+            long now = System.nanoTime();
+            boolean due = working && now - printedNanos.getOrDefault(node.name(), now) > PROGRESS_INTERVAL.toNanos();
+            if (!text.equals(printedStates.put(node.name(), text)) || due) {
+                printedNanos.put(node.name(), now);
+                terminal.printTimestamped(node.name() + ": "
+                        + (working ? own.orElseThrow().path("reason").asText() : text));
             }
         }
 
-        /** Returns the state that {@code node} reports for itself. */
-        private static String ownState(NodePlan node, JsonNode cluster) {
-            for (JsonNode entry : cluster.path("nodes")) {
-                if (entry.path("ui").asText().endsWith(":" + node.adminPort())) {
-                    String state = entry.path("state").asText();
-                    return state.equals("FAILED")
-                            ? state + ": " + entry.path("reason").asText()
-                            : state;
-                }
-            }
-            return "forming the cluster";
+        /** Returns the entry that {@code node} reports for itself. */
+        private static Optional<JsonNode> ownEntry(NodePlan node, JsonNode cluster) {
+            return cluster.path("nodes")
+                    .valueStream()
+                    .filter(entry -> entry.path("ui").asText().endsWith(":" + node.adminPort()))
+                    .findFirst();
+        }
+
+        private static String describe(JsonNode entry) {
+            String state = entry.path("state").asText();
+            return state.equals("FAILED") ? state + ": " + entry.path("reason").asText() : state;
+        }
+
+        private static boolean isWorking(JsonNode entry) {
+            return entry.path("busy").asBoolean();
         }
 
         private CommandException startFailure(String reason) {

@@ -54,7 +54,7 @@ public record ClusterView(
      *
      * @param voters the total number of voters
      * @param needed the number of voters that form a quorum
-     * @param alive the number of voters that are reachable and neither failed nor stopped
+     * @param alive the number of voters that can vote now
      * @param canLose the number of live voters that may fail without stopping writes
      */
     public record Quorum(int voters, int needed, int alive, int canLose) {}
@@ -127,10 +127,7 @@ public record ClusterView(
         List<NodeView> voters =
                 nodes.stream().filter(node -> Boolean.TRUE.equals(node.votes())).toList();
         int needed = voters.size() / 2 + 1;
-        int alive = (int) voters.stream()
-                .filter(node ->
-                        node.reachable() && !node.hasState(NodeState.FAILED) && !node.hasState(NodeState.STOPPED))
-                .count();
+        int alive = (int) voters.stream().filter(NodeView::canVote).count();
         return new Quorum(voters.size(), needed, alive, Math.max(0, alive - needed));
     }
 

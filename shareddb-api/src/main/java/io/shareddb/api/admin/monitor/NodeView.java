@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * @param reason a human-readable explanation of the state; may be empty
  * @param kind {@code full}, {@code replica} or {@code witness}
  * @param votes whether the node is a voter
+ * @param canVote whether the node's Raft log runs and is reachable, so that a voter counts toward the quorum
+ * @param busy whether the node recovers, copies or rebuilds its data; {@code reason} shows the progress
  * @param address the host at which peers reach the node
  * @param clientAddress the client endpoint, as {@code host:port}
  * @param ui the endpoint of the API and the web UI, as {@code host:port}
@@ -53,6 +55,8 @@ public record NodeView(
         String reason,
         String kind,
         @Nullable Boolean votes,
+        boolean canVote,
+        boolean busy,
         String address,
         String clientAddress,
         String ui,
@@ -188,6 +192,8 @@ public record NodeView(
                     reason,
                     member.kind().name().toLowerCase(Locale.ROOT),
                     members.map(log -> log.isVoter(member.id())).orElse(null),
+                    status != null && !state.equals(UNREACHABLE) && canVote(status),
+                    status != null && !state.equals(UNREACHABLE) && isBusy(status),
                     member.host(),
                     host + ":" + member.clientPort(),
                     host + ":" + member.adminPort(),
@@ -238,6 +244,16 @@ public record NodeView(
                                     lastStats.oldestSeq()),
                             null);
         }
+    }
+
+    private static boolean canVote(NodeStatus status) {
+        return status.state() != NodeState.FAILED
+                && status.state() != NodeState.STOPPED
+                && !status.conditions().contains(NodeStatus.Condition.NOT_VOTING);
+    }
+
+    private static boolean isBusy(NodeStatus status) {
+        return status.copyPercent() != null || status.conditions().contains(NodeStatus.Condition.LOADING_DATA);
     }
 
     private static String role(Member member, NodeStatus status) {

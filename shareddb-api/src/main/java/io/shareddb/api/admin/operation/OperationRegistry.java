@@ -7,10 +7,10 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.log.io.DaemonThreads;
+import io.shareddb.log.io.Estimate;
 import io.shareddb.log.io.FailureText;
 import java.security.SecureRandom;
 import java.time.Clock;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -170,7 +170,7 @@ public final class OperationRegistry implements AutoCloseable {
         private final String id;
         private final OperationRequest request;
         private final Task task;
-        private final Instant startedAt;
+        private final Estimate estimate = new Estimate(() -> clock.millis() * 1_000_000); // guarded by this
         private @Nullable Future<?> future; // guarded by the registry until the task has started
         private Operation snapshot; // guarded by this
 
@@ -178,7 +178,7 @@ public final class OperationRegistry implements AutoCloseable {
             this.id = id;
             this.request = request;
             this.task = task;
-            this.startedAt = startedAt;
+
             this.snapshot = new Operation(
                     id,
                     request.kind(),
@@ -288,9 +288,12 @@ public final class OperationRegistry implements AutoCloseable {
         @Override
         public void percent(double percent) {
             Operation current = snapshot();
-            double elapsedSeconds = Duration.between(startedAt, clock.instant()).toMillis() / 1000.0;
-            Integer secondsLeft =
-                    percent < 1 ? null : Integer.valueOf((int) Math.ceil(elapsedSeconds * (100 - percent) / percent));
+            Integer secondsLeft;
+            synchronized (this) {
+                secondsLeft = estimate.update(100 - percent)
+                        .map(left -> (int) left.toSeconds())
+                        .orElse(null);
+            }
             updateProgress(
                     current.phase(),
                     Integer.valueOf((int) Math.min(100, Math.max(0, percent))),

@@ -25,6 +25,9 @@ public final class ChildProcess {
     /** The input of a program that reads none. */
     public static final Path NO_INPUT = Path.of("/dev/null");
 
+    /** The grace period of a stop that must be clean, and whose duration depends on the size of the data. */
+    public static final Duration UNLIMITED = Duration.ofDays(365);
+
     private static final Logger log = LoggerFactory.getLogger(ChildProcess.class);
     private static final Duration KILL_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration ROTATION_INTERVAL = Duration.ofSeconds(1);

@@ -7,6 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.slf4j.LoggerFactory;
@@ -24,12 +26,8 @@ public final class EngineLog {
      * Returns the last lines for use in an error message. If the end of the log contains errors, returns only those.
      */
     public static String tail(Path file) {
-        try (RandomAccessFile log = new RandomAccessFile(file.toFile(), "r")) {
-            long from = Math.max(0, log.length() - TAIL_BYTES);
-            byte[] bytes = new byte[(int) (log.length() - from)];
-            log.seek(from);
-            log.readFully(bytes);
-            List<String> lines = Arrays.asList(new String(bytes, StandardCharsets.UTF_8).split("\n", -1));
+        try {
+            List<String> lines = Arrays.asList(readEnd(file).split("\n", -1));
             List<String> errors = lines.stream()
                     .filter(line -> ERROR_LEVEL.matcher(line).find())
                     .collect(Collectors.toList());
@@ -38,6 +36,23 @@ public final class EngineLog {
                     + String.join("\n", selected.subList(Math.max(0, selected.size() - TAIL_LINES), selected.size()));
         } catch (IOException e) {
             return "its log " + file + " cannot be read: " + e.getMessage();
+        }
+    }
+
+    /** Returns the last match of {@code pattern} near the end of the log, if the log is readable and has one. */
+    public static Optional<MatchResult> findLast(Path file, Pattern pattern) {
+        try {
+            return pattern.matcher(readEnd(file)).results().reduce((earlier, later) -> later);
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static String readEnd(Path file) throws IOException {
+        try (RandomAccessFile log = new RandomAccessFile(file.toFile(), "r")) {
+            log.seek(Math.max(0, log.length() - TAIL_BYTES));
+            byte[] bytes = new byte[TAIL_BYTES];
+            return new String(bytes, 0, Math.max(0, log.read(bytes)), StandardCharsets.UTF_8);
         }
     }
 

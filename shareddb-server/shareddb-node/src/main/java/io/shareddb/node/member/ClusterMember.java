@@ -648,6 +648,9 @@ public final class ClusterMember implements AutoCloseable {
     /** Returns the node's status, including its disk. Does not block. */
     public NodeStatus status() {
         NodeStatus current = roleStatus().withDisk(storage.status());
+        if (!logStarted) {
+            current = current.withCondition(NodeStatus.Condition.NOT_VOTING, "");
+        }
         NodeStatus withReason = storage.problem().map(current::withAddedReason).orElse(current);
         return replacement.status().map(withReason::withAddedReason).orElse(withReason);
     }

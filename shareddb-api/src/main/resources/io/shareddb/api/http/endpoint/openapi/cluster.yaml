@@ -184,6 +184,8 @@ components:
         reason: {type: string, description: The reason for the state. May be empty.}
         kind: {type: string, enum: [full, replica, witness]}
         votes: {type: [boolean, "null"]}
+        canVote: {type: boolean, description: Whether the node is reachable and its Raft log runs.}
+        busy: {type: boolean, description: "Whether the node recovers, copies or rebuilds its data."}
         address: {type: string}
         clientAddress: {type: string}
         ui: {type: string}

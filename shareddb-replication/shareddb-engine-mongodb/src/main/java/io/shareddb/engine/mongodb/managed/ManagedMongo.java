@@ -130,6 +130,11 @@ public final class ManagedMongo implements ReplicaSetProcess, DataDirectory {
         return empty;
     }
 
+    @Override
+    public String startProgress() {
+        return started().map(Mongod::startProgress).orElse("");
+    }
+
     private synchronized Mongod launch() throws IOException {
         if (closed) {
             throw new EngineException("the node is stopping");

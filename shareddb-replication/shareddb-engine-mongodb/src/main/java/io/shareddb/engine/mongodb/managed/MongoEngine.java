@@ -10,6 +10,7 @@ import io.shareddb.engine.mongodb.process.Mongod;
 import io.shareddb.engine.mongodb.process.MongodProgram;
 import io.shareddb.log.Members;
 import io.shareddb.log.archive.TransactionArchive;
+import io.shareddb.log.io.Estimate;
 import io.shareddb.log.position.EnginePosition;
 import java.time.Duration;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
+import org.bson.BsonInt32;
 import org.bson.BsonValue;
 import org.bson.Document;
 import org.slf4j.Logger;
@@ -74,12 +76,25 @@ final class MongoEngine implements ReplicaSetEngine {
                 .map(MongoEngine::stateName)
                 .findFirst()
                 .orElse("");
+        server.setSyncProgress(
+                state.equals("STARTUP2") && status.get("initialSyncStatus") instanceof BsonDocument sync
+                        ? describeSync(sync)
+                        : "");
         return switch (state) {
             case "PRIMARY" -> MemberState.PRIMARY;
             case "SECONDARY" -> MemberState.SECONDARY;
             case "STARTUP2" -> status.containsKey("initialSyncStatus") ? MemberState.SYNCING : MemberState.RECOVERING;
             default -> flag(status, "tooStale") ? MemberState.STALE : MemberState.RECOVERING;
         };
+    }
+
+    private static String describeSync(BsonDocument sync) {
+        BsonInt32 none = new BsonInt32(0);
+        long millisLeft =
+                sync.getNumber("remainingInitialSyncEstimatedMillis", none).longValue();
+        return sync.getNumber("approxTotalBytesCopied", none).longValue() / 1_000_000 + " of "
+                + sync.getNumber("approxTotalDataSize", none).longValue() / 1_000_000 + " MB copied"
+                + (millisLeft > 0 ? Estimate.describe(Duration.ofMillis(millisLeft)) : "");
     }
 
     private static Stream<BsonDocument> members(BsonDocument status) {

@@ -13,7 +13,9 @@ import io.shareddb.engine.BrokenEngineException;
 import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.managed.ChildProcess;
+import io.shareddb.engine.managed.EngineLog;
 import io.shareddb.engine.managed.OrphanedProcesses;
+import io.shareddb.engine.managed.StartWatch;
 import io.shareddb.log.io.DaemonThreads;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -22,8 +24,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.bson.BsonDocument;
 import org.bson.Document;
 import org.bson.conversions.Bson;
@@ -36,6 +40,7 @@ public final class Mongod {
     private static final int MIN_CACHE_MEGABYTES = 256;
     private static final int MAX_CONNECTIONS = 16;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+    private static final Pattern RECOVERING_JOURNAL = Pattern.compile("Recovering log (\\d{1,9}) through (\\d{1,9})");
 
     /** The exit codes after a failed assertion. Wrong options, versions and permissions have other codes. */
     private static final Set<Integer> DAMAGE_EXIT_CODES = Set.of(14, 134);
@@ -60,6 +65,7 @@ public final class Mongod {
     private final Home home;
     private final ChildProcess process;
     private final MongoClient client;
+    private volatile String startProgress = "";
 
     /** Starts a server without waiting for it. No process may be using the data directory, which must exist. */
     public Mongod(Home home, Path workingDirectory, List<String> options) throws IOException {
@@ -151,15 +157,38 @@ public final class Mongod {
      * @throws EngineException if the server exits first
      */
     public void awaitReady() throws InterruptedException {
-        while (!process.waitFor(POLL_INTERVAL)) {
-            if (responds()) {
-                return;
+        StartWatch watch = new StartWatch(process.pid(), this::journalFilesToRecover);
+        try {
+            while (!process.waitFor(POLL_INTERVAL)) {
+                if (responds()) {
+                    return;
+                }
+                var unused = watch.poll();
+                startProgress = watch.progress();
             }
+        } finally {
+            startProgress = "";
         }
         String message = "the engine stopped with " + process.describeExit();
         throw DAMAGE_EXIT_CODES.contains(process.exitCode())
                 ? new BrokenEngineException(message)
                 : new EngineException(message);
+    }
+
+    private OptionalLong journalFilesToRecover() {
+        return EngineLog.findLast(home.log(), RECOVERING_JOURNAL).stream()
+                .mapToLong(match -> Long.parseLong(match.group(2)) - Long.parseLong(match.group(1)) + 1)
+                .findAny();
+    }
+
+    /** Describes the progress of {@link #awaitReady} or of an initial sync, or returns an empty string. */
+    public String startProgress() {
+        return startProgress;
+    }
+
+    /** Sets the description of an initial sync, which is empty if none is running. */
+    public void setSyncProgress(String description) {
+        startProgress = description;
     }
 
     private boolean responds() {

@@ -11,6 +11,7 @@ import io.shareddb.engine.managed.EngineLog;
 import io.shareddb.engine.managed.EngineResources;
 import io.shareddb.engine.managed.LastGoodOptions;
 import io.shareddb.engine.managed.OrphanedProcesses;
+import io.shareddb.engine.managed.StartWatch;
 import io.shareddb.engine.mysql.admin.OperatorAccountGuard;
 import io.shareddb.engine.mysql.flavor.DataSourceFactory;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
@@ -35,9 +36,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -66,6 +69,7 @@ import org.slf4j.LoggerFactory;
 public final class ManagedEngine implements MySqlProcess, DataDirectory {
     private static final Logger log = LoggerFactory.getLogger(ManagedEngine.class);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
+    private static final Pattern PAGES_TO_RECOVER = Pattern.compile("To recover: (?:LSN \\S+ )?(\\d{1,18}) pages");
 
     private final ManagedEngineConfig config;
     private final ManagedData data;
@@ -79,6 +83,7 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
     private volatile Supplier<EnginePosition> committedPosition;
 
     private volatile @Nullable ChildProcess process;
+    private volatile @Nullable StartWatch starting;
     private volatile @Nullable EngineAccess access;
     private DataSourceFactory.@Nullable Connections connections; // guarded by this
     private volatile @Nullable OperatorAccountGuard guard; // written under this
@@ -136,7 +141,7 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
         }
         launch(needsAccounts);
         try {
-            awaitReady(startNanos + config.startTimeout().toNanos());
+            awaitReady();
             if (needsAccounts) {
                 EngineFiles.run("cannot write to " + data.path(), () -> {
                     data.markAccountsCreated();
@@ -208,17 +213,36 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
      * Waits for a greeting first and then for a successful query. Connection attempts are cheap while the server is
      * starting, but logins are not.
      */
-    private void awaitReady(long deadlineNanos) throws InterruptedException {
+    private void awaitReady() throws InterruptedException {
         ChildProcess started = Objects.requireNonNull(process);
-        while (!sendsGreeting() || !acceptsLogin()) {
-            if (started.waitFor(POLL_INTERVAL)) {
-                throw new BrokenEngineException("the engine exited during startup, " + started.describeExit());
+        StartWatch watch = new StartWatch(started.pid(), this::pagesToRecover);
+        starting = watch;
+        try {
+            while (!sendsGreeting() || !acceptsLogin()) {
+                if (started.waitFor(POLL_INTERVAL)) {
+                    throw new BrokenEngineException("the engine exited during startup, " + started.describeExit());
+                }
+                if (watch.poll().compareTo(config.stallTimeout()) > 0) {
+                    throw new BrokenEngineException("the engine does not answer on port " + config.port()
+                            + ", and has done no work for "
+                            + config.stallTimeout().toSeconds() + "s; "
+                            + EngineLog.tail(logFile()));
+                }
             }
-            if (System.nanoTime() > deadlineNanos) {
-                throw new BrokenEngineException("engine does not answer on port " + config.port() + " after "
-                        + config.startTimeout().toSeconds() + "s; " + EngineLog.tail(logFile()));
-            }
+        } finally {
+            starting = null;
         }
+    }
+
+    private OptionalLong pagesToRecover() {
+        return EngineLog.findLast(logFile(), PAGES_TO_RECOVER).stream()
+                .mapToLong(match -> Long.parseLong(match.group(1)))
+                .findAny();
+    }
+
+    @Override
+    public String startProgress() {
+        return Optional.ofNullable(starting).map(StartWatch::progress).orElse("");
     }
 
     /** Returns false if the login timed out, which indicates a busy machine and says nothing about the data. */

@@ -17,7 +17,7 @@ import java.util.List;
  * @param connections creates the operator's connections
  * @param bufferPoolMegabytes the size of the InnoDB buffer pool, at least 5
  * @param maxConnections the maximum number of concurrent client connections, excluding the operator's; at least 10
- * @param startTimeout the time within which the engine must accept queries, including crash recovery
+ * @param stallTimeout the time for which a starting engine may do no work before it is killed
  * @param options additional command line options, which come last and take precedence
  */
 public record ManagedEngineConfig(
@@ -29,7 +29,7 @@ public record ManagedEngineConfig(
         DataSourceFactory connections,
         int bufferPoolMegabytes,
         int maxConnections,
-        Duration startTimeout,
+        Duration stallTimeout,
         List<String> options) {
     public ManagedEngineConfig {
         directory = directory.toAbsolutePath().normalize();
@@ -46,7 +46,7 @@ public record ManagedEngineConfig(
         }
     }
 
-    /** Returns a configuration with a 128 MB buffer pool, 1000 connections and a start timeout of 60 seconds. */
+    /** Returns a configuration with a 128 MB buffer pool, 1000 connections and a stall timeout of 60 seconds. */
     public static ManagedEngineConfig of(
             Path directory,
             Path cache,
@@ -68,7 +68,7 @@ public record ManagedEngineConfig(
                 connections,
                 megabytes,
                 maxConnections,
-                startTimeout,
+                stallTimeout,
                 options);
     }
 
@@ -82,7 +82,7 @@ public record ManagedEngineConfig(
                 connections,
                 bufferPoolMegabytes,
                 maxConnections,
-                startTimeout,
+                stallTimeout,
                 extraOptions);
     }
 }

@@ -18,12 +18,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.PGCopyInputStream;
@@ -40,7 +37,6 @@ public final class PostgresRestores implements RestoreEngine {
     private static final List<String> WARNINGS = List.of(
             "Roles and passwords also return to the earlier state. API tokens, secrets and the audit log are kept.",
             "Every engine restarts, which ends the open transactions and empties unlogged tables.");
-    private static final Duration LEADER_TIMEOUT = Duration.ofMinutes(30);
 
     private final Cluster cluster;
 
@@ -135,14 +131,11 @@ public final class PostgresRestores implements RestoreEngine {
     /** Waits for the first WAL after the image, which shows that a leader runs on the restored data. */
     private void awaitNextLeader(long imageSeq) throws RestoreException {
         try {
-            cluster.archive()
-                    .whenSeq(imageSeq + 1)
-                    .toCompletableFuture()
-                    .get(LEADER_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            cluster.archive().whenSeq(imageSeq + 1).toCompletableFuture().get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new RestoreException(RestoreException.Outcome.APPLIED, new IOException("this node is stopping", e));
-        } catch (ExecutionException | TimeoutException e) {
+        } catch (ExecutionException e) {
             throw new RestoreException(
                     RestoreException.Outcome.APPLIED, new IOException("no engine has restarted yet", e));
         }

@@ -8,6 +8,7 @@ import io.shareddb.engine.backup.TableChecksum;
 import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.managed.EngineFiles;
 import io.shareddb.engine.managed.EngineLog;
+import io.shareddb.engine.managed.Tasks;
 import io.shareddb.engine.postgresql.process.DataSetup;
 import io.shareddb.engine.postgresql.process.Postmaster;
 import io.shareddb.engine.postgresql.process.Programs;
@@ -45,11 +46,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -76,8 +73,7 @@ public final class ScratchServer implements ScratchInstance {
             AND NOT EXISTS (SELECT FROM pg_roles s WHERE s.rolsuper AND pg_has_role(r.oid, s.oid, 'member'))""";
 
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration STOP_TIMEOUT = Duration.ofMinutes(1);
-    private static final int REPORT_INTERVAL_MILLIS = 50;
+    private static final Duration REPORT_INTERVAL = Duration.ofMillis(50);
 
     private final ServerHome home;
     private final ServerSettings settings;
@@ -134,7 +130,7 @@ public final class ScratchServer implements ScratchInstance {
             return !Files.exists(data().resolve("backup_label"))
                     && !ControlFile.read(data()).recoversBackup();
         });
-        trial.stop(STOP_TIMEOUT);
+        trial.stop();
         return Optional.empty();
     }
 
@@ -148,7 +144,8 @@ public final class ScratchServer implements ScratchInstance {
     public void replay(HistoryRange range, TaskContext taskContext, LongConsumer progress) throws IOException {
         FutureTask<WalPosition> copy = new FutureTask<>(() -> copyFromLog(range, progress));
         DaemonThreads.start("scratch-wal", copy);
-        position = await(copy, taskContext, "Reading the WAL from the transaction history");
+        position = Tasks.await(
+                copy, REPORT_INTERVAL, () -> taskContext.report("Reading the WAL from the transaction history"));
         recover(position.timeline().number(), taskContext);
     }
 
@@ -178,21 +175,6 @@ public final class ScratchServer implements ScratchInstance {
         } else {
             Folders.delete(home.data());
             DataImage.extract(transaction, home.data());
-        }
-    }
-
-    private static <T> T await(Future<T> result, TaskContext taskContext, String phase) throws IOException {
-        while (true) {
-            try {
-                return result.get(REPORT_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
-            } catch (TimeoutException e) {
-                taskContext.report(phase);
-            } catch (ExecutionException e) {
-                throw new IOException(FailureText.of(e.getCause()), e.getCause());
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new InterruptedIOException("the operation was cancelled");
-            }
         }
     }
 
@@ -278,7 +260,7 @@ public final class ScratchServer implements ScratchInstance {
 
     /** Shuts the server down, and returns the end of its WAL. Only {@link #data} is usable afterwards. */
     WalPosition shutDown() throws IOException {
-        if (!server().stop(STOP_TIMEOUT)) {
+        if (!server().stop()) {
             throw new IOException("the scratch engine did not shut down cleanly; " + EngineLog.tail(home.log()));
         }
         WalPosition end = wal.findEnd();

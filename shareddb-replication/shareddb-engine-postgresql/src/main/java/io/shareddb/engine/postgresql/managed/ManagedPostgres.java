@@ -126,6 +126,11 @@ public final class ManagedPostgres implements EngineProcess, DataDirectory, Post
         }
     }
 
+    @Override
+    public String startProgress() {
+        return server().map(RunningServer::startProgress).orElse("");
+    }
+
     private WalPosition examineData() {
         try {
             DataSetup.checkVersion(home.data(), home.programs());

@@ -2,6 +2,7 @@ package io.shareddb.engine.postgresql.managed;
 
 import com.github.luben.zstd.ZstdInputStream;
 import com.github.luben.zstd.ZstdOutputStream;
+import io.shareddb.engine.managed.ChildProcess;
 import io.shareddb.engine.managed.EngineFiles;
 import io.shareddb.engine.postgresql.process.ServerHome;
 import io.shareddb.engine.postgresql.replication.BaseBackup;
@@ -21,7 +22,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -33,11 +33,16 @@ import org.slf4j.LoggerFactory;
 /**
  * Supplies and replaces the files of a node's engine. Thread-safe. A snapshot between nodes has this form:
  *
- * <pre>zstd frame with a checksum: i64 estimated size of the archive, big endian | archive of {@link BaseBackup}</pre>
+ * <pre>
+ * skippable zstd frames, while the source prepares
+ * zstd frame with a checksum: i64 estimated size of the archive, big endian | archive of {@link BaseBackup}
+ * </pre>
  */
 final class ReplicaFiles implements PhysicalReplica {
     private static final Logger log = LoggerFactory.getLogger(ReplicaFiles.class);
-    private static final Duration STOP_TIMEOUT = Duration.ofMinutes(5);
+
+    /** An empty frame that decoders ignore; see RFC 8878, section 3.1.2. */
+    private static final byte[] SKIPPABLE_FRAME = {0x50, 0x2a, 0x4d, 0x18, 0, 0, 0, 0};
 
     private final ServerHome home;
     private final Staging staging;
@@ -57,16 +62,22 @@ final class ReplicaFiles implements PhysicalReplica {
     public SnapshotSource source() {
         return (out, progress) -> {
             PostgresEngine source = engine.get();
-            try (BaseBackup backup = BaseBackup.start(
-                            socket,
-                            home.data(),
-                            percent -> progress.accept(new SnapshotProgress("files", percent, 0, 0)));
+            try (BaseBackup backup = startBackup(out, progress);
                     OutputStream compressed =
                             new ZstdOutputStream(CloseShieldOutputStream.wrap(out), 1).setChecksum(true)) {
                 new DataOutputStream(compressed).writeLong(backup.estimatedBytes());
                 return backup.writeArchive(compressed, source::requireCommitted);
             }
         };
+    }
+
+    /** Keeps the receiver waiting during the initial checkpoint, whose duration depends on the size of the cache. */
+    private BaseBackup startBackup(OutputStream out, Consumer<SnapshotProgress> progress) throws IOException {
+        return BaseBackup.start(
+                socket, home.data(), percent -> progress.accept(new SnapshotProgress("files", percent, 0, 0)), () -> {
+                    out.write(SKIPPABLE_FRAME);
+                    out.flush();
+                });
     }
 
     @Override
@@ -114,7 +125,7 @@ final class ReplicaFiles implements PhysicalReplica {
     @Override
     public void stageRewound(Tunnel leader) throws IOException {
         long startNanos = System.nanoTime();
-        if (!engine.get().stop(STOP_TIMEOUT)) {
+        if (!engine.get().stop(ChildProcess.UNLIMITED)) {
             throw new IOException("the engine did not shut down cleanly");
         }
 

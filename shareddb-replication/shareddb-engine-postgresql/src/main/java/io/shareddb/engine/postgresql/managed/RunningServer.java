@@ -4,6 +4,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.shareddb.engine.BrokenEngineException;
 import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.managed.StartWatch;
 import io.shareddb.engine.postgresql.process.Postmaster;
 import io.shareddb.engine.postgresql.process.ServerHome;
 import io.shareddb.engine.postgresql.process.ServerSettings;
@@ -58,6 +59,7 @@ final class RunningServer {
     private final Postmaster postmaster;
     private final HikariDataSource pool = new HikariDataSource();
     private volatile boolean stopping;
+    private volatile String startProgress = "";
     private volatile Stall stall = new Stall(WalPosition.EMPTY, 0);
 
     /** A position at which the replay has stayed since {@code sinceNanos}, although the history continues. */
@@ -115,7 +117,19 @@ final class RunningServer {
      * A standby may refuse connections until it gets more WAL, if a transaction with many subtransactions was open.
      */
     void awaitRecovery() throws IOException {
-        postmaster.await(() -> relay.wasContacted() || isPausedByLimits());
+        long end = relay.progress().position().lsn();
+        StartWatch watch = new StartWatch(
+                postmaster.pid(),
+                () -> postmaster.recoveringLsn().stream().map(lsn -> end - lsn).findAny());
+        try {
+            postmaster.await(() -> {
+                var unused = watch.poll();
+                startProgress = watch.progress();
+                return relay.wasContacted() || isPausedByLimits();
+            });
+        } finally {
+            startProgress = "";
+        }
         if (!relay.wasContacted()) {
             throw new EngineException(HIGHER_LIMITS);
         }
@@ -159,6 +173,11 @@ final class RunningServer {
                 log.warn("ended a session whose client does not read, because the replay is stuck at {}", position);
             }
         }
+    }
+
+    /** Describes the progress of {@link #awaitRecovery}, or returns an empty string. */
+    String startProgress() {
+        return startProgress;
     }
 
     WalRelay relay() {

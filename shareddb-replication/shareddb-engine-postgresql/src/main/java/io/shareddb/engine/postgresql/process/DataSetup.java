@@ -15,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -33,7 +32,6 @@ import org.slf4j.LoggerFactory;
 public record DataSetup(ServerHome home, ServerSettings settings, Credentials account) {
     private static final Logger log = LoggerFactory.getLogger(DataSetup.class);
     private static final String MARKER_FILE = "shareddb.managed";
-    private static final Duration STOP_TIMEOUT = Duration.ofMinutes(5);
 
     /**
      * Makes two built-in functions return the address that the proxy passes at login. They keep their OIDs, so stored
@@ -179,7 +177,7 @@ public record DataSetup(ServerHome home, ServerSettings settings, Credentials ac
                     Sql.execute(connection, PROTECT_ROLES);
                 }
             }
-            if (!server.stop(STOP_TIMEOUT)) {
+            if (!server.stop()) {
                 throw new IOException("the engine did not shut down cleanly; " + EngineLog.tail(home.log()));
             }
         } catch (SQLException e) {

@@ -5,6 +5,7 @@ import io.shareddb.engine.managed.ChildProcess;
 import io.shareddb.engine.managed.OrphanedProcesses;
 import io.shareddb.engine.postgresql.server.UnixSocketFactory;
 import io.shareddb.engine.postgresql.wal.ControlFile;
+import io.shareddb.engine.postgresql.wal.WalParser;
 import io.shareddb.log.io.FailureText;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -16,8 +17,11 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +31,8 @@ public final class Postmaster {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
     private static final Duration CLEANUP_TIMEOUT = Duration.ofMillis(300);
     private static final int STATUS_LINE = 7;
+    private static final Pattern RECOVERING =
+            Pattern.compile("startup recovering \\p{XDigit}{8}(\\p{XDigit}{8})(\\p{XDigit}{8})");
 
     private final ServerHome home;
     private final Path data;
@@ -128,9 +134,33 @@ public final class Postmaster {
         }
     }
 
+    /** Returns the start of the WAL segment that the server is replaying, if its process title shows one. */
+    public OptionalLong recoveringLsn() {
+        return ProcessHandle.of(pid()).stream()
+                .flatMap(ProcessHandle::children)
+                .map(child -> RECOVERING.matcher(title(child)))
+                .filter(Matcher::find)
+                .mapToLong(match -> (Long.parseLong(match.group(1), 16) << 32)
+                        + Long.parseLong(match.group(2), 16) * WalParser.SEGMENT_BYTES)
+                .findAny();
+    }
+
+    private static String title(ProcessHandle child) {
+        try {
+            return Files.readString(Path.of("/proc/" + child.pid() + "/cmdline"), StandardCharsets.ISO_8859_1);
+        } catch (IOException e) {
+            return ""; // The process has exited.
+        }
+    }
+
     /** Asks a standby to become a primary. Unlike {@code pg_promote}, this works before it accepts connections. */
     public void requestPromotion() throws IOException {
         home.programs().run("pg_ctl", List.of("promote", "--no-wait", "--pgdata=" + data), "");
+    }
+
+    /** Performs a fast shutdown, however long its checkpoint takes. Returns whether it was clean. */
+    public boolean stop() {
+        return stop(ChildProcess.UNLIMITED);
     }
 
     /** Performs a fast shutdown, and kills the server if it exceeds {@code grace}. Returns whether it was clean. */

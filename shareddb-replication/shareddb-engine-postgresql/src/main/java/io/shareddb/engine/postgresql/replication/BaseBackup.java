@@ -2,6 +2,8 @@ package io.shareddb.engine.postgresql.replication;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.shareddb.engine.managed.EngineFiles;
+import io.shareddb.engine.managed.Tasks;
 import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.postgresql.server.Sql;
 import io.shareddb.engine.postgresql.server.UnixSocket;
@@ -16,6 +18,7 @@ import io.shareddb.engine.postgresql.wire.Fields;
 import io.shareddb.engine.postgresql.wire.FrontendMessages;
 import io.shareddb.engine.postgresql.wire.Message;
 import io.shareddb.log.io.BulkInputStream;
+import io.shareddb.log.io.DaemonThreads;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,11 +27,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.FutureTask;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
@@ -46,6 +49,7 @@ public final class BaseBackup extends BulkInputStream {
 
     private static final Duration READ_TIMEOUT = Duration.ofMinutes(10); // A backup starts with a checkpoint.
 
+    private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(2);
     private static final byte ARCHIVE_DATA = 'd';
 
     private final MessageSocket socket;
@@ -76,14 +80,29 @@ public final class BaseBackup extends BulkInputStream {
 
     /** Starts a backup of the server that runs on {@code data}. The caller closes the result. */
     public static BaseBackup start(Path serverSocket, Path data, Progress progress) throws IOException {
+        return start(serverSocket, data, progress, () -> {});
+    }
+
+    /**
+     * Starts a backup, and calls {@code keepAlive} every few seconds until the server's checkpoint has finished. The
+     * caller closes the result.
+     */
+    public static BaseBackup start(Path serverSocket, Path data, Progress progress, EngineFiles.IoRunnable keepAlive)
+            throws IOException {
         // The backup of a standby ends at its last flushed change. A restart point moves that to the replay position.
-        try (Connection connection = UnixSocketFactory.operatorDataSource(
-                        serverSocket, PostgresServer.METADATA_DATABASE)
-                .getConnection()) {
-            Sql.execute(connection, "CHECKPOINT");
-        } catch (SQLException e) {
-            throw new IOException(e.getMessage(), e);
-        }
+        FutureTask<Boolean> checkpoint = new FutureTask<>(() -> {
+            try (Connection connection = UnixSocketFactory.operatorDataSource(
+                            serverSocket, PostgresServer.METADATA_DATABASE)
+                    .getConnection()) {
+                Sql.execute(connection, "CHECKPOINT");
+                return true;
+            }
+        });
+        DaemonThreads.start("checkpoint", checkpoint);
+        var unused = Tasks.await(checkpoint, KEEP_ALIVE_INTERVAL, () -> {
+            progress.onProgress(0);
+            keepAlive.run();
+        });
         UnixSocket socket = UnixSocket.connect(serverSocket);
         socket.setSoTimeout((int) READ_TIMEOUT.toMillis());
         BaseBackup backup = new BaseBackup(new MessageSocket(socket), new WalDirectory(data), progress);

@@ -39,7 +39,7 @@ final class MariaDbDataDirectoryCopier implements DataDirectoryCopier {
     private static final int LOCK_TIMEOUT_SECONDS = 5; // If DDL runs longer, a logical snapshot can be used.
     private static final int MAX_ATTEMPTS = 3;
     private static final Duration PRE_FLUSH_TIMEOUT = Duration.ofSeconds(20); // The applier keeps running.
-    private static final Duration QUIESCENCE_TIMEOUT = Duration.ofSeconds(60); // The applier is blocked.
+    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(60); // The applier is blocked.
     private static final int POLL_MILLIS = 100;
     private static final int REQUIRED_STABLE_POLLS = 5;
     private static final int DIRTY_PAGE_THRESHOLD = 256;
@@ -145,18 +145,25 @@ final class MariaDbDataDirectoryCopier implements DataDirectoryCopier {
         }
     }
 
-    /** Waits until no page is dirty and the log sequence number is stable, and returns that number. */
+    /**
+     * Waits until no page is dirty and the log sequence number is stable, and returns that number. The wait continues
+     * while the engine reduces its dirty pages or its unpurged transactions.
+     */
     private static String awaitQuiescence(AdminSession session, Consumer<SnapshotProgress> progress) {
-        long deadline = System.nanoTime() + QUIESCENCE_TIMEOUT.toNanos();
+        long deadline = System.nanoTime() + STALL_TIMEOUT.toNanos();
         FlushStatus previous = FlushStatus.of(session);
+        long leastWork = previous.remainingWork();
         for (int stablePolls = 0; stablePolls < REQUIRED_STABLE_POLLS; ) {
             pause(progress);
             FlushStatus current = FlushStatus.of(session);
             stablePolls = current.dirtyPages() == 0 && current.equals(previous) ? stablePolls + 1 : 0;
             previous = current;
-            if (System.nanoTime() > deadline) {
+            if (current.remainingWork() < leastWork) {
+                leastWork = current.remainingWork();
+                deadline = System.nanoTime() + STALL_TIMEOUT.toNanos();
+            } else if (System.nanoTime() > deadline) {
                 throw new EngineException("the engine did not finish flushing: " + current.dirtyPages()
-                        + " dirty pages remain after " + QUIESCENCE_TIMEOUT.toSeconds() + "s");
+                        + " dirty pages remain after " + STALL_TIMEOUT.toSeconds() + "s without progress");
             }
         }
         return previous.lsn();
@@ -177,19 +184,25 @@ final class MariaDbDataDirectoryCopier implements DataDirectoryCopier {
      *
      * @param lsn the current log sequence number
      * @param dirtyPages the number of dirty pages
+     * @param unpurged the number of transactions whose old row versions are not purged yet
      */
-    private record FlushStatus(String lsn, long dirtyPages) {
+    private record FlushStatus(String lsn, long dirtyPages, long unpurged) {
+        long remainingWork() {
+            return dirtyPages + unpurged;
+        }
+
         static FlushStatus of(AdminSession session) {
             Map<String, String> values = new HashMap<>();
             for (Map<String, @Nullable String> row : session.rows("SHOW GLOBAL STATUS WHERE Variable_name IN"
-                    + " ('Innodb_lsn_current','Innodb_buffer_pool_pages_dirty')")) {
+                    + " ('Innodb_lsn_current','Innodb_buffer_pool_pages_dirty','Innodb_history_list_length')")) {
                 values.put(
                         AdminSession.text(row, "variable_name").toLowerCase(Locale.ROOT),
                         AdminSession.text(row, "value"));
             }
             return new FlushStatus(
                     values.getOrDefault("innodb_lsn_current", ""),
-                    Long.parseLong(values.getOrDefault("innodb_buffer_pool_pages_dirty", "1")));
+                    Long.parseLong(values.getOrDefault("innodb_buffer_pool_pages_dirty", "1")),
+                    Long.parseLong(values.getOrDefault("innodb_history_list_length", "0")));
         }
     }
 
