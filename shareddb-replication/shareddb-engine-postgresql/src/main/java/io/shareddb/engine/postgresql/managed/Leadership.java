@@ -63,6 +63,9 @@ final class Leadership implements CaptureSession {
             try {
                 lead();
                 opened.complete(null);
+                DaemonThreads.start(
+                        context.nodeName() + "-throttle",
+                        new WalThrottle(engine.running(), capture, setup.home().directory()));
                 // The server would spread its first checkpoint over minutes. Until that has finished, pg_rewind 15
                 // reads the former timeline from these files, and fails if this node is deposed.
                 engine.checkpoint();

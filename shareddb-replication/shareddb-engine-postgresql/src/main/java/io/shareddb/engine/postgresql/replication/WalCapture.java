@@ -49,6 +49,9 @@ public final class WalCapture implements AutoCloseable {
     /** The name of the standby and of its slot, which retains the WAL that the log lacks. */
     public static final String NAME = "shareddb";
 
+    /** The amount of unreplicated WAL above which long writers are slowed. */
+    public static final long MAX_BACKLOG_BYTES = 4 << 20;
+
     /** Records without a commit wait this long for one, so that they rarely cost a log entry of their own. */
     private static final int FLUSH_DELAY_MILLIS = 20;
 
@@ -59,6 +62,8 @@ public final class WalCapture implements AutoCloseable {
     private final EpochWriter<Ticket> writer;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final Semaphore changes = new Semaphore(0); // Wakes the one thread that may be waiting.
+    private final Semaphore backlog = new Semaphore(0);
+    private volatile long acknowledgedLsn;
     private volatile @Nullable Receiver receiver; // Written only on the event loop.
 
     private record Ticket(long endLsn, long receivedNanos) {}
@@ -93,8 +98,23 @@ public final class WalCapture implements AutoCloseable {
             if (ended.isDone()) {
                 return;
             }
+            acknowledgedLsn = startLsn;
             receiver = new Receiver(socket, timelines.iterator(), startLsn);
         });
+    }
+
+    /** Returns the end of the WAL that a quorum has. */
+    public long acknowledgedLsn() {
+        return acknowledgedLsn;
+    }
+
+    /** Blocks until the engine is more than {@link #MAX_BACKLOG_BYTES} ahead. Returns false if the capture ends. */
+    public boolean awaitBacklog() throws InterruptedException {
+        backlog.drainPermits();
+        if (!ended.isDone()) {
+            backlog.acquire();
+        }
+        return !ended.isDone();
     }
 
     /** Implements {@link io.shareddb.engine.postgresql.server.PostgresServer#retainRows}. */
@@ -165,6 +185,7 @@ public final class WalCapture implements AutoCloseable {
         ended.complete(null);
         writer.close();
         wakeWaiter();
+        backlog.release();
         try {
             loop.execute(this::disconnect);
         } catch (RejectedExecutionException e) {
@@ -275,8 +296,12 @@ public final class WalCapture implements AutoCloseable {
         private void receive(ByteBuf body) {
             if (Fields.int8(body) == StreamMessages.WAL_DATA) {
                 long lsn = Fields.int64(body);
+                long serverEndLsn = Fields.int64(body);
+                if (serverEndLsn - acknowledgedLsn > MAX_BACKLOG_BYTES && backlog.availablePermits() == 0) {
+                    backlog.release();
+                }
                 Objects.requireNonNull(assembler)
-                        .add(lsn, body.skipBytes(2 * Long.BYTES).nioBuffer());
+                        .add(lsn, body.skipBytes(Long.BYTES).nioBuffer());
             }
         }
 
@@ -308,6 +333,7 @@ public final class WalCapture implements AutoCloseable {
         }
 
         void acknowledge(long lsn) {
+            acknowledgedLsn = lsn;
             if (assembler != null) {
                 channel.writeAndFlush(
                         StreamMessages.standbyStatus(channel.alloc().buffer(), lsn));
