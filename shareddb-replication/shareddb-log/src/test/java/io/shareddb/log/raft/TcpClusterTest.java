@@ -83,6 +83,20 @@ class TcpClusterTest {
     }
 
     @Test
+    void fewLargeEntriesAlsoCauseASnapshot() throws Exception {
+        try (TcpCluster cluster = new TcpCluster(directory, 1, settings -> settings.withSegmentBytes(16 << 10))) {
+            for (int i = 0; i < 5; i++) {
+                append(cluster.leader(), "x".repeat(10_000));
+            }
+            NodeId id = cluster.leader().id();
+            cluster.stop(id);
+            TcpCluster.Node restarted = cluster.start(id);
+            append(cluster.leader(), "last");
+            assertThat(restarted.listener().events()).anyMatch(event -> event.matches("snapshot [3-7] .*"));
+        }
+    }
+
+    @Test
     void restartBeginsAtLatestSnapshot() throws Exception {
         try (TcpCluster cluster = new TcpCluster(directory, 3, settings -> settings.withSnapshotEvery(20))) {
             List<String> expected = new ArrayList<>();

@@ -10,6 +10,7 @@ import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.engine.mysql.TestConnections;
 import io.shareddb.engine.mysql.TestEngine;
 import io.shareddb.engine.mysql.flavor.DataSourceFactory;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -21,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -139,6 +141,37 @@ class ManagedEngineIT {
             engine.start();
             assertThat(engine.isAlive()).isTrue();
         }
+    }
+
+    /** The statements of an init file stand in for crash recovery, because the engine accepts no client meanwhile. */
+    @Test
+    void startContinuesWhileTheEngineWorksAndFailsOnceItStalls() throws Exception {
+        TestEngine.started(directory).close();
+        String work = "SET @end = SYSDATE() + INTERVAL 9 SECOND;\n"
+                + "DO IF(SYSDATE() < @end, BENCHMARK(100000, MD5(RAND())), 0);\n".repeat(5000);
+        try (ManagedEngine engine = engineThatFirstRuns(work)) {
+            engine.start();
+        }
+        try (ManagedEngine engine = engineThatFirstRuns("DO SLEEP(600);\n")) {
+            assertThatThrownBy(engine::start).hasMessageContaining("has done no work for 6s");
+        }
+    }
+
+    private ManagedEngine engineThatFirstRuns(String statements) throws IOException {
+        ManagedEngineConfig config = TestEngine.config(directory);
+        Path script = Files.writeString(directory.resolve("slow.sql"), statements);
+        return new ManagedEngine(new ManagedEngineConfig(
+                directory,
+                config.cache(),
+                config.binaries(),
+                config.port(),
+                config.clients(),
+                config.connections(),
+                config.bufferPoolMegabytes(),
+                config.maxConnections(),
+                Duration.ofSeconds(6),
+                Stream.concat(config.options().stream(), Stream.of("--init-file=" + script))
+                        .toList()));
     }
 
     @Test
