@@ -63,6 +63,23 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} takes {{ $value | humanizeDuration }} to make the log durable"
           description: Each commit waits for this sync on a majority of the nodes.
+      - alert: SharedDbArchiveBehind
+        expr: time() - max by (job) (shareddb_archive_to_seconds > 0) > 120
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "A rebuild of {{ $labels.job }} would lack the last {{ $value | humanizeDuration }}"
+          description: >-
+            The recoverable range starts at
+            {{ with printf "max(shareddb_archive_from_seconds{job='%s'})" $labels.job | query }}
+            {{- . | first | value | humanizeTimestamp }}{{ end }}. The command shareddb status shows the cause.
+      - alert: SharedDbArchiveProblem
+        expr: max by (job) (shareddb_archive_problem) == 1
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "The backup target of {{ $labels.job }} cannot rebuild the present state"
+          description: Archiving fails, has a gap, or has no backup to start from. See shareddb status.
       - alert: SharedDbUnknownOutcomes
         expr: increase(shareddb_proxy_unknown_outcomes_total[10m]) > 0
         labels: {severity: warning}

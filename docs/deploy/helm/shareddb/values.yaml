@@ -41,7 +41,7 @@ backup:
   # A Secret whose key "passphrase" encrypts the backups.
   encryptionSecret: ""
   s3:
-    # A bucket that gets a copy of each backup, as s3://bucket/prefix.
+    # A bucket that gets each backup and the committed log, as s3://bucket/prefix.
     target: ""
     endpoint: ""
     region: us-east-1

@@ -2,6 +2,7 @@ package io.shareddb.cluster.bootstrap;
 
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
+import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.peer.PeerReport;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineProbeResult;
@@ -45,6 +46,10 @@ record AdoptionDecision(Optional<NodeId> adopted, String problem, boolean confli
             return engine != null && (!engine.content().hasNoData() || engine.previous() != null);
         }
 
+        boolean rebuilds() {
+            return engine != null && engine.rebuilds();
+        }
+
         Optional<PreviousOwner> previousOwner() {
             return Optional.ofNullable(engine).map(EngineProbeResult::previous);
         }
@@ -72,7 +77,9 @@ record AdoptionDecision(Optional<NodeId> adopted, String problem, boolean confli
             String problem;
             if (engine == null) {
                 problem = "the engine has not been examined yet";
-            } else if (kept && !holdsData()) {
+            } else if (rebuilds() != (plan.rebuild() != null)) {
+                problem = "REBUILD_FROM differs from that of the proposer";
+            } else if (kept && !holdsData() && !rebuilds()) {
                 problem = "the engine holds no data";
             } else if (discarded && adopted.isEmpty()) {
                 problem = "the engine holds data (expected: none)";
@@ -129,6 +136,9 @@ record AdoptionDecision(Optional<NodeId> adopted, String problem, boolean confli
         }
         List<Candidate> withData =
                 candidates.stream().filter(Candidate::holdsData).toList();
+        if (candidates.stream().anyMatch(Candidate::rebuilds)) {
+            return rebuild(candidates);
+        }
         String name = adoptSettings.iterator().next();
         if (candidates.stream().anyMatch(candidate -> candidate.previousOwner().isPresent())) {
             return RebootstrapRules.choose(candidates, name);
@@ -141,6 +151,24 @@ record AdoptionDecision(Optional<NodeId> adopted, String problem, boolean confli
         }
         return new AdoptionDecision(
                 withData.stream().map(candidate -> candidate.member().id()).findFirst(), "", false);
+    }
+
+    /** Lets the node with the lowest id lead first, because that node also initiates a replica set. */
+    private static AdoptionDecision rebuild(List<Candidate> candidates) {
+        for (Candidate candidate : candidates) {
+            if (!candidate.rebuilds() || candidate.holdsData()) {
+                return unresolved("a rebuild needs REBUILD_FROM and an empty DATA_DIR on all nodes, including "
+                        + candidate.member().name());
+            }
+        }
+        return new AdoptionDecision(
+                candidates.stream()
+                        .map(Candidate::member)
+                        .filter(member -> member.kind() == NodeKind.FULL)
+                        .map(Member::id)
+                        .min(Comparator.naturalOrder()),
+                "",
+                false);
     }
 
     private static AdoptionDecision adoptNamedNode(String name, List<Candidate> candidates) {

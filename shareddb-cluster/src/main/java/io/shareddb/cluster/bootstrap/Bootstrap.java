@@ -5,6 +5,7 @@ import io.shareddb.cluster.member.LocalNode;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.NodeKind;
+import io.shareddb.cluster.member.RebuildPoint;
 import io.shareddb.cluster.member.StateStore;
 import io.shareddb.cluster.peer.Failures;
 import io.shareddb.cluster.peer.OperationClient;
@@ -216,6 +217,9 @@ public final class Bootstrap {
         if (newNodes.size() == config.clusterSize() && !decision.problem().isEmpty()) {
             return new BootstrapStatus.Waiting(decision.problem());
         }
+        // Every node looks for the state, so that every node reports an unusable archive.
+        Optional<RebuildPoint> rebuild =
+                newNodes.size() == config.clusterSize() ? engine.rebuildPoint() : Optional.empty();
         boolean hasLowestId = newNodes.stream().allMatch(member -> self.id().compareTo(member.id()) <= 0);
         if (newNodes.size() < config.clusterSize() || !hasLowestId) {
             return new BootstrapStatus.Waiting(waitReason(peers, newNodes));
@@ -225,7 +229,8 @@ public final class Bootstrap {
                 config.clusterName(),
                 newNodes,
                 decision.adopted().orElse(null),
-                decision.replaces()));
+                decision.replaces(),
+                rebuild.orElse(null)));
         log.info("{} proposes to form {}", self.id(), plan.describe());
         if (!decision.replaces().isEmpty()) {
             log.warn("the cluster forms again from its engines, because its Raft log is lost."
@@ -395,6 +400,11 @@ public final class Bootstrap {
          * immediately. Idempotent.
          */
         void startComparison();
+
+        /** Returns the archived state with which a new cluster starts, if any. May block, and fails if it is lost. */
+        default Optional<RebuildPoint> rebuildPoint() {
+            return Optional.empty();
+        }
     }
 
     /**

@@ -19,13 +19,15 @@ import org.jspecify.annotations.Nullable;
  * @param adopted the member whose database starts the transaction history, or null if the cluster started empty
  * @param replaces the ids of the earlier clusters that this one replaces, whose lost members must not rejoin; null is
  *     treated as empty. See {@link io.shareddb.cluster.recovery}.
+ * @param rebuild the archived state that the members install before they start, or null; {@code adopted} leads first
  */
 public record Membership(
         String clusterId,
         String clusterName,
         List<Member> members,
         @Nullable NodeId adopted,
-        List<String> replaces) {
+        List<String> replaces,
+        @Nullable RebuildPoint rebuild) {
     public Membership {
         replaces = List.copyOf(Objects.requireNonNullElse(replaces, List.of()));
         members = members.stream().sorted(Comparator.comparing(Member::id)).toList();
@@ -53,11 +55,21 @@ public record Membership(
         this(clusterId, clusterName, members, adopted, List.of());
     }
 
+    /** Creates the plan of a cluster that rebuilds nothing. */
+    public Membership(
+            String clusterId,
+            String clusterName,
+            List<Member> members,
+            @Nullable NodeId adopted,
+            List<String> replaces) {
+        this(clusterId, clusterName, members, adopted, replaces, null);
+    }
+
     /** Returns the successor of this cluster, which has a new id but the same history and initial members. */
     public Membership replacedBy(String newClusterId) {
         List<String> former = new ArrayList<>(replaces);
         former.add(clusterId);
-        return new Membership(newClusterId, clusterName, members, adopted, former);
+        return new Membership(newClusterId, clusterName, members, adopted, former, rebuild);
     }
 
     /** Returns whether this cluster has the given id or succeeds the cluster with that id. */
@@ -83,7 +95,9 @@ public record Membership(
     public String describe() {
         return clusterName + " (" + clusterId + ": "
                 + String.join(", ", members.stream().map(Member::describe).toList())
-                + (adopted == null ? "" : "; starts with the database of " + adopted)
+                + (rebuild != null
+                        ? "; rebuilds transaction " + rebuild.seq() + " of " + rebuild.cluster()
+                        : adopted == null ? "" : "; starts with the database of " + adopted)
                 + ")";
     }
 }

@@ -61,7 +61,7 @@ public record NodeStatus(
         LOCKED_OUT("no client can log in"),
 
         /** The Raft log has not started, so the node counts toward no quorum. */
-        NOT_VOTING("its Raft log has not started"),
+        NOT_VOTING(""),
 
         /** The node recovers, copies or rebuilds its data, which takes longer for more data. */
         LOADING_DATA("");

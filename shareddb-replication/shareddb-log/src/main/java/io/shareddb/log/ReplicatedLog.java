@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
  * <p>Entries are opaque bytes; the log does not depend on databases. Implementations receive their clock, executor,
  * transport and disk from the caller, so that an entire cluster can run on virtual time in one thread.
  */
-public interface ReplicatedLog extends AutoCloseable {
+public interface ReplicatedLog extends RetainedLog, AutoCloseable {
 
     /**
      * Recovers the log from disk and starts to participate in the cluster. Blocks during recovery. Must be called only
@@ -43,21 +43,12 @@ public interface ReplicatedLog extends AutoCloseable {
      */
     CompletionStage<Long> readBarrier();
 
-    /**
-     * Asks for new commits to reach this node as promptly as {@code demand} requires, during its {@linkplain
-     * ReadDemand#period period}. Under load, a follower otherwise learns of them up to {@link
-     * ReadDemand#STANDBY_INTERVAL} late. On the leader, {@link ReadDemand#WAITING} applies to all followers. This is
-     * only a hint, which may be lost. Does not block.
-     */
-    default void expedite(ReadDemand demand) {}
-
     LogState state();
 
-    /**
-     * Returns a cursor over the committed entries, starting at {@code fromIndex}. The cursor reads old entries from
-     * their segment files and then follows new commits.
-     */
-    LogCursor read(long fromIndex);
+    @Override
+    default long firstIndex() {
+        return state().firstIndex();
+    }
 
     /** Returns this node's segment files, oldest first. The list is empty before {@link #start}. */
     List<LogSegment> segments();
@@ -70,9 +61,6 @@ public interface ReplicatedLog extends AutoCloseable {
 
     /** Takes a snapshot at the last applied entry, for a new node that needs no earlier entries. */
     CompletionStage<LogStart> currentSnapshot();
-
-    /** Allows the log to delete the segments that end at or before {@code index}. */
-    void compact(long index);
 
     /**
      * Transfers leadership to a voter that is up to date.

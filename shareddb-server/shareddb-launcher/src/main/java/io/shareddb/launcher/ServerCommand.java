@@ -1,6 +1,7 @@
 package io.shareddb.launcher;
 
 import io.netty.util.NetUtil;
+import io.shareddb.api.admin.backup.archive.RebuildException;
 import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.repair.LogReplacedException;
 import io.shareddb.engine.NoEngineException;
@@ -103,7 +104,10 @@ final class ServerCommand implements Callable<Integer> {
                     exitCode.complete(ExitCodes.OK);
                     return ExitCodes.OK;
                 }
-                if (failure instanceof InitialDataException) {
+                if (failure instanceof RebuildException) {
+                    log.error("{}", failure.getMessage()); // The log may be a file that the terminal does not show.
+                }
+                if (failure instanceof InitialDataException || failure instanceof RebuildException) {
                     throw new CommandException(ExitCodes.NODE_FAILED, failure);
                 }
                 if (failure instanceof NoEngineException) {

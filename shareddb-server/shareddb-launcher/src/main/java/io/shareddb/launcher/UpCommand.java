@@ -1,6 +1,7 @@
 package io.shareddb.launcher;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.api.admin.backup.archive.RebuildException;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.engine.spi.EngineConfig;
 import io.shareddb.engine.spi.EngineInstallation;
@@ -18,6 +19,7 @@ import io.shareddb.node.config.internal.NodeConfig;
 import io.shareddb.node.config.internal.NodeConfig.LoggingConfig;
 import io.shareddb.node.config.internal.SettingSources;
 import io.shareddb.node.layout.ClusterSecretFile;
+import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.node.layout.PidFile;
 import io.shareddb.node.layout.PidFile.DirectoryInUseException;
 import java.io.IOException;
@@ -158,6 +160,7 @@ final class UpCommand implements Callable<Integer> {
             NodeConfig firstNode =
                     NodeConfig.read(Map.of(), plan.settings(plan.nodes().get(0), rootPassword.text()));
             checkEngine(firstNode.engine(), terminal);
+            checkRebuild(firstNode);
             terminal.print("Starting " + plan.nodes().size() + (plan.nodes().size() == 1 ? " node in " : " nodes in ")
                     + clusterDirectory);
             if (rootPassword.generated()) {
@@ -177,6 +180,17 @@ final class UpCommand implements Callable<Integer> {
             EngineInstallation engine = distribution.defaultEngine(config);
             if (!engine.server().startsWith(config.cache().toAbsolutePath())) {
                 terminal.print("Using the installed " + engine.kind().describe() + " at " + engine.server());
+            }
+        }
+    }
+
+    /** Fails before any node starts if a new cluster could not be rebuilt. */
+    private static void checkRebuild(NodeConfig node) {
+        if (Files.notExists(new NodeLayout(node.dataDirectory()).log())) {
+            try {
+                node.rebuild().ifPresent(rebuild -> node.open(rebuild).resolve(rebuild.at(), Optional.empty()));
+            } catch (RebuildException e) {
+                throw new CommandException(ExitCodes.CANNOT_START, e);
             }
         }
     }

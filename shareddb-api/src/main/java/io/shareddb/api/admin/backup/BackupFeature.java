@@ -1,20 +1,28 @@
 package io.shareddb.api.admin.backup;
 
+import io.shareddb.api.admin.backup.archive.ArchiveHost;
+import io.shareddb.api.admin.backup.archive.ContinuousArchive;
 import io.shareddb.api.admin.backup.store.BackupCatalog;
 import io.shareddb.api.admin.backup.store.DirectoryStore;
-import io.shareddb.api.admin.backup.store.S3Store;
+import io.shareddb.api.admin.backup.store.StoredBackup;
+import io.shareddb.api.admin.backup.store.TargetStore;
+import io.shareddb.api.admin.monitor.ArchiveStatus;
 import io.shareddb.api.admin.monitor.ClusterMonitor;
 import io.shareddb.api.admin.operation.OperationRegistry;
 import io.shareddb.api.admin.remote.NodeRequests;
+import io.shareddb.cluster.member.Membership;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.sql.SqlConnections;
+import io.shareddb.log.archive.LogArchive;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.FailureText;
+import io.shareddb.log.io.IdleDetector;
 import io.shareddb.log.io.RepeatedTask;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import org.slf4j.Logger;
@@ -24,6 +32,9 @@ import org.slf4j.LoggerFactory;
 public final class BackupFeature implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(BackupFeature.class);
     private static final Duration TICK_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration UPLOAD_RETRY_INTERVAL = Duration.ofSeconds(5);
+    private static final Duration MAX_UPLOAD_WAIT = Duration.ofDays(1);
+    private static final String BASE_BACKUP = "base";
 
     private final BackupHost host;
     private final ClusterMonitor monitor;
@@ -36,8 +47,9 @@ public final class BackupFeature implements AutoCloseable {
     private final Restores restores;
     private final Branches branches;
     private final BackupStarter starter;
+    private final Optional<ContinuousArchive> archive;
     private final ScheduledExecutorService executor =
-            Executors.newScheduledThreadPool(2, DaemonThreads.factory("backups"));
+            Executors.newScheduledThreadPool(4, DaemonThreads.factory("backups"));
 
     /** Deletes the files that an earlier process left, and starts the schedule. */
     public BackupFeature(BackupHost host, ClusterMonitor monitor, NodeRequests nodes, OperationRegistry operations) {
@@ -47,7 +59,7 @@ public final class BackupFeature implements AutoCloseable {
                 new DirectoryStore(monitor.localMember().name(), host.settings().directory());
         deleteLeftovers(host, directory);
         jobs = new BackupJob.Runner(host.scratchDirectory(), host::reserveBytes);
-        catalog = new BackupCatalog(directory, host.settings().bucket().map(S3Store::new), nodes, monitor::name);
+        catalog = new BackupCatalog(directory, host.settings().target().map(TargetStore::new), nodes, monitor::name);
         resolver = new RestorePointResolver(host, catalog, () -> monitor.view().id());
         instances = new PointInTimeInstances(host, resolver);
         cache = new PointInTimeCache(instances);
@@ -62,6 +74,24 @@ public final class BackupFeature implements AutoCloseable {
             cache.evictExpired();
             scheduler.tick(Instant.now());
         });
+        archive = catalog.target().map(target -> startArchive(target, operations));
+    }
+
+    private ContinuousArchive startArchive(TargetStore target, OperationRegistry operations) {
+        BackupHost.BackupSettings settings = host.settings();
+        ContinuousArchive started =
+                new ContinuousArchive(target, settings.codec(), settings.archiveDelay(), new ArchivingNode(operations));
+        monitor.watchArchive(started::status);
+        IdleDetector idle = monitor.idleDetector();
+        RepeatedTask.schedule(executor, idle, TICK_INTERVAL, "maintain the archive", started::maintain);
+        RepeatedTask.schedule(
+                executor, idle, UPLOAD_RETRY_INTERVAL, "upload a backup", () -> backups.resumeUploads(target));
+        return started;
+    }
+
+    /** Archives the rest of the log, and stops archiving. Call this method before the log closes. */
+    public void stopArchiving() {
+        archive.ifPresent(ContinuousArchive::close);
     }
 
     private static void deleteLeftovers(BackupHost host, DirectoryStore directory) {
@@ -73,6 +103,16 @@ public final class BackupFeature implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** Returns whether a backup is a snapshot by default. */
+    public boolean prefersSnapshots() {
+        return host.settings().snapshots();
+    }
+
+    /** Returns the state of the archive as the leader has reported it, if there is a backup target. */
+    public Optional<ArchiveStatus> archiveStatus() {
+        return monitor.archiveStatus();
     }
 
     public BackupSchedule schedule() {
@@ -124,7 +164,66 @@ public final class BackupFeature implements AutoCloseable {
 
     @Override
     public void close() {
+        stopArchiving();
         executor.shutdownNow();
         instances.close();
+    }
+
+    private final class ArchivingNode implements ArchiveHost {
+        private final OperationRegistry operations;
+
+        ArchivingNode(OperationRegistry operations) {
+            this.operations = operations;
+        }
+
+        @Override
+        public boolean isLeader() {
+            return host.isLeader();
+        }
+
+        @Override
+        public Membership membership() {
+            return host.membership();
+        }
+
+        @Override
+        public LogArchive archive() {
+            return host.archive();
+        }
+
+        @Override
+        public void awaitCaptured() {
+            host.backupEngine().awaitArchived();
+        }
+
+        @Override
+        public boolean isBackupRunning() {
+            return monitor.isRunningOnPeer("backup")
+                    || operations.all().stream()
+                            .anyMatch(operation ->
+                                    operation.running() && operation.kind().equals("backup"));
+        }
+
+        @Override
+        public boolean startBaseBackup() {
+            if (starter.awaitsFollower() || catalog.list().items().stream().anyMatch(this::awaitsUpload)) {
+                return false;
+            }
+            starter.startScheduled(BASE_BACKUP, /* snapshot= */ true, /* verify= */ false);
+            return true;
+        }
+
+        /** Further backups would only fill the nodes' disks while an upload keeps failing. */
+        private boolean awaitsUpload(StoredBackup item) {
+            return item.backup().name().equals(BASE_BACKUP)
+                    && item.backup().belongsTo(monitor.view().id())
+                    && item.backup().time().plus(MAX_UPLOAD_WAIT).isAfter(Instant.now())
+                    && item.stores().stream().noneMatch(TargetStore.class::isInstance);
+        }
+
+        @Override
+        public void recordEvent(String level, String text, String detail) {
+            monitor.recordEvent("backup", level, null, text, detail);
+        }
     }
 }

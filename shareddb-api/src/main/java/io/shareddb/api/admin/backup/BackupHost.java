@@ -1,7 +1,8 @@
 package io.shareddb.api.admin.backup;
 
 import io.shareddb.api.admin.backup.store.BackupCodec;
-import io.shareddb.api.admin.backup.store.S3Store;
+import io.shareddb.api.admin.backup.store.ObjectStore;
+import io.shareddb.cluster.member.Membership;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.backup.BackupEngine;
 import io.shareddb.engine.backup.RestoreEngine;
@@ -10,6 +11,7 @@ import io.shareddb.log.archive.LogArchive;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -35,6 +37,9 @@ public interface BackupHost {
 
     /** Asks the leader for its last committed transaction. Blocks, and returns 0 if no leader responds. */
     long fetchLeaderSeq();
+
+    /** Returns the plan with which the cluster formed. */
+    Membership membership();
 
     /** Returns false if the cluster adopted an existing database, whose content is not in the Raft log. */
     boolean startedEmpty();
@@ -69,7 +74,15 @@ public interface BackupHost {
      *
      * @param directory the directory that holds the node's backups
      * @param codec the codec, which holds the encryption key
+     * @param target the location outside the cluster that gets the backups and the log
+     * @param archiveDelay the time within which a commit reaches the target
+     * @param snapshots whether a backup is a snapshot by default, and not an SQL dump
      */
     record BackupSettings(
-            Path directory, BackupCodec codec, Optional<S3Store.Bucket> bucket, BackupSchedule schedule) {}
+            Path directory,
+            BackupCodec codec,
+            Optional<ObjectStore> target,
+            Duration archiveDelay,
+            boolean snapshots,
+            BackupSchedule schedule) {}
 }

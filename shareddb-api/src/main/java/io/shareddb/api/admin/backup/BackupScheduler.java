@@ -2,8 +2,8 @@ package io.shareddb.api.admin.backup;
 
 import io.shareddb.api.admin.backup.store.Backup;
 import io.shareddb.api.admin.backup.store.BackupCatalog;
-import io.shareddb.api.admin.backup.store.S3Store;
 import io.shareddb.api.admin.backup.store.StoredBackup;
+import io.shareddb.api.admin.backup.store.TargetStore;
 import io.shareddb.api.admin.monitor.ClusterMonitor;
 import java.io.IOException;
 import java.time.Duration;
@@ -69,7 +69,7 @@ final class BackupScheduler {
         if (lastCompleted.isBefore(due.get())
                 && (lastAttempt.isBefore(due.get())
                         || lastAttempt.plus(RETRY_DELAY).isBefore(now))) {
-            starter.startScheduled(schedule.verify());
+            starter.startScheduled(Backup.Kind.scheduled.name(), host.settings().snapshots(), schedule.verify());
             lastAttempt = now;
             nextPoll = now; // A small backup may be complete before the next tick.
         }
@@ -77,18 +77,23 @@ final class BackupScheduler {
     }
 
     /**
-     * Deletes expired backups. The limits for backups in the bucket ignore backups that were not uploaded, so failed
-     * uploads cannot empty the bucket.
+     * Deletes expired backups. The limits for backups in the target ignore backups that were not uploaded, so failed
+     * uploads cannot empty the target.
      */
     private static void deleteExpired(BackupSchedule schedule, List<StoredBackup> scheduled, Instant now)
             throws IOException {
-        Predicate<StoredBackup> inBucket = item -> item.stores().stream().anyMatch(S3Store.class::isInstance);
+        Predicate<StoredBackup> inTarget = item -> item.stores().stream().anyMatch(TargetStore.class::isInstance);
         List<Backup> expiredOverall =
                 schedule.expired(scheduled.stream().map(StoredBackup::backup).toList(), now);
-        List<Backup> expiredInBucket = schedule.expired(
-                scheduled.stream().filter(inBucket).map(StoredBackup::backup).toList(), now);
+        List<Backup> expiredInTarget = schedule.expired(
+                scheduled.stream().filter(inTarget).map(StoredBackup::backup).toList(), now);
+        // Newer SQL dumps must not displace the last backup from which a rebuild can start.
+        Optional<StoredBackup> newestSeed = scheduled.stream()
+                .filter(inTarget.and(item -> item.backup().canSeedRebuild()))
+                .findFirst();
         for (StoredBackup item : scheduled) {
-            if ((inBucket.test(item) ? expiredInBucket : expiredOverall).contains(item.backup())) {
+            if ((inTarget.test(item) ? expiredInTarget : expiredOverall).contains(item.backup())
+                    && !newestSeed.equals(Optional.of(item))) {
                 item.delete();
             }
         }

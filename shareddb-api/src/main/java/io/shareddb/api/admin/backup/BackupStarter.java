@@ -16,6 +16,7 @@ import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
+import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.NodeId;
 import java.util.Comparator;
 import java.util.Map;
@@ -70,11 +71,11 @@ public final class BackupStarter {
     }
 
     /** Starts a scheduled backup. Blocks until the donor has responded, but not until the backup is complete. */
-    void startScheduled(boolean verify) {
+    void startScheduled(String name, boolean snapshot, boolean verify) {
         NodeView donor = selectDonor("");
         if (isLocal(donor)) {
-            Backups.BackupRequest request = new Backups.BackupRequest(
-                    Backup.Kind.scheduled.name(), Backup.Kind.scheduled, SCHEDULER_CALLER.name());
+            Backups.BackupRequest request =
+                    new Backups.BackupRequest(name, Backup.Kind.scheduled, SCHEDULER_CALLER.name(), snapshot);
             operations.start(
                     new OperationRegistry.OperationRequest(
                             "backup",
@@ -85,10 +86,24 @@ public final class BackupStarter {
                             null),
                     task(request, verify));
         } else {
-            ObjectNode body =
-                    JsonNodeFactory.instance.objectNode().put("scheduled", true).put("verify", verify);
+            ObjectNode body = JsonNodeFactory.instance
+                    .objectNode()
+                    .put("name", name)
+                    .put("scheduled", true)
+                    .put("verify", verify);
+            if (snapshot) {
+                body.put("format", "snapshot");
+            }
             forward(donor, body, Map.of(), SCHEDULER_CALLER);
         }
+    }
+
+    /** Returns whether only the leader could create a backup now, although a follower is about to be ready. */
+    boolean awaitsFollower() {
+        return selectDonor("").leads()
+                && monitor.view().nodes().stream()
+                        .anyMatch(node -> !node.hasKind(NodeKind.WITNESS)
+                                && (node.hasState(NodeState.STARTING) || node.hasState(NodeState.RESEEDING)));
     }
 
     public boolean isLocal(NodeView donor) {

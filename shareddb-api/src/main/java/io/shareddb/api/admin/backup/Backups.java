@@ -4,18 +4,22 @@ import io.shareddb.api.admin.backup.PointInTimeInstances.PointInTimeInstance;
 import io.shareddb.api.admin.backup.store.Backup;
 import io.shareddb.api.admin.backup.store.BackupCatalog;
 import io.shareddb.api.admin.backup.store.BackupCodec;
-import io.shareddb.api.admin.backup.store.S3Store;
+import io.shareddb.api.admin.backup.store.DirectoryStore;
 import io.shareddb.api.admin.backup.store.StoredBackup;
+import io.shareddb.api.admin.backup.store.TargetStore;
 import io.shareddb.api.admin.monitor.ClusterMonitor;
 import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineInfo;
 import io.shareddb.engine.EngineKind;
+import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.backup.BackupEngine;
 import io.shareddb.engine.backup.DumpException;
 import io.shareddb.engine.backup.TableChecksum;
 import io.shareddb.engine.backup.TaskContext;
+import io.shareddb.engine.snapshot.FilesWriter;
+import io.shareddb.log.io.DurableFiles;
 import io.shareddb.log.io.Sha256;
 import io.shareddb.log.position.EnginePosition;
 import java.io.BufferedInputStream;
@@ -32,6 +36,9 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -46,9 +53,14 @@ public final class Backups {
     private final PointInTimeInstances instances;
     private final ClusterMonitor monitor;
     private final ReentrantLock dumpLock = new ReentrantLock(true);
+    private final Set<String> uploading = ConcurrentHashMap.newKeySet(); // The IDs of backups.
 
-    /** A request for a backup, with the name of the user who made it. */
-    public record BackupRequest(String name, Backup.Kind kind, String requestedBy) {}
+    /**
+     * A request for a backup, with the name of the user who made it.
+     *
+     * @param snapshot whether to write a snapshot instead of a dump, if the family has both
+     */
+    public record BackupRequest(String name, Backup.Kind kind, String requestedBy, boolean snapshot) {}
 
     Backups(
             BackupHost host,
@@ -68,10 +80,17 @@ public final class Backups {
         var unused = host.backupEngine();
     }
 
+    /** Fails with a {@link ProblemException} unless the engine family can write SQL dumps. */
+    public void requireSqlSupport() {
+        if (!host.backupEngine().fileSuffix().equals(".sql")) {
+            throw new ProblemException(Problem.notSupported("a backup in SQL"));
+        }
+    }
+
     /** Dumps this node's engine and records the outcome as a cluster event. */
     StoredBackup create(BackupRequest request, boolean verify, BackupJob job) throws IOException, InterruptedException {
         try {
-            StoredBackup stored = copyToBucket(storedLocally(dump(request, job)), job);
+            StoredBackup stored = copyToTarget(storedLocally(dump(request, job)), job);
             stored = verify ? verify(stored, job) : stored;
             monitor.recordEvent(
                     "backup",
@@ -106,15 +125,25 @@ public final class Backups {
             while (!host.isLeader() && !engine.awaitApplied(committed, CATCH_UP_INTERVAL)) {
                 taskContext.report("Waiting for the engine to catch up");
             }
-            BackupEngine.Dump dump = host.backupEngine().dump(() -> file.begin(true, true), taskContext, job::percent);
+            BackupEngine writer = host.backupEngine();
+            Optional<BackupEngine.Snapshot> snapshot = request.snapshot()
+                    ? writer.snapshot(() -> file.begin(false, true), taskContext, job::percent)
+                    : Optional.empty();
+            snapshot.flatMap(BackupEngine.Snapshot::warning)
+                    .ifPresent(warning -> monitor.recordEvent(
+                            "backup", "warn", null, "Backup " + request.name() + " is not a file copy", warning));
+            BackupEngine.Dump dump = snapshot.isPresent()
+                    ? new BackupEngine.Dump(snapshot.get().position(), List.of())
+                    : writer.dump(() -> file.begin(true, true), taskContext, job::percent);
+            String format = snapshot.map(BackupEngine.Snapshot::fileSuffix)
+                    .orElse(writer.fileSuffix() + BackupCodec.COMPRESSED_SUFFIX);
             EngineInfo info = engine.info();
             Backup.Source source = new Backup.Source(
                     String.valueOf(monitor.view().id()),
                     EngineKind.of(info.product(), info.version()).describe(),
                     dump.position().text());
             String seq = String.valueOf(resolver.seqAt(dump.position()));
-            return file.finish(
-                    BackupCodec.COMPRESSED_SUFFIX + host.settings().codec().suffix(), seq, source, "", dump.tables());
+            return file.finish(format + host.settings().codec().suffix(), seq, source, "", dump.tables());
         } finally {
             dumpLock.unlock();
         }
@@ -141,7 +170,9 @@ public final class Backups {
                 out.write(chunk);
             }
             return storedLocally(file.finish(
-                    formatSuffix + (encrypt ? host.settings().codec().suffix() : ""),
+                    host.backupEngine().fileSuffix()
+                            + formatSuffix
+                            + (encrypt ? host.settings().codec().suffix() : ""),
                     null,
                     null,
                     database.isEmpty() ? host.defaultDatabase() : database,
@@ -158,7 +189,7 @@ public final class Backups {
             received.delete();
             throw e;
         }
-        return copyToBucket(verified, job);
+        return copyToTarget(verified, job);
     }
 
     /**
@@ -182,20 +213,55 @@ public final class Backups {
         return new StoredBackup(backup.withoutTables(), stored.stores());
     }
 
-    private StoredBackup copyToBucket(StoredBackup stored, BackupJob job) throws IOException {
-        if (catalog.bucket().isEmpty()) {
+    private StoredBackup copyToTarget(StoredBackup stored, BackupJob job) throws IOException {
+        if (catalog.target().isEmpty()) {
             return stored;
         }
-        S3Store bucket = catalog.bucket().get();
+        TargetStore target = catalog.target().get();
+        Backup backup = stored.backup();
+        uploading.add(backup.id());
         try {
-            bucket.add(stored.manifest(), catalog.directory().file(stored.backup()), job.taskContext());
+            DurableFiles.write(catalog.directory().uploadJournal(backup), "");
+            upload(backup, target, offset -> {
+                job.percent(100.0 * offset / backup.bytes());
+                job.taskContext().report("Uploading to " + target.name());
+            });
         } catch (IOException e) {
             throw new IOException(
-                    stored.backup().id() + " is stored only on "
-                            + stored.backup().node() + ": " + e.getMessage(),
+                    backup.id() + " is stored only on " + backup.node() + ", which will resume the upload: "
+                            + e.getMessage(),
                     e);
+        } finally {
+            uploading.remove(backup.id());
         }
-        return new StoredBackup(stored.backup(), List.of(catalog.directory(), bucket));
+        return new StoredBackup(backup, List.of(catalog.directory(), target));
+    }
+
+    private void upload(Backup backup, TargetStore target, FilesWriter.Progress progress) throws IOException {
+        DirectoryStore directory = catalog.directory();
+        Path journal = directory.uploadJournal(backup);
+        target.add(directory.manifest(backup.id()), directory.file(backup), journal, progress);
+        Files.deleteIfExists(journal);
+    }
+
+    /** Continues the uploads that a failure or a restart of this node has interrupted. */
+    void resumeUploads(TargetStore target) throws IOException {
+        DirectoryStore directory = catalog.directory();
+        for (Backup backup : directory.list()) {
+            // A job can start or finish its own upload between these checks, so the journal is checked twice.
+            if (backup.node().equals(directory.name())
+                    && Files.exists(directory.uploadJournal(backup))
+                    && !uploading.contains(backup.id())
+                    && Files.exists(directory.uploadJournal(backup))) {
+                upload(backup, target, offset -> {});
+                monitor.recordEvent(
+                        "backup",
+                        "info",
+                        null,
+                        "Backup " + backup.name() + " was uploaded",
+                        backup.id() + " is in " + target.name());
+            }
+        }
     }
 
     private StoredBackup storedLocally(Backup backup) {
@@ -247,7 +313,7 @@ public final class Backups {
                     seq,
                     source,
                     database,
-                    id + host.backupEngine().fileSuffix() + suffix,
+                    id + suffix,
                     Files.size(path),
                     HexFormat.of().formatHex(digest.digest()),
                     Duration.between(startTime, now()).toMillis() / 1000.0,

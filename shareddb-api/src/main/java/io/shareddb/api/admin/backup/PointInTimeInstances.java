@@ -79,9 +79,7 @@ final class PointInTimeInstances implements AutoCloseable {
                     : new PointInTimeInstance(engine, List.of(), Optional.empty(), () -> stop(engine));
             if (point.replay().isPresent()) {
                 ScratchInstance.HistoryRange replay = point.replay().get();
-                long from = point.base()
-                        .map(base -> RestorePointResolver.seqOf(base.backup()))
-                        .orElse(0L);
+                long from = point.base().map(base -> base.backup().lastSeq()).orElse(0L);
                 engine.replay(
                         replay,
                         job.taskContext(),

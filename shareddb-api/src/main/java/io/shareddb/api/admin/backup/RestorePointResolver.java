@@ -73,7 +73,7 @@ public final class RestorePointResolver {
         return new RestorePoint(
                 Optional.of(stored),
                 Optional.empty(),
-                backup.belongsTo(clusterId.get()) ? OptionalLong.of(seqOf(backup)) : OptionalLong.empty(),
+                backup.belongsTo(clusterId.get()) ? OptionalLong.of(backup.lastSeq()) : OptionalLong.empty(),
                 backup.time());
     }
 
@@ -137,10 +137,10 @@ public final class RestorePointResolver {
             if (!backup.time().isBefore(baseBefore)) {
                 continue;
             }
-            if (seqOf(backup) == seq && seq < host.archive().firstSeq()) {
+            if (backup.lastSeq() == seq && seq < host.archive().firstSeq()) {
                 return ofBackup(base);
             }
-            if (seqOf(backup) <= seq && canReplay(positionOf(backup), seqOf(backup), seq)) {
+            if (backup.lastSeq() <= seq && canReplay(positionOf(backup), backup.lastSeq(), seq)) {
                 return withReplay(Optional.of(base), positionOf(backup), seq);
             }
         }
@@ -169,8 +169,8 @@ public final class RestorePointResolver {
         List<StoredBackup> bases = usableBackups(listing);
         for (int i = bases.size() - 1; i >= 0; i--) {
             Backup backup = bases.get(i).backup();
-            if (canReplayToEnd(positionOf(backup), seqOf(backup))) {
-                return Optional.of(new Coverage(backup.at(), String.valueOf(seqOf(backup))));
+            if (canReplayToEnd(positionOf(backup), backup.lastSeq())) {
+                return Optional.of(new Coverage(backup.at(), String.valueOf(backup.lastSeq())));
             }
         }
         return Optional.empty();
@@ -186,8 +186,10 @@ public final class RestorePointResolver {
         PositionResolution resolution =
                 readOnSeparateThread(() -> host.archive().resolve(position));
         if (resolution.diverged() || resolution.dropped()) {
-            throw new EngineException(
-                    "the engine's position " + position.text() + " is not in the transaction history");
+            throw new EngineException("the engine's position " + position.text() + " is not in the transaction history"
+                    + (resolution.dropped()
+                            ? "; HISTORY_RETENTION_SIZE must cover the log of a backup's duration"
+                            : ""));
         }
         return resolution.nextSeq() - 1;
     }
@@ -237,10 +239,6 @@ public final class RestorePointResolver {
         return readOnSeparateThread(() -> TransactionHistory.find(host.archive(), seq, READ_TIMEOUT))
                 .map(found -> Instant.ofEpochMilli(found.timestampMillis()))
                 .orElseGet(Instant::now);
-    }
-
-    static long seqOf(Backup backup) {
-        return Long.parseLong(backup.seq());
     }
 
     private static String positionOf(Backup backup) {

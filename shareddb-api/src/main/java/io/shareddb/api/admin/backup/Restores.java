@@ -149,7 +149,7 @@ public final class Restores {
             throws IOException, InterruptedException {
         if (!resolver.coversCurrentState()) {
             backups.create(
-                    new Backups.BackupRequest("before-restore", Backup.Kind.manual, requestedBy),
+                    new Backups.BackupRequest("before-restore", Backup.Kind.manual, requestedBy, /* snapshot= */ false),
                     hasScratchProgram(),
                     job);
         }

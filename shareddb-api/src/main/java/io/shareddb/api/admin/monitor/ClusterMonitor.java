@@ -42,6 +42,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
@@ -89,6 +90,8 @@ public final class ClusterMonitor implements AutoCloseable {
     private final AtomicLong reportVersion;
     private volatile @Nullable NodeStatistics localStats;
     private volatile Map<String, Double> rates = Map.of();
+    private volatile Supplier<Optional<ArchiveStatus>> archiveSource = Optional::empty;
+    private volatile Optional<ArchiveStatus> localArchive = Optional.empty();
     private long previousReads; // This field and those below are confined to the monitor thread.
     private Histogram previousCommits = new Histogram(2);
     private @Nullable ChangedSettings previousSettings;
@@ -204,7 +207,11 @@ public final class ClusterMonitor implements AutoCloseable {
         try {
             NodeStatistics stats = sampleStats();
             ChangedSettings currentSettings = settings.changed();
-            if (!stats.equals(localStats) || !currentSettings.equals(previousSettings)) {
+            Optional<ArchiveStatus> archive = archiveSource.get();
+            if (!stats.equals(localStats)
+                    || !currentSettings.equals(previousSettings)
+                    || !archive.equals(localArchive)) {
+                localArchive = archive;
                 localStats = stats;
                 previousSettings = currentSettings;
                 onReportChanged();
@@ -409,6 +416,7 @@ public final class ClusterMonitor implements AutoCloseable {
                                 || Instant.parse(operation.endedAt()).isAfter(since))
                         .limit(MAX_OPERATIONS)
                         .toList(),
+                localArchive.orElse(null),
                 currentVersion);
     }
 
@@ -427,7 +435,19 @@ public final class ClusterMonitor implements AutoCloseable {
         Map<NodeId, ReportedStats> reports = new HashMap<>();
         peers.forEach((node, peer) ->
                 reports.put(node, new ReportedStats(peer.report().figures(), peer.roundTripMillis())));
-        return ClusterView.of(state, localStats, reports, leaderSince(), version, hasDataDiverged());
+        return ClusterView.of(state, localStats, reports, leaderSince(), version, hasDataDiverged(), archiveStatus());
+    }
+
+    /** Sets the source of this node's archive status, which must not block. */
+    public void watchArchive(Supplier<Optional<ArchiveStatus>> source) {
+        archiveSource = source;
+    }
+
+    /** Returns the archive's state according to the leader, if it has reported one. Does not block. */
+    public Optional<ArchiveStatus> archiveStatus() {
+        return archiveSource.get().or(() -> Optional.ofNullable(state.status().leader())
+                .map(peers::get)
+                .map(leader -> leader.report().archive()));
     }
 
     /** Returns whether the last conclusive self-check found differences. */

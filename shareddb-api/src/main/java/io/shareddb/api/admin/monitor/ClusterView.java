@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param quorum the voter counts, including how many voters may fail
  * @param health a human-readable summary
  * @param oldest the oldest transaction that can still be read from the log; null if unknown
+ * @param archive the range that the backup target can rebuild; null without a target or a leader
  * @param nodes all nodes, ordered by name
  * @param waitingWrites the number of statements that are waiting for a leader
  */
@@ -47,6 +48,7 @@ public record ClusterView(
         Quorum quorum,
         Health health,
         @Nullable Oldest oldest,
+        @Nullable ArchiveStatus archive,
         List<NodeView> nodes,
         int waitingWrites) {
     /**
@@ -68,7 +70,8 @@ public record ClusterView(
             Map<NodeId, ReportedStats> reports,
             @Nullable String leaderSince,
             String version,
-            boolean dataDiverged) {
+            boolean dataDiverged,
+            Optional<ArchiveStatus> archive) {
         NodeStatus status = state.status();
         List<PeerStatus> peers = state.peers();
         Optional<Members> members = state.logMembers();
@@ -106,10 +109,12 @@ public record ClusterView(
                         leader == null ? null : names.of(leader),
                         leaderConditions(status, peers),
                         quorum,
-                        dataDiverged),
+                        dataDiverged,
+                        archive.map(ArchiveStatus::problem).orElse("")),
                 localStats == null || localStats.oldestSeq() == 0
                         ? null
                         : new Oldest(String.valueOf(localStats.oldestSeq())),
+                archive.orElse(null),
                 nodes,
                 waiting);
     }

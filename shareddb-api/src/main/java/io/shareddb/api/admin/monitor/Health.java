@@ -26,13 +26,17 @@ public record Health(String level, String sentence, String advice) {
             @Nullable String leader,
             Set<Condition> leaderConditions,
             Quorum quorum,
-            boolean dataDiverged) {
+            boolean dataDiverged,
+            String archiveProblem) {
         List<String> remarks = new ArrayList<>();
         for (NodeView node : nodes) {
             addRemarks(node, remarks);
         }
         if (dataDiverged) {
             remarks.add("the self-check found differences (see shareddb cluster check --last)");
+        }
+        if (!archiveProblem.isEmpty()) {
+            remarks.add("archiving needs attention: " + archiveProblem);
         }
         if (leaderConditions.contains(Condition.INITIALIZING)) {
             remarks.add(Condition.INITIALIZING.text());

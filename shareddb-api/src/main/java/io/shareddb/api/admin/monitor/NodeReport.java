@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param settings the runtime changes to settings that the node knows of
  * @param events the events that the node has received since the caller's last poll, oldest first
  * @param operations the node's own running and recently finished operations
+ * @param archive the state of the archive; null unless the node leads and has a backup target
  * @param version the {@link ClusterMonitor#reportVersion} of this report; null if the node is too old to have one
  */
 public record NodeReport(
@@ -21,6 +22,7 @@ public record NodeReport(
         @Nullable ChangedSettings settings,
         List<ClusterEvent> events,
         List<Operation> operations,
+        @Nullable ArchiveStatus archive,
         @Nullable Long version) {
 
     public NodeReport {

@@ -13,6 +13,7 @@ import io.shareddb.api.admin.backup.store.BackupCatalog;
 import io.shareddb.api.admin.backup.store.DirectoryStore;
 import io.shareddb.api.admin.backup.store.PeerStore;
 import io.shareddb.api.admin.backup.store.StoredBackup;
+import io.shareddb.api.admin.monitor.ArchiveStatus;
 import io.shareddb.api.admin.monitor.NodeView;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.http.endpoint.Endpoint;
@@ -63,6 +64,7 @@ public final class BackupEndpoints implements EndpointGroup {
             Schedule schedule,
             Storage storage,
             RestorePointResolver.@Nullable Coverage coverage,
+            @Nullable ArchiveStatus archive,
             List<String> warnings) {}
 
     /**
@@ -133,6 +135,7 @@ public final class BackupEndpoints implements EndpointGroup {
                                 .sum(),
                         catalog.directory().freeBytes()),
                 feature.resolver().coverage(listing).orElse(null),
+                feature.archiveStatus().orElse(null),
                 listing.warnings()));
     }
 
@@ -144,13 +147,21 @@ public final class BackupEndpoints implements EndpointGroup {
             throw new ProblemException(
                     Problem.forbidden("a scheduled backup deletes older backups, so it requires the scope admin"));
         }
+        String format = body.path("format").asText("");
+        if (!format.matches("|sql|snapshot")) {
+            throw new ProblemException(Problem.badRequest("format: " + format + " (expected: sql or snapshot)"));
+        }
         Backups.BackupRequest backupRequest = new Backups.BackupRequest(
                 validatedName(body.path("name").asText(""), kind.name()),
                 kind,
-                request.caller().name());
+                request.caller().name(),
+                format.isEmpty() ? feature.prefersSnapshots() : format.equals("snapshot"));
         boolean verify = body.path("verify").asBoolean();
         BackupStarter starter = feature.starter();
         NodeView donor = starter.selectDonor(body.path("node").asText(""));
+        if (format.equals("sql") && starter.isLocal(donor)) {
+            feature.backups().requireSqlSupport();
+        }
         if (request.dryRun()) {
             if (starter.isLocal(donor)) {
                 feature.backups().requireSupport();
@@ -158,7 +169,7 @@ public final class BackupEndpoints implements EndpointGroup {
             return Response.preview(donor.name() + " will create and store the backup. Writes continue.");
         }
         // Forwarding changes the body, so the fingerprint uses a canonical form.
-        Request canonical = request.withBody(Json.toBytes(List.of(backupRequest.name(), kind, verify)));
+        Request canonical = request.withBody(Json.toBytes(List.of(backupRequest.name(), kind, verify, format)));
         String title = "Backup " + backupRequest.name();
         return operations
                 .findRetried(canonical, "backup", null)
@@ -177,7 +188,8 @@ public final class BackupEndpoints implements EndpointGroup {
         Backups.BackupRequest backupRequest = new Backups.BackupRequest(
                 validatedName(request.query("name").orElse(""), "dump"),
                 Backup.Kind.uploaded,
-                request.caller().name());
+                request.caller().name(),
+                /* snapshot= */ false);
         String database = validatedName(request.query("database").orElse(""), "");
         feature.requireScratchProgram(); // Fails early, before the client sends the file.
         if (request.dryRun()) {

@@ -2,6 +2,7 @@ package io.shareddb.api.admin.monitor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.shareddb.api.admin.monitor.ClusterView.Quorum;
 import io.shareddb.api.admin.monitor.NodeReport.LeadershipNote;
 import io.shareddb.api.admin.operation.Operation;
 import io.shareddb.cluster.member.Member;
@@ -84,7 +85,7 @@ class EventDetectorTest {
                 new LeadershipWatch.Change(B, A, "", NOON, NOON, new LeadershipNote(5, 12, "takes over"));
         LeadershipNote note = new LeadershipNote(5, 11, "followed node1");
         Map<NodeId, LeadershipNote> notes = Map.of(A, note, C, note);
-        ClusterView view = ClusterView.of(state, null, Map.of(), null, "1.0", false);
+        ClusterView view = ClusterView.of(state, null, Map.of(), null, "1.0", false, Optional.empty());
         detector.detect(view, Optional.of(change), notes, operations, NodeNames.of(state));
         // The second call must not repeat the event.
         detector.detect(view, Optional.of(change), notes, operations, NodeNames.of(state));
@@ -135,11 +136,24 @@ class EventDetectorTest {
     }
 
     @Test
+    void voterWhoseLogHasNotStartedDoesNotCountTowardTheQuorum() {
+        NodeStatus starting = status(NodeState.STARTING);
+        assertThat(quorumWith(starting)).isEqualTo(new Quorum(3, 2, 3, 1));
+        assertThat(quorumWith(starting.withCondition(Condition.NOT_VOTING, ""))).isEqualTo(new Quorum(3, 2, 2, 0));
+    }
+
+    private static Quorum quorumWith(NodeStatus peer) {
+        FakeClusterState state = new FakeClusterState(true, peer, status(NodeState.LEADING));
+        return ClusterView.of(state, null, Map.of(), null, "1.0", false, Optional.empty())
+                .quorum();
+    }
+
+    @Test
     void clusterWithIncompleteInitialDataIsNotReportedAsHealthy() {
         FakeClusterState state = new FakeClusterState(
                 true, status(NodeState.FOLLOWING), status(NodeState.LEADING).withCondition(Condition.INITIALIZING, ""));
-        Health health =
-                ClusterView.of(state, null, Map.of(), null, "1.0", false).health();
+        Health health = ClusterView.of(state, null, Map.of(), null, "1.0", false, Optional.empty())
+                .health();
         assertThat(health.level()).isEqualTo("warn");
         assertThat(health.sentence()).endsWith(Condition.INITIALIZING.text());
     }

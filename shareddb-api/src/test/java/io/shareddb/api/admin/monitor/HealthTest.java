@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class HealthTest {
     @Test
     void nodeWithoutClusterDoesNotCountVoters() {
-        Health health = Health.of(List.of(), null, Set.of(), new Quorum(0, 1, 0, 0), false);
+        Health health = Health.of(List.of(), null, Set.of(), new Quorum(0, 1, 0, 0), false, "");
 
         assertThat(health.advice()).isEqualTo("Writes wait until this node has formed or joined a cluster.");
     }

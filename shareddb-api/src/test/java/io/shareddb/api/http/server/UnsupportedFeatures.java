@@ -21,6 +21,7 @@ import io.shareddb.api.v1.history.HistoryEndpoints;
 import io.shareddb.api.v1.history.OriginEndpoints;
 import io.shareddb.api.v1.history.OutcomeEndpoints;
 import io.shareddb.cluster.member.FileStateStore;
+import io.shareddb.cluster.member.Membership;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
@@ -109,7 +110,13 @@ final class UnsupportedFeatures implements AutoCloseable {
         @Override
         public BackupSettings settings() {
             BackupSchedule never = new BackupSchedule(List.of(), false, 1, Duration.ofDays(1), 1);
-            return new BackupSettings(scratchDirectory, new BackupCodec(""), Optional.empty(), never);
+            return new BackupSettings(
+                    scratchDirectory, new BackupCodec(""), Optional.empty(), Duration.ofSeconds(10), false, never);
+        }
+
+        @Override
+        public Membership membership() {
+            throw new UnsupportedOperationException();
         }
 
         @Override

@@ -50,7 +50,7 @@ public final class Adoption {
         }
         if (isWaitingForAdoptedNode()) {
             return Optional.of(new Reconciliation.Wait("the cluster adopts the database of " + adoptedNode.orElseThrow()
-                    + ": waiting for that node to become the leader and provide a copy"));
+                    + ": waiting for that node to become the leader"));
         }
         if (!settled) {
             return Optional.of(

@@ -114,6 +114,18 @@ public final class MongoProvider implements EngineProvider {
         }
 
         @Override
+        public void rebuild(EngineConfig config, Resources resources, Seed seed)
+                throws IOException, InterruptedException {
+            ScratchMongod.rebuild(program, config.memoryMegabytes(), resources.directory(), seed);
+        }
+
+        /** Returns false, because a replica set can start with the data of only one member. */
+        @Override
+        public boolean rebuildsEveryNode() {
+            return false;
+        }
+
+        @Override
         public EngineContent examine(Path data) {
             throw new EngineException(
                     data + " exists, but this node is not in a cluster yet. Move the directory away. " + IMPORT_ADVICE);

@@ -7,15 +7,21 @@ import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.mysql.dump.DumpWriter;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.mysql.managed.EngineBinaries;
+import io.shareddb.engine.mysql.managed.ManagedEngine;
 import io.shareddb.engine.mysql.scratch.MySqlScratchInstance;
 import io.shareddb.engine.mysql.scratch.ScratchEngine;
+import io.shareddb.engine.snapshot.SnapshotProgress;
 import io.shareddb.engine.spi.EngineConfig;
+import io.shareddb.log.position.EnginePosition;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.DoubleConsumer;
 import java.util.function.Supplier;
 
 /**
- * Backs up MariaDB and MySQL as SQL scripts. Thread-safe; methods block.
+ * Backs up MariaDB and MySQL as SQL scripts or as snapshots. Thread-safe; methods block.
  *
  * @param engine supplies the node's engine, and throws an exception if the engine is not ready
  */
@@ -29,6 +35,36 @@ record MySqlBackupEngine(EngineConfig config, Supplier<MySqlProcess> engine) imp
     @Override
     public Dump dump(Destination destination, TaskContext taskContext, DoubleConsumer progress) throws IOException {
         return DumpWriter.dump(engine.get(), destination, taskContext, progress);
+    }
+
+    /** Copies the files of a managed follower, and otherwise the rows. */
+    @Override
+    public Optional<Snapshot> snapshot(Destination destination, TaskContext taskContext, DoubleConsumer progress)
+            throws IOException {
+        MySqlProcess process = engine.get();
+        Consumer<SnapshotProgress> listener = update -> {
+            progress.accept(update.percent());
+            try {
+                taskContext.report(update.phase());
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        };
+        Optional<String> warning = Optional.empty();
+        try {
+            if (process instanceof ManagedEngine managed) {
+                try {
+                    EnginePosition position = managed.exactFileSnapshots().writeTo(destination.begin(), listener);
+                    return Optional.of(new Snapshot(position, ".files", warning));
+                } catch (EngineException e) {
+                    warning = Optional.of("It holds rows, which are slower to rebuild from, because " + e.getMessage());
+                }
+            }
+            EnginePosition position = process.administer().snapshotSource().writeTo(destination.begin(), listener);
+            return Optional.of(new Snapshot(position, ".rows", warning));
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
     }
 
     @Override

@@ -18,7 +18,9 @@ import io.shareddb.engine.mysql.history.TransactionUndo;
 import io.shareddb.engine.mysql.managed.EngineBinaries;
 import io.shareddb.engine.mysql.managed.ManagedEngine;
 import io.shareddb.engine.mysql.managed.ManagedEngineConfig;
+import io.shareddb.engine.mysql.managed.SnapshotFiles;
 import io.shareddb.engine.mysql.managed.UserOptions;
+import io.shareddb.engine.mysql.scratch.LogReplay;
 import io.shareddb.engine.mysql.scratch.ScratchEngine;
 import io.shareddb.engine.spi.EngineConfig;
 import io.shareddb.engine.spi.EngineInstallation;
@@ -27,6 +29,7 @@ import io.shareddb.engine.spi.EngineReplication;
 import io.shareddb.engine.spi.ExternalServer;
 import io.shareddb.engine.spi.Feature;
 import io.shareddb.engine.sql.Undo;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -134,10 +137,30 @@ public final class MySqlProvider implements EngineProvider {
 
         @Override
         public EngineProcess manage(EngineConfig config, Resources resources) {
+            return new ManagedEngine(configure(config, resources));
+        }
+
+        @Override
+        public void rebuild(EngineConfig config, Resources resources, Seed seed)
+                throws IOException, InterruptedException {
+            ManagedEngineConfig temporary = configure(config, resources);
+            SnapshotFiles.extract(temporary, new BufferedInputStream(seed.backup()), seed.taskContext());
+            if (seed.replay().isPresent()) {
+                try (ManagedEngine engine = new ManagedEngine(temporary)) {
+                    engine.start();
+                    engine.administer().prepare();
+                    new LogReplay(seed.replay().get())
+                            .apply(engine.flavor(), engine.access(), seed.taskContext(), seed.replayProgress());
+                    engine.stopCleanly();
+                }
+            }
+        }
+
+        private ManagedEngineConfig configure(EngineConfig config, Resources resources) {
             List<String> options = new ArrayList<>(config.options());
             resources.certificate().map(this::tlsOptions).ifPresent(options::addAll);
             options.add("--secure-file-priv=" + resources.sqlFiles());
-            return new ManagedEngine(ManagedEngineConfig.of(
+            return ManagedEngineConfig.of(
                             resources.directory(),
                             config.cache(),
                             binaries,
@@ -145,7 +168,7 @@ public final class MySqlProvider implements EngineProvider {
                             resources.account(),
                             new AdminPoolFactory())
                     .withBufferPoolMegabytes(config.memoryMegabytes())
-                    .withOptions(options));
+                    .withOptions(options);
         }
 
         /** Enables TLS for accounts with {@code REQUIRE SSL} and for clients that check {@code @@have_ssl}. */

@@ -124,6 +124,12 @@ public final class PostgresProvider implements EngineProvider {
         }
 
         @Override
+        public void rebuild(EngineConfig config, Resources resources, Seed seed)
+                throws IOException, InterruptedException {
+            ScratchServer.rebuild(programs, ServerSettings.of(config), resources.directory(), seed);
+        }
+
+        @Override
         public EngineContent examine(Path data) {
             return EngineFiles.call("cannot adopt " + data, () -> {
                 DataSetup.checkAdoptable(data, programs);

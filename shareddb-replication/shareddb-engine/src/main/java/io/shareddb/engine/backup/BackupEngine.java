@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.DoubleConsumer;
 
 /**
@@ -30,6 +31,15 @@ public interface BackupEngine {
      * @param tables the checksums that a scratch engine must confirm after loading the dump; may be empty
      */
     record Dump(EnginePosition position, List<TableChecksum> tables) {}
+
+    /**
+     * A completed snapshot.
+     *
+     * @param position the exact position of the copied state
+     * @param fileSuffix a dot and lower-case letters, which name the form of the snapshot
+     * @param warning the reason why a slower form had to be used
+     */
+    record Snapshot(EnginePosition position, String fileSuffix, Optional<String> warning) {}
 
     /** A server program that can run scratch engines. */
     @FunctionalInterface
@@ -56,6 +66,18 @@ public interface BackupEngine {
      * @param progress receives estimates from 0 to 100
      */
     Dump dump(Destination destination, TaskContext taskContext, DoubleConsumer progress) throws IOException;
+
+    /**
+     * Writes the compressed copy that a reseed would make, while clients keep writing. A family needs this second
+     * format only if a rebuild cannot start from its dumps. A scratch engine loads both formats.
+     *
+     * @param progress receives estimates from 0 to 100
+     * @return the snapshot, or empty if the family has no such format
+     */
+    default Optional<Snapshot> snapshot(Destination destination, TaskContext taskContext, DoubleConsumer progress)
+            throws IOException, InterruptedException {
+        return Optional.empty();
+    }
 
     /**
      * Returns this machine's server program for scratch engines.

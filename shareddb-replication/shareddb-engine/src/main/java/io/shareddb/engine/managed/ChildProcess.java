@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
+import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,6 +86,14 @@ public final class ChildProcess {
         } finally {
             process.destroyForcibly();
         }
+    }
+
+    /** Starts a program that runs until its input ends, and returns that input. Its output is discarded. */
+    public static Writer startReader(List<String> command, Path directory) throws IOException {
+        return detached(command, directory)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start()
+                .outputWriter(StandardCharsets.UTF_8);
     }
 
     /** Runs a command that prints a version, and returns its output even if it fails. */

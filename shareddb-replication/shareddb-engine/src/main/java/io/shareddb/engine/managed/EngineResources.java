@@ -35,4 +35,11 @@ public final class EngineResources {
             return false; // A disk that cannot report its free space counts as full.
         }
     }
+
+    /** Returns a loopback port that is free now, for a temporary engine. */
+    public static int freePort() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return socket.getLocalPort();
+        }
+    }
 }

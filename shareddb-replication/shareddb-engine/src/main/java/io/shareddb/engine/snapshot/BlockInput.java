@@ -2,6 +2,7 @@ package io.shareddb.engine.snapshot;
 
 import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdException;
+import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -40,6 +41,13 @@ final class BlockInput {
         } catch (EOFException e) {
             throw new SnapshotFormatException(formatName + " is truncated in its header", e);
         }
+    }
+
+    static boolean startsWith(BufferedInputStream in, String magic) throws IOException {
+        in.mark(magic.length());
+        byte[] start = in.readNBytes(magic.length());
+        in.reset();
+        return Arrays.equals(start, magic.getBytes(StandardCharsets.US_ASCII));
     }
 
     /**

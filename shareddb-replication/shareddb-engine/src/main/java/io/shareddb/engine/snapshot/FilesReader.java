@@ -1,5 +1,6 @@
 package io.shareddb.engine.snapshot;
 
+import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -20,6 +21,11 @@ public final class FilesReader {
 
     public FilesReader(InputStream in) throws IOException {
         this.in = new BlockInput(in, FilesWriter.MAGIC, FilesWriter.VERSION, "file copy");
+    }
+
+    /** Returns whether a stream starts like a file snapshot, without consuming it. */
+    public static boolean isFileSnapshot(BufferedInputStream in) throws IOException {
+        return BlockInput.startsWith(in, FilesWriter.MAGIC);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.shareddb.engine.snapshot;
 
+import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -15,6 +16,11 @@ public final class SnapshotReader {
 
     public SnapshotReader(InputStream in) throws IOException {
         this.in = new BlockInput(in, SnapshotWriter.MAGIC, SnapshotWriter.VERSION, "snapshot");
+    }
+
+    /** Returns whether a stream starts like a row snapshot, without consuming it. */
+    public static boolean isRowSnapshot(BufferedInputStream in) throws IOException {
+        return BlockInput.startsWith(in, SnapshotWriter.MAGIC);
     }
 
     /**

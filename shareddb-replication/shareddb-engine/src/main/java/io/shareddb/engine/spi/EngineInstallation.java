@@ -5,9 +5,14 @@ import io.shareddb.engine.EngineContent;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineProcess;
+import io.shareddb.engine.backup.ScratchInstance;
+import io.shareddb.engine.backup.TaskContext;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 
 /** An engine's program on this machine, which a node can run as a managed engine. Immutable. */
 public interface EngineInstallation {
@@ -46,6 +51,19 @@ public interface EngineInstallation {
      */
     record Certificate(Path chain, Path key) {}
 
+    /**
+     * The input of a rebuild.
+     *
+     * @param backup the content of a backup that is not an SQL dump; stays the caller's
+     * @param replay the transactions to apply after the backup, if there are any
+     * @param replayProgress periodically receives the sequence number of the current transaction, on any thread
+     */
+    record Seed(
+            InputStream backup,
+            Optional<ScratchInstance.HistoryRange> replay,
+            TaskContext taskContext,
+            LongConsumer replayProgress) {}
+
     /** Returns the product and version. */
     EngineKind kind();
 
@@ -54,6 +72,22 @@ public interface EngineInstallation {
 
     /** Creates a managed engine without starting it. */
     EngineProcess manage(EngineConfig config, Resources resources);
+
+    /**
+     * Creates the files with which a managed engine starts at the end of {@code seed}, with all its accounts. Blocks.
+     * The files are in {@code data/} afterwards, no process uses them, and they are not synced.
+     *
+     * @param resources resources whose directory is empty, and lies in the directory of the scratch engines
+     * @throws DumpException if the backup is damaged
+     */
+    default void rebuild(EngineConfig config, Resources resources, Seed seed) throws IOException, InterruptedException {
+        throw new EngineException(kind().product() + " cannot be rebuilt from an archive");
+    }
+
+    /** Returns false if only one node rebuilds, because the other engines must copy the data by their own means. */
+    default boolean rebuildsEveryNode() {
+        return true;
+    }
 
     /**
      * Examines the files that a new node finds in its engine's data directory, so that the cluster can adopt them.

@@ -2,7 +2,7 @@ package io.shareddb.log.archive;
 
 import io.shareddb.log.LogCursor;
 import io.shareddb.log.LogEntry;
-import io.shareddb.log.ReplicatedLog;
+import io.shareddb.log.RetainedLog;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads transactions from the log, and numbers them with its own {@link TransactionSequencer}. Not thread-safe. */
 final class ArchiveCursor implements TransactionCursor {
     private final LogArchive archive;
-    private final ReplicatedLog log;
+    private final RetainedLog log;
     private final TransactionSequencer sequencer;
     private final LogCursor entries;
     private final long fromSeq;
@@ -27,7 +27,7 @@ final class ArchiveCursor implements TransactionCursor {
      *
      * @param sequencer a sequencer that is positioned before {@code fromSeq}
      */
-    ArchiveCursor(LogArchive archive, ReplicatedLog log, TransactionSequencer sequencer, long fromSeq) {
+    ArchiveCursor(LogArchive archive, RetainedLog log, TransactionSequencer sequencer, long fromSeq) {
         this.archive = archive;
         this.log = log;
         this.sequencer = sequencer;

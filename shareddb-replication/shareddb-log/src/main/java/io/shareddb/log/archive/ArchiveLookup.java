@@ -2,7 +2,7 @@ package io.shareddb.log.archive;
 
 import io.shareddb.log.LogCursor;
 import io.shareddb.log.LogEntry;
-import io.shareddb.log.ReplicatedLog;
+import io.shareddb.log.RetainedLog;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.position.PositionCodec;
 import io.shareddb.log.position.PositionCodecs;
@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
 final class ArchiveLookup {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
 
-    private final ReplicatedLog log;
+    private final RetainedLog log;
     private final CheckpointIndex checkpoints;
     private final PositionCodecs codecs;
 
-    ArchiveLookup(ReplicatedLog log, CheckpointIndex checkpoints, PositionCodecs codecs) {
+    ArchiveLookup(RetainedLog log, CheckpointIndex checkpoints, PositionCodecs codecs) {
         this.log = log;
         this.checkpoints = checkpoints;
         this.codecs = codecs;
@@ -38,9 +38,9 @@ final class ArchiveLookup {
     /** Returns a sequencer that is positioned at the last checkpoint that matches {@code before}. */
     TransactionSequencer sequencerBefore(Predicate<Checkpoint> before) {
         return sequencerAt(checkpoints
-                .findLast(before, log.state().firstIndex())
+                .findLast(before, log.firstIndex())
                 .orElseThrow(() -> new IllegalStateException(
-                        "transactions before log entry " + log.state().firstIndex() + " were dropped by retention")));
+                        "transactions before log entry " + log.firstIndex() + " were dropped by retention")));
     }
 
     private TransactionSequencer sequencerAt(Checkpoint checkpoint) {
@@ -58,7 +58,7 @@ final class ArchiveLookup {
         Optional<Checkpoint> start = checkpoints.findLast(
                 checkpoint -> checkpoint.lastId().isEmpty()
                         || position.contains(codec.parseTransactionId(checkpoint.lastId())),
-                log.state().firstIndex());
+                log.firstIndex());
         if (start.isEmpty()) {
             return resolveBeforeOldest(position);
         }
@@ -91,7 +91,7 @@ final class ArchiveLookup {
 
     /** Resolves a position that does not contain even the oldest retained transaction. */
     private PositionResolution resolveBeforeOldest(EnginePosition position) {
-        Checkpoint first = checkpoints.findFirst(log.state().firstIndex()).orElse(Checkpoint.START);
+        Checkpoint first = checkpoints.findFirst(log.firstIndex()).orElse(Checkpoint.START);
         boolean atOldest = !first.position().isEmpty() && position.text().equals(first.position());
         return new PositionResolution(first.seq() + 1, false, !atOldest);
     }
@@ -122,7 +122,7 @@ final class ArchiveLookup {
                         || !codecs.forName(commitPoint.family())
                                 .parsePosition(checkpoint.position())
                                 .contains(transactionId),
-                log.state().firstIndex());
+                log.firstIndex());
         if (start.isEmpty()) {
             return OptionalLong.empty();
         }

@@ -3,7 +3,7 @@ package io.shareddb.log.archive;
 import io.shareddb.log.LogCorruptException;
 import io.shareddb.log.LogCursor;
 import io.shareddb.log.LogEntry;
-import io.shareddb.log.ReplicatedLog;
+import io.shareddb.log.RetainedLog;
 import io.shareddb.log.position.TransactionId;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -20,10 +20,10 @@ import java.util.Queue;
 final class ArchivedTransaction implements TransactionRecord {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
 
-    private final ReplicatedLog log;
+    private final RetainedLog log;
     private final LoggedTransaction transaction;
 
-    ArchivedTransaction(ReplicatedLog log, LoggedTransaction transaction) {
+    ArchivedTransaction(RetainedLog log, LoggedTransaction transaction) {
         this.log = log;
         this.transaction = transaction;
     }

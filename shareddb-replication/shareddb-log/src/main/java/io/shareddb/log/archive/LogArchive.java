@@ -7,6 +7,7 @@ import io.shareddb.log.NodeId;
 import io.shareddb.log.Position;
 import io.shareddb.log.ReadDemand;
 import io.shareddb.log.ReplicatedLog;
+import io.shareddb.log.RetainedLog;
 import io.shareddb.log.archive.encoding.EventCompression;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.position.InitialPosition;
@@ -29,6 +30,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,7 +47,7 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
     private static final int CHECKPOINT_INTERVAL_TRANSACTIONS = 512;
     private static final long CHECKPOINT_INTERVAL_BYTES = 2 << 20;
 
-    private final ReplicatedLog log;
+    private final RetainedLog log;
     private final LeadershipListener listener;
     private final PositionCodecs codecs;
     private final CheckpointIndex index;
@@ -91,10 +93,7 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
      * @param log the log, which must not be started yet
      */
     public LogArchive(
-            Path directory,
-            Collection<? extends PositionCodec> codecs,
-            ReplicatedLog log,
-            LeadershipListener listener) {
+            Path directory, Collection<? extends PositionCodec> codecs, RetainedLog log, LeadershipListener listener) {
         EventCompression.load();
         this.log = log;
         this.listener = listener;
@@ -120,7 +119,7 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
         }
     }
 
-    private void apply(LogEntry entry) {
+    void apply(LogEntry entry) {
         long epochBefore = sequencer.epoch();
         long generationBefore = sequencer.generation();
         sequencer.apply(entry, transaction -> {
@@ -415,9 +414,20 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
         return new ArchiveCursor(this, log, lookup.sequencerBefore(checkpoint -> checkpoint.seq() < fromSeq), fromSeq);
     }
 
+    /**
+     * Starts to export the committed entries. The export begins at {@code fromIndex}, or at the oldest possible entry
+     * if retention has deleted that one. The caller closes the result.
+     */
+    public LogExporter export(long fromIndex) {
+        long start = Math.max(
+                fromIndex,
+                index.findFirst(log.firstIndex()).map(Checkpoint::nextIndex).orElse(fromIndex));
+        return new LogExporter(log, lookup.sequencerBefore(checkpoint -> checkpoint.nextIndex() <= start), start);
+    }
+
     /** Returns the sequence number of the oldest transaction that can still be read. */
     public long firstSeq() {
-        return index.findFirst(log.state().firstIndex())
+        return index.findFirst(log.firstIndex())
                 .map(checkpoint -> checkpoint.seq() + 1)
                 .orElse(committed.seq() + 1);
     }
@@ -427,9 +437,7 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
      * up to that number was captured at or after that time. The result is not less than {@link #firstSeq} - 1.
      */
     public long seqBefore(long millis) {
-        long checkpointSeq = index.findLast(
-                        checkpoint -> checkpoint.timestampMillis() < millis,
-                        log.state().firstIndex())
+        long checkpointSeq = index.findLast(checkpoint -> checkpoint.timestampMillis() < millis, log.firstIndex())
                 .map(Checkpoint::seq)
                 .orElse(0L);
         return Math.max(checkpointSeq, firstSeq() - 1);
@@ -440,9 +448,7 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
      * is none.
      */
     public long indexBefore(long millis) {
-        return index.findLast(
-                        checkpoint -> checkpoint.timestampMillis() < millis,
-                        log.state().firstIndex())
+        return index.findLast(checkpoint -> checkpoint.timestampMillis() < millis, log.firstIndex())
                 .map(checkpoint -> checkpoint.nextIndex() - 1)
                 .orElse(0L);
     }
@@ -456,12 +462,11 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
     public void compact(long seq, long lastIndex) {
         Predicate<Checkpoint> deletable =
                 checkpoint -> checkpoint.seq() <= seq && checkpoint.nextIndex() - 1 <= lastIndex;
-        Optional<Checkpoint> firstRetained =
-                index.findLast(deletable, log.state().firstIndex());
+        Optional<Checkpoint> firstRetained = index.findLast(deletable, log.firstIndex());
         if (firstRetained.isPresent()) {
             index.force();
             log.compact(firstRetained.get().nextIndex() - 1);
-            index.removeBefore(log.state().firstIndex());
+            index.removeBefore(log.firstIndex());
         }
     }
 
@@ -483,5 +488,19 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
      */
     void cacheHeader(EpochHeader header) {
         index.cacheHeader(header);
+    }
+
+    /** Derives state from the bytes of committed transactions, which the archive itself does not interpret. */
+    @FunctionalInterface
+    public interface CommitObserver {
+        /**
+         * Receives each transaction in log order, before the archive publishes the commit. Runs on the log thread and
+         * must not block. An exception stops the archive. Transactions that a snapshot covers are not reported.
+         *
+         * @param seq the transaction's sequence number
+         * @param events all events of the transaction, which must not be modified; null if it has more than one
+         *     {@link Fragment}
+         */
+        void onCommitted(long seq, @Nullable ByteBuffer events);
     }
 }

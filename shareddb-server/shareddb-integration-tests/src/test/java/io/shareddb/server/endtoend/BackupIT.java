@@ -103,6 +103,22 @@ class BackupIT {
     }
 
     @Test
+    void snapshotIsVerifiedAndStartsAPointInTimeRecovery() throws Exception {
+        createDatabaseWithRows("physical");
+        JsonNode backup = backups.run("/v1/backups", "{'format':'snapshot','verify':true}");
+        assertThat(backup.path("file").asText()).endsWith(".files");
+        execute("ALTER TABLE t ADD COLUMN added INT DEFAULT 3", "DELETE FROM t WHERE id % 3");
+        String seq = currentSeq();
+        List<String> intact = state("physical");
+        execute("DROP TABLE t");
+
+        backups.rollBack(seq, "physical");
+
+        assertStateOnAllNodes("physical", intact);
+        backups.api().send("DELETE", BackupClient.path(backup), "");
+    }
+
+    @Test
     @Tag(Tags.RANDOM)
     void randomStatesOfAllKindsOfTablesAreRestoredExactly() throws Exception {
         long seed = Seed.of(1);

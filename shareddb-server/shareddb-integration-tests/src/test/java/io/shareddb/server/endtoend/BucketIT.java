@@ -1,8 +1,12 @@
 package io.shareddb.server.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.api.admin.backup.store.DirectoryObjects;
+import io.shareddb.api.admin.backup.store.ObjectStore;
+import io.shareddb.api.admin.backup.store.S3Objects;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.FreePorts;
@@ -11,6 +15,7 @@ import io.shareddb.junit.internal.Processes;
 import io.shareddb.node.config.Setting;
 import io.shareddb.testing.Tags;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -18,6 +23,7 @@ import java.sql.Statement;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,10 +60,13 @@ class BucketIT {
                 .start();
         try {
             List<String> rows = fillAndBackUp();
+            assertUploadResumes(new S3Objects(new S3Objects.Bucket(
+                    "bucket", "parts/", "http://127.0.0.1:" + port + "/", "us-east-1", "test-id", "test-secret")));
+            assertUploadResumes(new DirectoryObjects(Files.createDirectory(directory.resolve("mount")), 0));
             try (TestCluster cluster = startCluster()) {
                 BackupClient backups = new BackupClient(cluster.leader().adminPort());
                 JsonNode backup = backups.list().get(0);
-                assertThat(backup.path("file").asText()).endsWith(".sql.gz.gpg");
+                assertThat(backup.path("file").asText()).endsWith(".gpg");
                 assertThat(backup.at("/verification/state").asText()).isEqualTo("ok");
                 backups.run(BackupClient.path(backup) + "/restore", "");
                 try (Connection connection = cluster.leader().connect("");
@@ -72,6 +81,22 @@ class BucketIT {
             }
         } finally {
             server.destroyForcibly().waitFor();
+        }
+    }
+
+    private void assertUploadResumes(ObjectStore store) throws IOException {
+        byte[] content = RandomBytes.of(11_000_000);
+        Path file = Files.write(directory.resolve("upload"), content);
+        Path journal = Files.writeString(directory.resolve("journal"), "");
+        assertThatThrownBy(() -> store.upload("large", file, journal, offset -> {
+                    if (offset > 0) {
+                        throw new IOException("interrupted");
+                    }
+                }))
+                .hasMessage("interrupted");
+        store.upload("large", file, journal, offset -> assertThat(offset).isPositive());
+        try (InputStream rest = store.open("large", 1000)) {
+            assertThat(rest).hasBinaryContent(Arrays.copyOfRange(content, 1000, content.length));
         }
     }
 

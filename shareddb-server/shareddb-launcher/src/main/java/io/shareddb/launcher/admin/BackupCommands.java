@@ -41,6 +41,7 @@ final class BackupCommands {
             Column.of("NAME", "/name"),
             Column.of("CREATED", "/at").formattedWith(ValueFormats::time),
             Column.of("SEQ", "/seq"),
+            Column.of("FORMAT", "/file").formattedWith(file -> file.asText().split("\\.", -1)[1]),
             Column.of("SIZE", "/bytes").formattedWith(ValueFormats::bytes),
             Column.of("VERIFIED", "/verification/state"),
             Column.of("LOCATIONS", "/locations").formattedWith(ValueFormats::list));
@@ -97,6 +98,13 @@ final class BackupCommands {
             output.printList(response, response.path("items"), COLUMNS);
             if (output.isHumanReadable()) {
                 output.terminal().print(System.lineSeparator() + summary(response));
+                JsonNode archive = response.path("archive");
+                ClusterSummary.describeArchive(archive).ifPresent(output.terminal()::print);
+                if (!archive.path("problem").asText().isEmpty()) {
+                    output.terminal()
+                            .print("Archiving needs attention: "
+                                    + archive.path("problem").asText());
+                }
                 response.path("warnings").forEach(warning -> output.terminal().print(warning.asText()));
             }
             return ExitCodes.OK;
@@ -117,10 +125,17 @@ final class BackupCommands {
         @Option(names = "--verify", description = "Verify the new backup in a scratch engine.")
         private boolean verify;
 
+        @Option(
+                names = "--format",
+                paramLabel = "FORMAT",
+                description = "For MariaDB and MySQL: snapshot or sql. Default: BACKUP_FORMAT.")
+        private Optional<String> format = Optional.empty();
+
         @Override
         Change change() {
-            ApiRequest request =
-                    ApiRequest.change("POST", BACKUPS_PATH, Map.of("name", name, "node", node, "verify", verify));
+            Map<String, Object> body = new HashMap<>(Map.of("name", name, "node", node, "verify", verify));
+            format.ifPresent(value -> body.put("format", value));
+            ApiRequest request = ApiRequest.change("POST", BACKUPS_PATH, body);
             return new Change(request, this::successMessage).longRunning();
         }
 

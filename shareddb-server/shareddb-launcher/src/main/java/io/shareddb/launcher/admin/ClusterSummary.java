@@ -7,6 +7,7 @@ import io.shareddb.launcher.terminal.Terminal.Colour;
 import io.shareddb.launcher.terminal.TextTable;
 import io.shareddb.launcher.terminal.ValueFormats;
 import java.util.List;
+import java.util.Optional;
 import java.util.StringJoiner;
 
 /** Formats the response of {@code GET /v1/cluster} for a terminal. */
@@ -31,6 +32,17 @@ public final class ClusterSummary {
         return !cluster.path("leader").asText("").isEmpty();
     }
 
+    /** Describes the range that the backup target can rebuild, if there is one. */
+    static Optional<String> describeArchive(JsonNode archive) {
+        if (!archive.hasNonNull("from")) {
+            return Optional.empty();
+        }
+        int gaps = archive.path("gaps").asInt();
+        return Optional.of(archive.path("target").asText() + " can rebuild any moment from "
+                + ValueFormats.time(archive.path("from")) + " to " + ValueFormats.time(archive.path("to")) + "."
+                + (gaps == 0 ? "" : " The earlier archive has " + gaps + (gaps == 1 ? " gap." : " gaps.")));
+    }
+
     /** Formats the cluster's health, a table of the nodes, and the reasons for their states. */
     public static String format(JsonNode cluster, Terminal terminal) {
         JsonNode health = cluster.path("health");
@@ -45,6 +57,7 @@ public final class ClusterSummary {
                 + terminal.colourize(colour, health.path("sentence").asText()));
         lines.add("Leader: " + (hasLeader(cluster) ? cluster.path("leader").asText() : "none") + ", epoch "
                 + cluster.path("epoch").asText() + ". " + health.path("advice").asText());
+        describeArchive(cluster.path("archive")).ifPresent(lines::add);
         lines.add(TextTable.of(cluster.path("nodes"), NODE_COLUMNS));
         for (JsonNode node : cluster.path("nodes")) {
             String reason = node.path("reason").asText("");

@@ -11,6 +11,7 @@ import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.shareddb.api.admin.monitor.ArchiveStatus;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.NodeStatus.DiskLevel;
 import io.shareddb.cluster.peer.NodeStatus.DiskStatus;
@@ -20,11 +21,14 @@ import io.shareddb.engine.role.NodeState;
 import io.shareddb.proxy.stats.ProxyCounter;
 import io.shareddb.proxy.stats.ProxyMetrics;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The Prometheus metrics of a node. Thread-safe.
@@ -50,13 +54,15 @@ public final class NodeMetrics implements AutoCloseable {
      * @param sessions the current number of client sessions
      * @param proxy the proxy's counters
      * @param engine provides the engine's metrics
+     * @param archive the state of the archive, if there is one
      */
     public record Sources(
             Supplier<NodeStatus> status,
             Supplier<List<PeerStatus>> peers,
             Supplier<Integer> sessions,
             ProxyMetrics proxy,
-            EngineMonitor engine) {}
+            EngineMonitor engine,
+            Supplier<Optional<ArchiveStatus>> archive) {}
 
     /** The values of one scrape, shared by several metrics. */
     private record ScrapeValues(
@@ -72,6 +78,7 @@ public final class NodeMetrics implements AutoCloseable {
         this.latestSample = takeSample(Map.of());
         registerNodeMetrics();
         registerDiskMetrics();
+        registerArchiveMetrics();
         registerProxyMetrics();
         registerEngineMetrics();
         new JvmMemoryMetrics().bindTo(registry);
@@ -196,6 +203,36 @@ public final class NodeMetrics implements AutoCloseable {
             DiskStatus disk = status.disk();
             return disk == null ? 0 : value.applyAsLong(disk);
         });
+    }
+
+    private void registerArchiveMetrics() {
+        archiveGauge(
+                "from",
+                "Time since 1970 of the oldest state that BACKUP_TARGET can rebuild, or 0",
+                "seconds",
+                archive -> epochSeconds(archive.from()));
+        archiveGauge(
+                "to",
+                "Time since 1970 of the newest state that BACKUP_TARGET can rebuild, or 0",
+                "seconds",
+                archive -> epochSeconds(archive.to()));
+        archiveGauge("gaps", "Gaps in the archived log", "", ArchiveStatus::gaps);
+        archiveGauge(
+                "problem",
+                "1 if archiving fails, lags or has no backup to start from, otherwise 0",
+                "",
+                archive -> archive.problem().isEmpty() ? 0 : 1);
+    }
+
+    private void archiveGauge(String name, String help, String unit, ToDoubleFunction<ArchiveStatus> value) {
+        gauge("archive." + name, help, unit, sample -> sources.archive()
+                .get()
+                .map(value::applyAsDouble)
+                .orElse(0.0));
+    }
+
+    private static double epochSeconds(@Nullable String time) {
+        return time == null ? 0 : Instant.parse(time).toEpochMilli() / 1000.0;
     }
 
     private void registerProxyMetrics() {

@@ -334,16 +334,43 @@ public enum Setting {
     BACKUP_KEY(
             Group.BACKUPS,
             "",
-            "A passphrase that encrypts backups, the same on every node. Keep a copy elsewhere, because a"
-                    + " restore needs it."),
+            "A passphrase that encrypts backups and the archived log, the same on every node. Keep a copy"
+                    + " elsewhere, because a restore or a rebuild needs it."),
     BACKUP_KEY_FILE(Group.BACKUPS, "", "A file that contains BACKUP_KEY."),
-    BACKUP_TARGET(Group.BACKUPS, "", "A bucket that gets a copy of each backup, as s3://bucket/prefix."),
+    BACKUP_TARGET(
+            Group.BACKUPS,
+            "",
+            "The location that gets each backup and the committed log: a bucket as s3://bucket/prefix, or the"
+                    + " absolute path of an existing directory that all nodes share. Each cluster needs its own."),
+    BACKUP_ARCHIVE_DELAY(
+            Group.BACKUPS,
+            "10s",
+            "The time within which a commit reaches BACKUP_TARGET, 1s to 1h. A low value costs more requests. A"
+                    + " high value loses more commits if all nodes are lost."),
+    BACKUP_FORMAT(
+            Group.BACKUPS,
+            "auto",
+            "The format of backups of MariaDB and MySQL. A snapshot is fast, and a rebuild can start from it. SQL"
+                    + " loads into any server. The value auto means snapshot with BACKUP_TARGET, and otherwise sql.",
+            "auto",
+            "snapshot",
+            "sql"),
     BACKUP_S3_ENDPOINT(Group.BACKUPS, "", "The URL of an S3-compatible server. The default is Amazon S3."),
     BACKUP_S3_REGION(Group.BACKUPS, "us-east-1", "The region of the bucket."),
     BACKUP_S3_ACCESS_KEY(Group.BACKUPS, "", "The access key ID for the bucket."),
     BACKUP_S3_ACCESS_KEY_FILE(Group.BACKUPS, "", "A file that contains BACKUP_S3_ACCESS_KEY."),
     BACKUP_S3_SECRET_KEY(Group.BACKUPS, "", "The secret access key for the bucket."),
     BACKUP_S3_SECRET_KEY_FILE(Group.BACKUPS, "", "A file that contains BACKUP_S3_SECRET_KEY."),
+    REBUILD_FROM(
+            Group.BACKUPS,
+            "",
+            "The BACKUP_TARGET of a lost cluster, from which a new cluster takes its data and accounts. Set it on"
+                    + " all nodes. A node ignores it if it belongs to a cluster or finds one."),
+    REBUILD_AT(
+            Group.BACKUPS,
+            "latest",
+            "The state that REBUILD_FROM rebuilds: latest, a time such as 2026-12-01T10:00Z, a sequence number or"
+                    + " the ID of a backup."),
     CHECK_INTERVAL(
             Group.SELF_CHECK,
             "7d",

@@ -1,8 +1,12 @@
 package io.shareddb.node.engine;
 
+import io.shareddb.api.admin.backup.archive.Rebuild;
+import io.shareddb.api.admin.backup.archive.RebuildSource;
+import io.shareddb.cluster.bootstrap.Bootstrap.BootstrapEngine;
 import io.shareddb.cluster.member.LocalNode;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.NodeKind;
+import io.shareddb.cluster.member.RebuildPoint;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.EngineContent;
 import io.shareddb.engine.EngineException;
@@ -17,6 +21,7 @@ import io.shareddb.engine.spi.ExistingData;
 import io.shareddb.engine.spi.ExternalServer;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.io.DurableFiles;
+import io.shareddb.log.io.Folders;
 import io.shareddb.node.config.internal.AccessConfig.TlsConfig;
 import io.shareddb.node.config.internal.NodeConfig;
 import io.shareddb.node.layout.NodeLayout;
@@ -76,6 +81,55 @@ public final class NodeEngineFactory {
                         config.nodeName(),
                         () -> rememberOwner(external.get().examine(), local),
                         progress -> external.get().digest(DIGEST_TIMEOUT, progress));
+    }
+
+    /** Returns the bootstrap's view of the probed engine, which includes the settings for a rebuild. */
+    public BootstrapEngine forBootstrap(EngineProbe probe) {
+        return config.rebuild()
+                .<BootstrapEngine>map(rebuild -> new RebuildingEngine(probe, config.open(rebuild), rebuild.at()))
+                .orElse(probe);
+    }
+
+    /**
+     * Installs the archived state if this node has formed a cluster that rebuilds one, and has no data yet. Blocks,
+     * possibly for hours. A restart continues the downloads.
+     *
+     * @param statusListener receives a description of the progress, on any thread
+     * @throws RebuildException if the state cannot be reached
+     */
+    public void rebuildIfPlanned(Membership membership, LocalNode local, Consumer<String> statusListener)
+            throws IOException, InterruptedException {
+        RebuildPoint point = membership.rebuild();
+        if (point == null
+                || local.hasCreatedLog()
+                || membership.member(local.id()).isEmpty()
+                || !(installation().rebuildsEveryNode() || local.id().equals(membership.adopted()))
+                || Files.exists(layout.data())) {
+            Folders.delete(layout.rebuild());
+            return;
+        }
+        RebuildSource source = config.rebuild()
+                .map(config::open)
+                .orElseThrow(() -> new IOException("this node has not finished its rebuild, so it needs REBUILD_FROM"));
+        Path work = layout.scratch().resolve("rebuild");
+        EngineInstallation.Resources resources = new EngineInstallation.Resources(
+                work,
+                Files.createDirectories(layout.files()).toAbsolutePath(),
+                EnginePort.select(config, layout),
+                account(),
+                Optional.empty(),
+                new EngineOwner(membership.clusterId(), local.id().value()),
+                List.of());
+        new Rebuild(source, point, layout.rebuild(), statusListener).run(seed -> {
+            provider.deleteScratchLeftovers(layout.scratch());
+            Files.createDirectories(work);
+            installation().rebuild(config.engine(), resources, seed);
+            statusListener.accept("rebuilding: syncing the files");
+            Folders.forceRecursively(work.resolve("data"));
+            Folders.replace(layout.data(), work.resolve("data"));
+            Folders.delete(work);
+        });
+        log.info("{} has rebuilt transaction {} of the cluster {}", config.nodeName(), point.seq(), point.cluster());
     }
 
     /** Stores the engine's previous owner, which this node replaces if it joins or forms a cluster with this engine. */

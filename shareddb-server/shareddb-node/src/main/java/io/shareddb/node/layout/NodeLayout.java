@@ -12,6 +12,7 @@ import java.nio.file.Path;
  * files/         the only directory in which SQL may read and write files
  * dumps/         backups, unless BACKUP_DIR names another directory
  * scratch/       scratch engines for restores and branches
+ * rebuild/       the downloads of an unfinished rebuild
  * former/        a retired log and its indexes, kept until their replacements are complete
  * format         see {@link FormatFile}
  * node.json      the node's identity
@@ -58,6 +59,10 @@ public record NodeLayout(Path directory) {
 
     public Path scratch() {
         return directory.resolve("scratch");
+    }
+
+    public Path rebuild() {
+        return directory.resolve("rebuild");
     }
 
     public Path retiredLog() {

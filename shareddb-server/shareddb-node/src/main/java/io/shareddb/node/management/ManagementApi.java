@@ -65,8 +65,9 @@ import javax.net.ssl.SSLContext;
  * @param server the HTTP server, which is already listening
  * @param monitor the cluster monitor, which the node must start
  * @param audit records changes in the audit log
+ * @param backups the backups, whose archiving the node must stop before its log
  */
-public record ManagementApi(ManagementServer server, ClusterMonitor monitor, AuditWriter audit) {
+public record ManagementApi(ManagementServer server, ClusterMonitor monitor, AuditWriter audit, BackupFeature backups) {
 
     /**
      * The parts of a node on which the API depends.
@@ -196,14 +197,15 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
                 access.access(),
                 service,
                 timings,
-                () -> activity.scrape(service, timings),
+                () -> activity.scrape(service, timings, backups::archiveStatus),
                 ManagementApi.class.getClassLoader(),
                 nodes,
                 features);
         return new ManagementApi(
                 closer.register("management API", server),
                 cluster.monitor(),
-                access.access().audit().orElseThrow());
+                access.access().audit().orElseThrow(),
+                backups);
     }
 
     private static List<EndpointGroup> historyEndpoints(Node node, NodeRequests nodes, SqlConnections sqlConnections) {

@@ -1,6 +1,7 @@
 package io.shareddb.node.management;
 
 import io.shareddb.api.admin.backup.BackupHost;
+import io.shareddb.cluster.member.Membership;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineProcess;
@@ -58,6 +59,11 @@ record NodeBackups(ManagementApi.Node node, AdminClient connections) implements 
                         .toCompletableFuture()
                         .join())
                 .sum();
+    }
+
+    @Override
+    public Membership membership() {
+        return node.member().get().orElseThrow(this::notReady).membership();
     }
 
     @Override

@@ -138,7 +138,7 @@ public final class ClusterMember implements AutoCloseable {
     private final LogReplacement replacement;
     private long lastStepDownNanos = System.nanoTime() - STEP_DOWN_INTERVAL.toNanos(); // Confined to the poll thread.
     private final NodeId localId;
-    private final boolean startedEmpty;
+    private final Membership membership;
     private final RetiredLog retiredLog;
     private final Consumer<Throwable> onFailure;
     private final StaleReadPolicy staleReadPolicy;
@@ -183,7 +183,7 @@ public final class ClusterMember implements AutoCloseable {
         this.localId = id;
         this.idleDetector = idleDetector;
         this.engine = engine;
-        this.startedEmpty = membership.adopted() == null;
+        this.membership = membership;
         this.onFailure = onFailure;
         NodeLayout layout = new NodeLayout(config.dataDirectory());
         logLock = new FileIdentity(layout.log().resolve("lock"));
@@ -685,7 +685,12 @@ public final class ClusterMember implements AutoCloseable {
 
     /** Returns whether the cluster was formed without adopting the data of an existing engine. */
     public boolean startedEmpty() {
-        return startedEmpty;
+        return membership.adopted() == null;
+    }
+
+    /** Returns the plan with which the cluster formed. */
+    public Membership membership() {
+        return membership;
     }
 
     public NodeId localId() {

@@ -104,6 +104,7 @@ public final class NodeRuntime implements AutoCloseable {
     private final HttpPeerClient peerClient;
     private final NodeEngineFactory engineFactory;
     private final EngineProbe engineProbe;
+    private final Bootstrap.BootstrapEngine bootstrapEngine;
     private final Bootstrap bootstrap;
     private final ProxyView view;
     private final Thread joinThread;
@@ -114,6 +115,7 @@ public final class NodeRuntime implements AutoCloseable {
     private volatile ClientAddresses allowList;
     // The reason why this node is inactive. An inactive node keeps running only to report this reason.
     private volatile @Nullable String inactiveReason;
+    private volatile String rebuildProgress = "";
     private boolean closed; // guarded by this
 
     private NodeRuntime(NodeConfig initialConfig) throws IOException {
@@ -142,6 +144,7 @@ public final class NodeRuntime implements AutoCloseable {
             engineProbe = closer.register(
                     "engine probe",
                     isWitness() ? EngineProbe.fixed(EngineProbeResult.NONE) : engineFactory.startProbe(local));
+            bootstrapEngine = engineFactory.forBootstrap(engineProbe);
             bootstrap = new Bootstrap(
                     local,
                     self,
@@ -153,7 +156,7 @@ public final class NodeRuntime implements AutoCloseable {
                     discovery,
                     peerClient,
                     () -> UUID.randomUUID().toString(),
-                    engineProbe,
+                    bootstrapEngine,
                     peerClient,
                     store,
                     start -> RaftReplicatedLog.reset(layout.log(), start.position(), start.members(), start.payload()));
@@ -354,6 +357,10 @@ public final class NodeRuntime implements AutoCloseable {
             Membership membership = bootstrap.form(
                     reason -> member.setWaitReason(engineProbe.statusReason().orElse(reason)));
             engineProbe.close();
+            if (!isWitness()) {
+                engineFactory.rebuildIfPlanned(membership, local, progress -> rebuildProgress = progress);
+                rebuildProgress = "";
+            }
             Optional<EngineProcess> engine = isWitness()
                     ? Optional.empty()
                     : Optional.of(engineFactory.create(membership, local, trust.peerKeys(), member::setWaitReason));
@@ -438,12 +445,13 @@ public final class NodeRuntime implements AutoCloseable {
         }
         Throwable cause = failure.getNow(null);
         String reason = cause == null ? inactiveReason : String.valueOf(cause.getMessage());
-        return NodeStatus.withoutEngine(
-                reason == null ? NodeState.STARTING : NodeState.FAILED,
-                reason == null ? member.waitReason() : reason,
-                0,
-                null,
-                0);
+        String progress = rebuildProgress;
+        NodeStatus status = reason != null
+                ? NodeStatus.withoutEngine(NodeState.FAILED, reason, 0, null, 0)
+                : NodeStatus.withoutEngine(
+                                NodeState.STARTING, progress.isEmpty() ? member.waitReason() : "", 0, null, 0)
+                        .withProgress(progress);
+        return status.withCondition(Condition.NOT_VOTING, "");
     }
 
     private PeerReport report() {
@@ -455,7 +463,7 @@ public final class NodeRuntime implements AutoCloseable {
                 local.formedCluster().isPresent(),
                 local.acceptedPlan().isPresent()
                         ? null
-                        : engineProbe.probeResult().orElse(null),
+                        : bootstrapEngine.probeResult().orElse(null),
                 config.cluster().adopt(),
                 status(),
                 member.get()
@@ -512,6 +520,7 @@ public final class NodeRuntime implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        management.backups().stopArchiving();
         member.get().ifPresent(ClusterMember::close);
         closer.close();
         log.info("{} stopped", config.nodeName());

@@ -59,7 +59,8 @@ class NodeMetricsTest {
                     List::of,
                     () -> 7,
                     proxy,
-                    engine),
+                    engine,
+                    Optional::empty),
             new DurationMetrics(() -> Map.of("log_sync", logSyncTimings), statements));
 
     @AfterEach

@@ -177,8 +177,22 @@ function ScheduleText({ at, keep, next }) {
   return html`Daily at ${at} UTC, keeps ${keep}${next && html`, next <${Time} at=${next} />`}`;
 }
 
+function Archive({ target, from, to, gaps, problem }) {
+  return html`
+    ${problem && html`<div class="message warn" role="status">
+      <${Icon} name="warn" /><p>Archiving needs attention: ${problem}.</p>
+    </div>`}
+    ${from && html`<div class="panel"><p>
+      If all nodes are lost, <code>${target}</code> can rebuild any moment
+      from <${Time} at=${from} /> to <${Time} at=${to} />.
+      ${gaps > 0 && ` The earlier archive has ${gaps} ${gaps === 1 ? 'gap' : 'gaps'}.`}
+    </p></div>`}
+  `;
+}
+
 function BackupList() {
   const api = useApi(endpoints.backups());
+  const archive = useStore(live).cluster?.archive;
   const operations = useStore(live).operations.filter(({ kind }) => OPERATIONS.includes(kind));
   const ended = operations.filter(({ state }) => state !== 'running').map(({ id }) => id).join();
   useEffect(() => {
@@ -197,6 +211,7 @@ function BackupList() {
         ${warnings.map((text) => html`<div class="message warn" role="status" key=${text}>
           <${Icon} name="warn" /><p>${text}</p>
         </div>`)}
+        ${archive && html`<${Archive} ...${archive} />`}
         ${coverage && html`<div class="panel"><${Coverage} coverage=${coverage} items=${items} /><${RestorePoint} /></div>`}
         <${Panel} title="Files" flush hint=${`${bytes(storage.usedBytes)} used, ${bytes(storage.freeBytes)} free`}
             tools=${html`

@@ -104,6 +104,16 @@ public record Backup(
         return source != null && source.cluster().equals(clusterId);
     }
 
+    /** Returns the last transaction in a backup that a cluster has written. */
+    public long lastSeq() {
+        return Long.parseLong(seq);
+    }
+
+    /** Returns whether a rebuild can start from this backup. An SQL dump lacks the exact accounts and settings. */
+    public boolean canSeedRebuild() {
+        return source != null && !file.startsWith(id + ".sql") && !verification.failed();
+    }
+
     public Backup with(Verification newVerification, List<TableChecksum> newTables) {
         return new Backup(
                 id,

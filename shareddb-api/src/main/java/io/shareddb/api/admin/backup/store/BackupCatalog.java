@@ -21,7 +21,7 @@ import java.util.function.Function;
  * @param names maps a node's id to its name
  */
 public record BackupCatalog(
-        DirectoryStore directory, Optional<S3Store> bucket, NodeRequests nodes, Function<NodeId, String> names) {
+        DirectoryStore directory, Optional<TargetStore> target, NodeRequests nodes, Function<NodeId, String> names) {
     /**
      * The backups found in all stores.
      *
@@ -44,7 +44,7 @@ public record BackupCatalog(
             PeerStore peer = new PeerStore(names.apply(node), node, nodes);
             sources.add(new Source(peer, () -> peer.awaitList(response)));
         });
-        bucket.ifPresent(store -> sources.add(new Source(store, store::list)));
+        target.ifPresent(store -> sources.add(new Source(store, store::list)));
         Map<String, StoredBackup> found = new HashMap<>();
         List<String> warnings = new ArrayList<>();
         for (Source source : sources) {
@@ -98,8 +98,8 @@ public record BackupCatalog(
         if (stores.contains(directory)) {
             directory.update(backup);
         }
-        if (bucket.filter(stores::contains).isPresent()) {
-            bucket.orElseThrow().update(backup);
+        if (target.filter(stores::contains).isPresent()) {
+            target.orElseThrow().update(backup);
         }
     }
 }

@@ -8,11 +8,13 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.Arrays;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipException;
 import org.bouncycastle.bcpg.HashAlgorithmTags;
+import org.bouncycastle.bcpg.S2K;
 import org.bouncycastle.bcpg.SymmetricKeyAlgorithmTags;
 import org.bouncycastle.openpgp.PGPCompressedData;
 import org.bouncycastle.openpgp.PGPEncryptedDataGenerator;
@@ -21,15 +23,20 @@ import org.bouncycastle.openpgp.PGPException;
 import org.bouncycastle.openpgp.PGPLiteralData;
 import org.bouncycastle.openpgp.PGPLiteralDataGenerator;
 import org.bouncycastle.openpgp.PGPPBEEncryptedData;
+import org.bouncycastle.openpgp.PGPSessionKey;
 import org.bouncycastle.openpgp.bc.BcPGPObjectFactory;
+import org.bouncycastle.openpgp.operator.PGPDataDecryptor;
+import org.bouncycastle.openpgp.operator.PGPDigestCalculator;
 import org.bouncycastle.openpgp.operator.bc.BcPBEDataDecryptorFactory;
 import org.bouncycastle.openpgp.operator.bc.BcPBEKeyEncryptionMethodGenerator;
-import org.bouncycastle.openpgp.operator.bc.BcPGPDataEncryptorBuilder;
 import org.bouncycastle.openpgp.operator.bc.BcPGPDigestCalculatorProvider;
+import org.bouncycastle.openpgp.operator.jcajce.JcePGPDataEncryptorBuilder;
+import org.bouncycastle.openpgp.operator.jcajce.JceSessionKeyDataDecryptorFactoryBuilder;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes and decodes backup files. A file contains a dump, compressed with gzip and then encrypted with an OpenPGP
- * passphrase (AES-256 with integrity protection), so {@code gpg -d FILE | gunzip} prints the dump. Immutable.
+ * passphrase (AES-256 with integrity protection), so {@code gpg -d FILE | gunzip} prints the dump. Thread-safe.
  *
  * @see <a href="https://www.rfc-editor.org/rfc/rfc4880#section-5.13">RFC 4880, section 5.13</a>
  */
@@ -45,16 +52,18 @@ public final class BackupCodec {
     /** The encoded string-to-key count: key derivation hashes 16 MB. */
     private static final int S2K_COUNT = 0xe0;
 
-    private final String key;
+    private final @Nullable DerivedOnce encryption;
+    private final @Nullable DerivedPerSalt decryption;
 
     /** Creates a codec. An empty {@code key} disables encryption. */
     public BackupCodec(String key) {
-        this.key = key;
+        this.encryption = key.isEmpty() ? null : new DerivedOnce(key);
+        this.decryption = key.isEmpty() ? null : new DerivedPerSalt(key);
     }
 
     /** Returns the file name suffix for the output of {@link #encrypt}; empty if encryption is disabled. */
     public String suffix() {
-        return key.isEmpty() ? "" : ENCRYPTED_SUFFIX;
+        return encryption == null ? "" : ENCRYPTED_SUFFIX;
     }
 
     /**
@@ -90,14 +99,13 @@ public final class BackupCodec {
      * closes {@code file}.
      */
     public OutputStream encrypt(OutputStream file) throws IOException {
-        if (key.isEmpty()) {
+        if (encryption == null) {
             return file;
         }
         try {
             PGPEncryptedDataGenerator generator = new PGPEncryptedDataGenerator(
-                    new BcPGPDataEncryptorBuilder(SymmetricKeyAlgorithmTags.AES_256).setWithIntegrityPacket(true));
-            generator.addMethod(new BcPBEKeyEncryptionMethodGenerator(
-                    key.toCharArray(), new BcPGPDigestCalculatorProvider().get(HashAlgorithmTags.SHA256), S2K_COUNT));
+                    new JcePGPDataEncryptorBuilder(SymmetricKeyAlgorithmTags.AES_256).setWithIntegrityPacket(true));
+            generator.addMethod(encryption);
             OutputStream cipher = generator.open(file, new byte[BUFFER_BYTES]);
             OutputStream literal = new PGPLiteralDataGenerator()
                     .open(cipher, PGPLiteralData.BINARY, "", PGPLiteralData.NOW, new byte[BUFFER_BYTES]);
@@ -138,6 +146,15 @@ public final class BackupCodec {
         }
     }
 
+    /** Works like {@link #decode}, but with a key it refuses a plain file, which anyone could have written. */
+    public InputStream decodeAuthentic(InputStream file) throws IOException {
+        BufferedInputStream in = buffered(file);
+        if (decryption != null && !detectSuffix(in).equals(ENCRYPTED_SUFFIX)) {
+            throw new IOException("the file is not encrypted, although this node has a BACKUP_KEY");
+        }
+        return decode(in);
+    }
+
     /**
      * Returns a buffered stream that always reports available bytes. Otherwise, the JDK would not read the next member
      * of a multi-member gzip file.
@@ -154,10 +171,9 @@ public final class BackupCodec {
     private InputStream decrypt(InputStream in) throws IOException {
         try {
             if (new BcPGPObjectFactory(in).nextObject() instanceof PGPEncryptedDataList list
-                    && !key.isEmpty()
+                    && decryption != null
                     && list.get(0) instanceof PGPPBEEncryptedData data) {
-                InputStream plaintext = data.getDataStream(
-                        new BcPBEDataDecryptorFactory(key.toCharArray(), new BcPGPDigestCalculatorProvider()));
+                InputStream plaintext = data.getDataStream(decryption);
                 return withEndCheck(literalData(plaintext), () -> {
                     if (!data.verify()) {
                         throw new PGPException("the integrity check failed");
@@ -179,6 +195,62 @@ public final class BackupCodec {
             return literal.getInputStream();
         }
         throw new PGPException("the file contains no data");
+    }
+
+    /** Uses one salt for all files, because deriving a key takes far longer than encrypting a small file. */
+    private static final class DerivedOnce extends BcPBEKeyEncryptionMethodGenerator {
+        private byte @Nullable [] derived; // guarded by this
+
+        DerivedOnce(String passphrase) {
+            super(passphrase.toCharArray(), sha256(), S2K_COUNT);
+        }
+
+        private static PGPDigestCalculator sha256() {
+            try {
+                return new BcPGPDigestCalculatorProvider().get(HashAlgorithmTags.SHA256);
+            } catch (PGPException e) {
+                throw new IllegalStateException("the library has no SHA-256", e);
+            }
+        }
+
+        @Override
+        public synchronized byte[] getKey(int algorithm) throws PGPException {
+            if (derived == null) {
+                derived = super.getKey(algorithm);
+            }
+            return derived.clone();
+        }
+    }
+
+    /** Remembers the key for the last salt, and decrypts with the JDK's cipher, which uses the processor's AES. */
+    private static final class DerivedPerSalt extends BcPBEDataDecryptorFactory {
+        private String parameters = ""; // guarded by this
+        private byte[] derived = {}; // guarded by this
+
+        DerivedPerSalt(String passphrase) {
+            super(passphrase.toCharArray(), new BcPGPDigestCalculatorProvider());
+        }
+
+        @Override
+        public synchronized byte[] makeKeyFromPassPhrase(int algorithm, S2K s2k) throws PGPException {
+            String wanted = algorithm + " " + s2k.getType() + " " + s2k.getHashAlgorithm() + " "
+                    + s2k.getIterationCount() + Arrays.toString(s2k.getIV());
+            if (!wanted.equals(parameters)) {
+                derived = super.makeKeyFromPassPhrase(algorithm, s2k);
+                parameters = wanted;
+            }
+            return derived.clone();
+        }
+
+        @Override
+        public PGPDataDecryptor createDataDecryptor(boolean withIntegrityPacket, int algorithm, byte[] sessionKey)
+                throws PGPException {
+            return algorithm == SymmetricKeyAlgorithmTags.AES_256
+                    ? new JceSessionKeyDataDecryptorFactoryBuilder()
+                            .build(new PGPSessionKey(algorithm, sessionKey))
+                            .createDataDecryptor(withIntegrityPacket, algorithm, sessionKey)
+                    : super.createDataDecryptor(withIntegrityPacket, algorithm, sessionKey);
+        }
     }
 
     private interface EndCheck {

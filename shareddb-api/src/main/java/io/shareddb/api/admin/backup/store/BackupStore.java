@@ -5,7 +5,7 @@ import java.util.List;
 
 /** A location that stores backups. Thread-safe; methods block. */
 public interface BackupStore {
-    /** Returns a node's name, or {@code s3://bucket/prefix}. */
+    /** Returns a node's name, or the location of the backup target. */
     String name();
 
     /** Returns the manifests of all backups, without their table checksums. */

@@ -69,6 +69,11 @@ public record DirectoryStore(String name, Path directory) implements BackupStore
         return directory.resolve(backup.file());
     }
 
+    /** Returns the file that exists while the upload of a backup is unfinished; see {@link ObjectStore#upload}. */
+    public Path uploadJournal(Backup backup) {
+        return directory.resolve("." + backup.id() + ".upload");
+    }
+
     @Override
     public List<Backup> list() throws IOException {
         List<Backup> all = new ArrayList<>();
@@ -113,5 +118,6 @@ public record DirectoryStore(String name, Path directory) implements BackupStore
     public void delete(Backup backup) throws IOException {
         Files.deleteIfExists(directory.resolve(backup.id() + Backup.MANIFEST_SUFFIX));
         Files.deleteIfExists(file(backup));
+        Files.deleteIfExists(uploadJournal(backup));
     }
 }

@@ -26,6 +26,7 @@ paths:
                       The earliest transaction that can be restored. Null if the transaction history reaches no
                       backup.
                     properties: {from: {type: string}, fromSeq: {type: string}}
+                  archive: {$ref: "#/components/schemas/Archive"}
                   warnings: {type: array, items: {type: string}, description: Nodes or buckets that did not respond.}
     post:
       summary: Create a backup, on a follower if one is ready
@@ -41,6 +42,7 @@ paths:
                 name: {type: [string, "null"]}
                 node: {type: [string, "null"], description: The node that creates and stores the backup.}
                 verify: {type: boolean}
+                format: {type: string, enum: [snapshot, sql], description: The default is the setting BACKUP_FORMAT.}
                 scheduled: {type: boolean, description: "Treat the backup as scheduled, so that retention applies to it."}
       responses:
         "200": {$ref: "#/components/responses/Previewed"}

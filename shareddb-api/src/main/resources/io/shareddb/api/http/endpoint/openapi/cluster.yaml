@@ -169,8 +169,23 @@ components:
           type: [object, "null"]
           description: The oldest transaction that can still be read.
           properties: {seq: {$ref: "#/components/schemas/Seq"}}
+        archive: {$ref: "#/components/schemas/Archive"}
         nodes: {type: array, items: {$ref: "#/components/schemas/Node"}}
         waitingWrites: {type: integer, description: The number of statements that are waiting for a leader.}
+    Archive:
+      type: [object, "null"]
+      description: >-
+        The gapless range of states that BACKUP_TARGET alone can rebuild. Null without a target or a leader. The limits
+        are null while no backup leads to the present.
+      required: [target, gaps, problem]
+      properties:
+        target: {type: string}
+        from: {type: [string, "null"], description: The time of the oldest state.}
+        fromSeq: {type: [string, "null"]}
+        to: {type: [string, "null"], description: The time up to which the target has every commit.}
+        toSeq: {type: [string, "null"]}
+        gaps: {type: integer, description: The number of gaps in the older part of the archive.}
+        problem: {type: string, description: The reason why the archive needs attention. May be empty.}
     Node:
       type: object
       description: Unknown values are null.

@@ -19,14 +19,19 @@ record Namespace(String database, String name) {
         return new Namespace(parts[0], parts.length > 1 ? parts[1] : "");
     }
 
-    /** Returns false for the internal state of the engine and of the cluster. */
+    /** Returns false for the internal state of the engine. */
     boolean isBackedUp() {
         return switch (database) {
             case "local" -> false;
-            case "config" -> equals(JOURNAL);
+            case "config" -> name.startsWith("shareddb_");
             case "admin" -> !isSystem() || isBuckets() || holdsDefinitions();
             default -> !name.equals("system.profile");
         };
+    }
+
+    /** Returns whether this is the cluster's own state, such as API tokens, which only a rebuild brings back. */
+    boolean isMetadata() {
+        return database.equals("config");
     }
 
     boolean isSystem() {

@@ -54,6 +54,8 @@ final class RestoreDiff {
         this.request = request;
         wanted = request.source().catalog();
         current = request.live().catalog();
+        wanted.keySet().removeIf(Namespace::isMetadata);
+        current.keySet().removeIf(Namespace::isMetadata);
         wanted.keySet().forEach(namespace -> wantedNames.add(namespace.visible()));
         for (Definition collection : wanted.values()) {
             Copy staged = earlier.get(collection.namespace());
@@ -69,7 +71,7 @@ final class RestoreDiff {
         }
         for (Definition collection : current.values()) {
             Namespace namespace = collection.namespace();
-            if (!namespace.isStaging() && !namespace.equals(Namespace.JOURNAL) && !namespace.holdsAccounts()) {
+            if (!namespace.isStaging() && !namespace.holdsAccounts()) {
                 findSurplus(collection);
             }
         }

@@ -130,7 +130,7 @@ final class RestoreJournal {
     }
 
     private void run(Action action, Namespace namespace, BsonDocument argument) {
-        if (!namespace.isBackedUp() || namespace.equals(Namespace.JOURNAL)) { // The journal may come from an upload.
+        if (!namespace.isBackedUp() || namespace.isMetadata()) { // The journal may come from an upload.
             throw new EngineException("the journal of the restore names the internal collection " + namespace);
         }
         switch (action) {

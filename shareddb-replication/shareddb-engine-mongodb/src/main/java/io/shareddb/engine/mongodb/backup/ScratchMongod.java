@@ -12,8 +12,13 @@ import io.shareddb.engine.backup.DumpException;
 import io.shareddb.engine.backup.ScratchInstance;
 import io.shareddb.engine.backup.TableChecksum;
 import io.shareddb.engine.backup.TaskContext;
+import io.shareddb.engine.managed.ChildProcess;
+import io.shareddb.engine.managed.EngineLog;
+import io.shareddb.engine.managed.EngineResources;
 import io.shareddb.engine.mongodb.process.KeyFile;
 import io.shareddb.engine.mongodb.process.Mongod;
+import io.shareddb.engine.mongodb.process.MongodProgram;
+import io.shareddb.engine.spi.EngineInstallation;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.io.Folders;
@@ -21,9 +26,7 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,26 +75,66 @@ public final class ScratchMongod implements ScratchInstance {
     }
 
     static ScratchMongod start(Mongod.Home original, Path parent) throws IOException, InterruptedException {
-        int port;
-        try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = probe.getLocalPort();
-        }
         Path directory = Files.createTempDirectory(parent.toAbsolutePath().normalize(), "engine-");
-        Mongod.Home home = new Mongod.Home(
-                original.program(),
-                directory,
-                port,
-                KeyFile.derive(List.of(UUID.randomUUID().toString())),
-                Mongod.DEFAULT_CACHE_MEGABYTES);
+        return start(newHome(original.program(), directory, Mongod.DEFAULT_CACHE_MEGABYTES), original.cacheMegabytes());
+    }
+
+    private static Mongod.Home newHome(MongodProgram program, Path directory, int cacheMegabytes) throws IOException {
+        KeyFile keys = KeyFile.derive(List.of(UUID.randomUUID().toString()));
+        return new Mongod.Home(program, directory, EngineResources.freePort(), keys, cacheMegabytes);
+    }
+
+    private static ScratchMongod start(Mongod.Home home, int maxCacheMegabytes)
+            throws IOException, InterruptedException {
         Files.createDirectory(home.data());
         ScratchMongod scratch = new ScratchMongod(
-                new Mongod(home, directory, OPTIONS), Math.max(home.cacheMegabytes(), original.cacheMegabytes()));
+                new Mongod(home, home.directory(), OPTIONS), Math.max(home.cacheMegabytes(), maxCacheMegabytes));
         try {
             scratch.initiate();
             return scratch;
         } catch (InterruptedException | RuntimeException e) {
             scratch.close();
             throw e;
+        }
+    }
+
+    /**
+     * Creates {@code data} in the empty {@code directory}, as that of a server which belongs to no replica set.
+     *
+     * @see <a href="https://www.mongodb.com/docs/manual/tutorial/restore-replica-set-from-backup/">Restore a set</a>
+     */
+    public static void rebuild(MongodProgram program, int cacheMegabytes, Path directory, EngineInstallation.Seed seed)
+            throws IOException, InterruptedException {
+        Mongod.Home home = newHome(program, directory, cacheMegabytes);
+        ScratchMongod scratch = start(home, cacheMegabytes);
+        try {
+            var unused = scratch.load(seed.backup(), true, "", seed.taskContext());
+            if (seed.replay().isPresent()) {
+                scratch.replay(seed.replay().get(), seed.taskContext(), seed.replayProgress());
+            }
+            // The first command for users creates the schema version and the indexes that an initial sync requires.
+            Credentials temporary = scratch.openForReading();
+            scratch.server.admin(document("dropUser", temporary.user()), Engine.READ_TIMEOUT);
+            stopCleanly(scratch.server);
+        } finally {
+            scratch.server.kill();
+        }
+        Mongod standalone =
+                new Mongod(home, directory, List.of("--bind_ip=127.0.0.1", "--setParameter=ttlMonitorEnabled=false"));
+        try {
+            standalone.awaitReady();
+            var unused = Storage.call(
+                    () -> standalone.client().getDatabase("local").runCommand(document("dropDatabase", 1)));
+            stopCleanly(standalone);
+        } finally {
+            standalone.kill();
+        }
+    }
+
+    private static void stopCleanly(Mongod server) throws IOException {
+        if (!server.stop(ChildProcess.UNLIMITED)) {
+            throw new IOException("the engine did not shut down cleanly; "
+                    + EngineLog.tail(server.home().log()));
         }
     }
 

@@ -57,7 +57,7 @@ public final class EventStates {
      *
      * @param session a session that does not write to the binlog
      */
-    static void restore(AdminSession session) {
+    public static void restore(AdminSession session) {
         restore(session, () -> recordedStates(session));
     }
 

@@ -32,4 +32,7 @@ public interface DataDirectoryCopier {
      */
     EnginePosition copy(EngineAccess access, Path data, Path target, Consumer<SnapshotProgress> progress)
             throws IOException;
+
+    /** Returns whether a copy is at exactly the position that {@link #copy} returns. */
+    boolean isExact();
 }

@@ -18,6 +18,7 @@ import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.snapshot.FileSnapshots;
+import io.shareddb.engine.snapshot.SnapshotSource;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.io.FileIdentity;
 import io.shareddb.log.position.EnginePosition;
@@ -100,13 +101,7 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
         this.data = new ManagedData(config.directory().resolve("data"), config.cache(), config.binaries());
         this.powerLoss = new PowerLossCheck(config.directory().resolve("engine.boot"), data.path(), MachineBoot.id());
         this.lastGoodOptions = new LastGoodOptions(config.directory(), config.bufferPoolMegabytes(), config.options());
-        this.snapshots = new ManagedFileSnapshots(
-                config.directory(),
-                data.path(),
-                flavor,
-                config.binaries().version().toString(),
-                this::access,
-                this::replaceData);
+        this.snapshots = new ManagedFileSnapshots(config, data.path(), flavor, this::access, this::replaceData);
     }
 
     /** Returns the flavors of all products that can run as a managed engine. */
@@ -293,7 +288,11 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
         });
         killOrphans(data.path());
         if (firstStart) {
-            EngineFiles.run("cannot use " + directory + " for an engine", snapshots::deleteLeftovers);
+            try {
+                snapshots.deleteLeftovers();
+            } catch (IOException e) {
+                throw new EngineException("cannot use " + directory + " for an engine: " + FailureText.of(e), e);
+            }
         }
     }
 
@@ -353,6 +352,14 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
                         "the engine's files are not synced and will be checked after the next boot: {}",
                         FailureText.of(e));
             }
+        }
+    }
+
+    /** Stops a temporary engine whose files will be used elsewhere, and fails unless it has written all its data. */
+    public synchronized void stopCleanly() {
+        stop(ChildProcess.UNLIMITED);
+        if (whenExited().toCompletableFuture().join() != 0) {
+            throw new EngineException("the engine did not shut down cleanly; " + EngineLog.tail(logFile()));
         }
     }
 
@@ -433,7 +440,13 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
         return Optional.of(snapshots);
     }
 
-    private synchronized void replaceData(Path replacement) {
+    /** Returns a source of file snapshots that reports their exact position, at the cost of a temporary engine. */
+    public SnapshotSource exactFileSnapshots() {
+        return snapshots.exactSource();
+    }
+
+    /** Replaces the data of the stopped engine with a directory of the same file system. */
+    public synchronized void replaceData(Path replacement) {
         if (isAlive()) {
             throw new EngineException("cannot replace " + data.path() + ": its engine is running, pid " + pid());
         }

@@ -1,7 +1,9 @@
 package io.shareddb.engine.mysql.managed;
 
 import io.shareddb.engine.Credentials;
+import io.shareddb.engine.managed.EngineResources;
 import io.shareddb.engine.mysql.flavor.DataSourceFactory;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -56,6 +58,12 @@ public record ManagedEngineConfig(
             DataSourceFactory connections) {
         return new ManagedEngineConfig(
                 directory, cache, binaries, port, clients, connections, 128, 1000, Duration.ofSeconds(60), List.of());
+    }
+
+    /** Returns the configuration of a small second engine with the same options, on a free port. */
+    ManagedEngineConfig temporaryIn(Path otherDirectory) throws IOException {
+        return of(otherDirectory, cache, binaries, EngineResources.freePort(), clients, connections)
+                .withOptions(options);
     }
 
     public ManagedEngineConfig withBufferPoolMegabytes(int megabytes) {

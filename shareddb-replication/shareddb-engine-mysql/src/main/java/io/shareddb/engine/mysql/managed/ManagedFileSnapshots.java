@@ -14,6 +14,7 @@ import io.shareddb.log.io.Folders;
 import io.shareddb.log.position.EnginePosition;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -42,6 +43,8 @@ final class ManagedFileSnapshots implements FileSnapshots {
 
     private final Path outgoing;
     private final Path incoming;
+    private final Path recovery;
+    private final ManagedEngineConfig config;
     private final Path data;
     private final MySqlFlavor flavor;
     private final String version;
@@ -53,39 +56,46 @@ final class ManagedFileSnapshots implements FileSnapshots {
     /**
      * Creates an instance without accessing any files.
      *
-     * @param directory the engine's directory, which contains {@code data}
-     * @param version the engine version, as reported by its executable
      * @param access supplies access to the running engine
      * @param install replaces the engine's data with the given directory
      */
     ManagedFileSnapshots(
-            Path directory,
+            ManagedEngineConfig config,
             Path data,
             MySqlFlavor flavor,
-            String version,
             Supplier<EngineAccess> access,
             Consumer<Path> install) {
-        this.outgoing = directory.resolve("outgoing").toAbsolutePath();
-        this.incoming = directory.resolve("incoming").toAbsolutePath();
+        this.config = config;
+        this.outgoing = config.directory().resolve("outgoing");
+        this.incoming = config.directory().resolve("incoming");
+        this.recovery = config.directory().resolve("outgoing.engine");
         this.data = data;
         this.flavor = flavor;
-        this.version = version;
+        this.version = config.binaries().version().toString();
         this.access = access;
         this.install = install;
     }
 
     /** Deletes unfinished snapshots that an earlier operator left behind. */
-    void deleteLeftovers() throws IOException {
+    void deleteLeftovers() throws IOException, InterruptedException {
+        ManagedEngine.killOrphans(recovery.resolve("data"));
+        Folders.delete(recovery);
         Folders.delete(outgoing);
         Folders.deleteBuilt(incoming);
     }
 
     @Override
     public SnapshotSource source() {
-        return this::send;
+        return (out, progress) -> send(out, progress, /* exact= */ false);
     }
 
-    private EnginePosition send(OutputStream out, Consumer<SnapshotProgress> progress) throws IOException {
+    /** Returns a source that reports the exact position of its snapshots, as a backup needs. */
+    SnapshotSource exactSource() {
+        return (out, progress) -> send(out, progress, /* exact= */ true);
+    }
+
+    private EnginePosition send(OutputStream out, Consumer<SnapshotProgress> progress, boolean exact)
+            throws IOException {
         if (!sendLock.tryLock()) {
             throw new EngineException("this engine's files are already being copied");
         }
@@ -97,6 +107,9 @@ final class ManagedFileSnapshots implements FileSnapshots {
             FilesWriter writer = new FilesWriter(out);
             EnginePosition position =
                     flavor.dataDirectoryCopier().copy(engine, data, outgoing, new StagingReporter(writer, progress));
+            if (exact && !flavor.dataDirectoryCopier().isExact()) {
+                position = SnapshotFiles.recover(outgoing, config.temporaryIn(recovery));
+            }
             FilesHeader header = header(position);
             writer.writeFiles(
                     outgoing,
@@ -106,8 +119,12 @@ final class ManagedFileSnapshots implements FileSnapshots {
             return position;
         } catch (UncheckedIOException e) {
             throw e.getCause() == null ? new IOException(e) : e.getCause();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the copy was cancelled");
         } finally {
             try {
+                Folders.delete(recovery);
                 Folders.delete(outgoing);
             } finally {
                 sendLock.unlock();

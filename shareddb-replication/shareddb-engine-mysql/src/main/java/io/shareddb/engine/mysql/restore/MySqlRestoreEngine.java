@@ -9,9 +9,11 @@ import io.shareddb.engine.mysql.dump.Schema;
 import io.shareddb.engine.mysql.dump.SchemaObject;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
+import io.shareddb.engine.mysql.managed.SnapshotFiles;
 import io.shareddb.engine.mysql.scratch.DumpLoader;
 import io.shareddb.engine.mysql.scratch.MySqlScratchInstance;
 import io.shareddb.engine.mysql.scratch.ScratchEngine;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -38,12 +40,16 @@ public record MySqlRestoreEngine(Cluster cluster) implements RestoreEngine {
             List<String> only,
             TaskContext taskContext)
             throws IOException {
+        BufferedInputStream in = new BufferedInputStream(dump);
+        if (SnapshotFiles.isSnapshot(in)) { // A snapshot can only be loaded as a whole.
+            return RestoreEngine.super.loadSource(source, in, manifest, only, taskContext);
+        }
         ScratchEngine engine = ((MySqlScratchInstance) source).engine();
         RestoreScope scope = new RestoreScope(only, true);
         Schema live = Schema.read(target().engine().administration(), scope::includesDatabase);
         Predicate<SchemaObject> withhold = table -> !scope.includes(table)
                 || live.find(table).filter(table::hasSameDdl).isEmpty();
-        var unused = DumpLoader.withholding(engine, manifest, withhold).load(dump, "", taskContext);
+        var unused = DumpLoader.withholding(engine, manifest, withhold).load(in, "", taskContext);
         return manifest.stream()
                 .filter(table -> !engine.withheldRows().contains(table))
                 .toList();

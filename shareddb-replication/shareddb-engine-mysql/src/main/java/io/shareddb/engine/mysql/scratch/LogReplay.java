@@ -8,6 +8,7 @@ import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.mysql.admin.EventStates;
 import io.shareddb.engine.mysql.admin.GlobalVariables;
 import io.shareddb.engine.mysql.client.AdminSession;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlAdministration;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.mysql.history.TransactionDecoder;
@@ -17,6 +18,7 @@ import io.shareddb.engine.mysql.relay.ReplicaProgress;
 import io.shareddb.log.archive.TransactionArchive;
 import io.shareddb.log.archive.TransactionCursor;
 import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.EventLoops;
 import io.shareddb.log.position.EnginePosition;
 import java.io.IOException;
@@ -30,10 +32,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 
 /**
- * Replays transactions into a scratch engine through the engine's own applier, in the same way as on a follower. The
+ * Replays transactions into an engine outside the cluster through the engine's own applier, as on a follower. The
  * calling thread reads no log file, so it can safely be interrupted.
  */
-record LogReplay(HistoryRange range) {
+public record LogReplay(HistoryRange range) {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
     private static final int MAX_RECORD_BYTES = 4096;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
@@ -44,20 +46,36 @@ record LogReplay(HistoryRange range) {
      * @param progress periodically receives the sequence number of the last transaction sent to the engine
      */
     void replayInto(ScratchEngine scratch, TaskContext taskContext, LongConsumer progress) throws IOException {
-        MySqlFlavor flavor = scratch.flavor();
-        EnginePosition from = flavor.parsePosition(range.from());
-        MySqlAdministration engine = flavor.administer(scratch.access());
+        EnginePosition from = scratch.flavor().parsePosition(range.from());
+        Map<String, String> eventStates;
+        try (AdminSession session = AdminSession.open(scratch.access().administration())) {
+            eventStates = EventStates.currentStates(session);
+        }
+        MySqlAdministration engine = scratch.flavor().administer(scratch.access());
+        if (!engine.state().applied().equals(from)) { // Unlike a snapshot, a dump has no position.
+            engine.assumePosition(from);
+        }
+        apply(scratch.flavor(), scratch.access(), taskContext, progress);
+        scratch.execute("SET GLOBAL read_only=0");
+        try (AdminSession session = AdminSession.open(scratch.access().administration())) {
+            EventStates.restore(session, () -> CompletableFuture.supplyAsync(
+                            () -> replayEventStates(eventStates, from), task -> DaemonThreads.start("replay", task))
+                    .join());
+        }
+    }
+
+    /** Replays the transactions into an engine that is at the start of the range, and leaves it read-only. */
+    public void apply(MySqlFlavor flavor, EngineAccess access, TaskContext taskContext, LongConsumer progress)
+            throws IOException {
+        MySqlAdministration engine = flavor.administer(access);
         BoundedApplier applier = new BoundedApplier(engine, range.toSeq());
         EventLoopGroup loop = EventLoops.start(1, "replay");
         try (BinlogServer relay = new BinlogServer(
                 RelayConfig.onLoopback(), flavor, range.archive(), applier, loop, new SecureRandom())) {
-            Map<String, String> eventStates;
-            try (AdminSession session = AdminSession.open(scratch.access().administration())) {
-                eventStates = EventStates.currentStates(session);
+            engine.follow(relay.address(), flavor.parsePosition(range.from()));
+            try (AdminSession session = AdminSession.open(access.administration())) {
+                session.execute("SET GLOBAL innodb_flush_log_at_trx_commit=0");
             }
-            engine.assumePosition(from);
-            engine.follow(relay.address(), from);
-            scratch.execute("SET GLOBAL innodb_flush_log_at_trx_commit=0");
             while (!engine.awaitApplied(range.to(), POLL_INTERVAL)) {
                 taskContext.report("replaying the transaction history up to transaction " + range.toSeq());
                 progress.accept(relay.lastSentSeq());
@@ -69,12 +87,6 @@ record LogReplay(HistoryRange range) {
                 }
             }
             engine.stopFollowing();
-            scratch.execute("SET GLOBAL read_only=0");
-            try (AdminSession session = AdminSession.open(scratch.access().administration())) {
-                EventStates.restore(
-                        session, () -> CompletableFuture.supplyAsync(() -> replayEventStates(eventStates, from), loop)
-                                .join());
-            }
         } finally {
             var unused = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
         }

@@ -1,14 +1,18 @@
 package io.shareddb.engine.mysql.scratch;
 
 import io.shareddb.engine.Credentials;
+import io.shareddb.engine.backup.DumpException;
 import io.shareddb.engine.backup.ScratchInstance;
 import io.shareddb.engine.backup.TableChecksum;
 import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.metadata.MetadataStore;
 import io.shareddb.engine.mysql.dump.Account;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
+import io.shareddb.engine.mysql.managed.SnapshotFiles;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +20,7 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
- * Reconstructs an earlier state in a {@link ScratchEngine}, from an SQL dump and the binlog events of the history.
+ * Reconstructs an earlier state in a {@link ScratchEngine}, from a backup and the binlog events of the history.
  *
  * @param cluster supplies an engine of the cluster
  */
@@ -25,9 +29,27 @@ public record MySqlScratchInstance(ScratchEngine engine, Supplier<EngineAccess> 
     @Override
     public Optional<String> load(InputStream dump, boolean trusted, String database, TaskContext taskContext)
             throws IOException {
+        BufferedInputStream in = new BufferedInputStream(dump);
+        if (SnapshotFiles.isSnapshot(in)) {
+            loadSnapshot(in, trusted, taskContext);
+            return Optional.empty();
+        }
         DumpLoader loader =
                 trusted ? DumpLoader.ofOwnDump(engine) : DumpLoader.ofUpload(engine, new ClusterContext(cluster));
-        return loader.load(dump, database, taskContext);
+        return loader.load(in, database, taskContext);
+    }
+
+    private void loadSnapshot(BufferedInputStream snapshot, boolean trusted, TaskContext taskContext)
+            throws IOException {
+        if (!trusted) { // An engine trusts its data files, so they could run code on this node.
+            throw new DumpException("the file is a snapshot (expected: an SQL dump; a snapshot needs REBUILD_FROM)");
+        }
+        try {
+            engine.loadSnapshot(snapshot, taskContext);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the operation was cancelled");
+        }
     }
 
     @Override

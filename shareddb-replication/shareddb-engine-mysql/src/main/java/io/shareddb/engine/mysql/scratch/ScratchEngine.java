@@ -4,6 +4,8 @@ import io.shareddb.engine.Credentials;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.backup.TableChecksum;
 import io.shareddb.engine.backup.TaskContext;
+import io.shareddb.engine.managed.EngineResources;
+import io.shareddb.engine.mysql.admin.EventStates;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.dump.Account;
@@ -16,12 +18,12 @@ import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.mysql.managed.EngineBinaries;
 import io.shareddb.engine.mysql.managed.ManagedEngine;
 import io.shareddb.engine.mysql.managed.ManagedEngineConfig;
+import io.shareddb.engine.mysql.managed.SnapshotFiles;
 import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.io.Folders;
+import java.io.BufferedInputStream;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,14 +59,16 @@ public final class ScratchEngine implements AutoCloseable {
             "--replicate-wild-ignore-table=mysql.%"); // This also skips account statements.
 
     private final Path directory;
+    private final ManagedEngineConfig config;
     private final ManagedEngine engine;
     private final WithheldRows withheldRows;
     private final BorrowedTables borrowedTables = new BorrowedTables();
     private final Set<Account> definers = ConcurrentHashMap.newKeySet();
 
-    private ScratchEngine(Path directory, ManagedEngine engine) {
-        this.directory = directory;
-        this.engine = engine;
+    private ScratchEngine(ManagedEngineConfig config) {
+        this.directory = config.directory();
+        this.config = config;
+        this.engine = new ManagedEngine(config);
         this.withheldRows = new WithheldRows(directory);
     }
 
@@ -80,9 +84,8 @@ public final class ScratchEngine implements AutoCloseable {
         options.add("--secure-file-priv=" + Files.createDirectory(directory.resolve("files")));
         Credentials unused = new Credentials("unused", randomHex());
         ScratchEngine scratch = new ScratchEngine(
-                directory,
-                new ManagedEngine(ManagedEngineConfig.of(directory, cache, binaries, freePort(), unused, connections)
-                        .withOptions(options)));
+                ManagedEngineConfig.of(directory, cache, binaries, EngineResources.freePort(), unused, connections)
+                        .withOptions(options));
         try {
             scratch.engine.start();
             scratch.execute("SET GLOBAL read_only=0", "DROP USER unused");
@@ -90,6 +93,32 @@ public final class ScratchEngine implements AutoCloseable {
         } catch (InterruptedException | RuntimeException e) {
             scratch.close();
             throw e;
+        }
+    }
+
+    /** Replaces this empty engine's data with a snapshot, and then replaces the snapshot's accounts with definers. */
+    void loadSnapshot(BufferedInputStream snapshot, TaskContext taskContext) throws IOException, InterruptedException {
+        Path staging = directory.resolveSibling(directory.getFileName() + "-snapshot");
+        engine.kill();
+        try {
+            // Loading rows needs the options of a cluster's engine.
+            ManagedEngineConfig loader = ManagedEngineConfig.of(
+                    staging, config.cache(), config.binaries(), config.port(), config.clients(), config.connections());
+            SnapshotFiles.extract(loader, snapshot, taskContext);
+            engine.replaceData(staging.resolve("data"));
+        } finally {
+            Folders.delete(staging);
+        }
+        engine.start();
+        execute("SET GLOBAL read_only=0");
+        for (Account account : Account.listAll(access().administration())) {
+            if (!account.isInternal()) {
+                execute((account.host().isEmpty() ? "DROP ROLE " : "DROP USER ") + account.quoted());
+                addDefiner(account);
+            }
+        }
+        try (AdminSession session = AdminSession.open(access().administration())) {
+            EventStates.restore(session);
         }
     }
 
@@ -102,12 +131,6 @@ public final class ScratchEngine implements AutoCloseable {
                     Folders.delete(folder);
                 }
             }
-        }
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
         }
     }
 

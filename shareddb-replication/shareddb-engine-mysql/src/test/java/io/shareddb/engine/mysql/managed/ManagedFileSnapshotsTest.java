@@ -3,7 +3,9 @@ package io.shareddb.engine.mysql.managed;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
+import io.shareddb.engine.Credentials;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.EngineVersion;
 import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFlavor;
 import java.io.IOException;
 import java.io.InputStream;
@@ -36,11 +38,15 @@ class ManagedFileSnapshotsTest {
     /** Uses a symbolic link to itself as the engine's directory, so every deletion below it fails. */
     private ManagedFileSnapshots snapshotsThatCannotDelete() throws IOException {
         Path file = Files.createSymbolicLink(directory.resolve("engine"), Path.of("engine"));
+        EngineBinaries binaries =
+                new EngineBinaries(EngineBinaries.Product.MARIADB, file, EngineVersion.parse("11.4.0"), file, file);
         return new ManagedFileSnapshots(
-                file,
+                ManagedEngineConfig.of(
+                        file, directory, binaries, 1, new Credentials("root", ""), (host, port, account) -> {
+                            throw new EngineException("the engine is stopped");
+                        }),
                 file.resolve("data"),
                 new MariaDbFlavor(),
-                "11.4.0",
                 () -> {
                     throw new EngineException("the engine is stopped");
                 },

@@ -8,6 +8,7 @@ import io.shareddb.engine.backup.TableChecksum;
 import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.managed.EngineFiles;
 import io.shareddb.engine.managed.EngineLog;
+import io.shareddb.engine.managed.EngineResources;
 import io.shareddb.engine.managed.Tasks;
 import io.shareddb.engine.postgresql.process.DataSetup;
 import io.shareddb.engine.postgresql.process.Postmaster;
@@ -17,7 +18,6 @@ import io.shareddb.engine.postgresql.process.ServerSettings;
 import io.shareddb.engine.postgresql.replication.BaseBackup;
 import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.postgresql.server.Sql;
-import io.shareddb.engine.postgresql.tar.ProgressInput;
 import io.shareddb.engine.postgresql.wal.ControlFile;
 import io.shareddb.engine.postgresql.wal.DataImage;
 import io.shareddb.engine.postgresql.wal.Timeline;
@@ -25,6 +25,8 @@ import io.shareddb.engine.postgresql.wal.TimelineHistory;
 import io.shareddb.engine.postgresql.wal.WalDirectory;
 import io.shareddb.engine.postgresql.wal.WalPiece;
 import io.shareddb.engine.postgresql.wal.WalPosition;
+import io.shareddb.engine.snapshot.ProgressInput;
+import io.shareddb.engine.spi.EngineInstallation;
 import io.shareddb.log.archive.TransactionCursor;
 import io.shareddb.log.archive.TransactionRecord;
 import io.shareddb.log.io.DaemonThreads;
@@ -35,7 +37,6 @@ import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -96,6 +97,21 @@ public final class ScratchServer implements ScratchInstance {
         home.createSockets();
     }
 
+    /**
+     * Creates {@code data} in the empty {@code directory}, with the WAL up to the end of {@code seed}. No server runs
+     * here, so that all nodes stay on one timeline. Each node's own engine replays the WAL as a standby.
+     */
+    public static void rebuild(Programs programs, ServerSettings settings, Path directory, EngineInstallation.Seed seed)
+            throws IOException, InterruptedException {
+        try (ScratchServer files = new ScratchServer(programs, settings, directory)) {
+            files.extract(seed.backup(), true, seed.taskContext());
+            if (seed.replay().isPresent()) {
+                var unused = files.copyFromLog(seed.replay().get(), seed.replayProgress());
+            }
+            Files.move(files.data(), directory.resolve("data"));
+        }
+    }
+
     /** Stops the servers that a killed operator has left in {@code parent}, and deletes everything there. */
     public static void deleteLeftovers(Path parent) throws IOException, InterruptedException {
         if (Files.isDirectory(parent)) {
@@ -113,16 +129,7 @@ public final class ScratchServer implements ScratchInstance {
     @Override
     public Optional<String> load(InputStream dump, boolean trusted, String database, TaskContext taskContext)
             throws IOException {
-        ProgressInput in = new ProgressInput(dump, bytes -> taskContext.report("Extracting the backup"));
-        try {
-            position = BaseBackup.extract(in, home.data());
-            DataSetup.checkVersion(home.data(), home.programs());
-        } catch (IOException | IllegalArgumentException | EngineException e) {
-            in.rethrowFailure();
-            throw new DumpException(
-                    FailureText.of(e) + (trusted ? "" : " (expected: a backup of Shared DB; load SQL dumps with psql)"),
-                    e);
-        }
+        extract(dump, trusted, taskContext);
         // A standby writes no WAL, so a later replay can continue from the end of the backup.
         Postmaster trial = launch("standby.signal", settings);
         trial.await(() -> {
@@ -132,6 +139,22 @@ public final class ScratchServer implements ScratchInstance {
         });
         trial.stop();
         return Optional.empty();
+    }
+
+    private void extract(InputStream dump, boolean trusted, TaskContext taskContext) throws IOException {
+        ProgressInput in = new ProgressInput(dump, bytes -> taskContext.report("Extracting the backup"));
+        try {
+            position = BaseBackup.extract(in, home.data());
+            DataSetup.checkVersion(home.data(), home.programs());
+        } catch (IOException | IllegalArgumentException | EngineException e) {
+            in.rethrowFailure();
+            if (!EngineResources.hasDiskSpace(home.directory())) { // The backup is not at fault.
+                throw e;
+            }
+            throw new DumpException(
+                    FailureText.of(e) + (trusted ? "" : " (expected: a backup of Shared DB; load SQL dumps with psql)"),
+                    e);
+        }
     }
 
     /** Returns no checksums. The engine verifies each page during the backup, and the manifest covers the archive. */
@@ -184,10 +207,7 @@ public final class ScratchServer implements ScratchInstance {
         for (int used = timeline + 1; used <= lastUsedTimeline; used++) {
             wal.store(new TimelineHistory(used, "")); // A server takes the first number that has no history file.
         }
-        int freePort;
-        try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            freePort = probe.getLocalPort();
-        }
+        int freePort = EngineResources.freePort();
         Postmaster server = launch(
                 "recovery.signal",
                 settings.withPort(freePort).with("recovery_target_timeline", String.valueOf(timeline)));

@@ -2,8 +2,12 @@ package io.shareddb.node.config.internal;
 
 import io.shareddb.api.admin.backup.BackupHost.BackupSettings;
 import io.shareddb.api.admin.backup.BackupSchedule;
+import io.shareddb.api.admin.backup.archive.RebuildSource;
 import io.shareddb.api.admin.backup.store.BackupCodec;
-import io.shareddb.api.admin.backup.store.S3Store;
+import io.shareddb.api.admin.backup.store.DirectoryObjects;
+import io.shareddb.api.admin.backup.store.ObjectStore;
+import io.shareddb.api.admin.backup.store.S3Objects;
+import io.shareddb.cluster.storage.StorageLimits;
 import io.shareddb.node.config.Setting;
 import io.shareddb.node.layout.NodeLayout;
 import java.nio.file.Path;
@@ -18,20 +22,39 @@ import java.util.stream.Stream;
 final class BackupConfigReader {
     private static final String TIME = "([01]\\d|2[0-3]):[0-5]\\d";
     private static final Pattern TIMES = Pattern.compile("off|" + TIME + "(," + TIME + "){0,47}");
-    private static final Pattern TARGET = Pattern.compile("s3://([a-z0-9.-]+)/?([\\w./-]*)");
+    private static final Pattern TARGET = Pattern.compile("/.*|s3://([a-z0-9.-]+)/?([\\w./-]*)");
     private static final Pattern ENDPOINT = Pattern.compile("(https?://[^\\s/?#@]+/?)?");
 
     private BackupConfigReader() {}
 
-    static BackupSettings read(SettingReader reader, Path dataDirectory) {
+    static BackupSettings read(SettingReader reader, Path dataDirectory, StorageLimits storage) {
+        String format = reader.choice(Setting.BACKUP_FORMAT);
+        Optional<ObjectStore> target = store(reader, Setting.BACKUP_TARGET, 2 * storage.refuseBytes());
         String directory = reader.text(Setting.BACKUP_DIR);
         return new BackupSettings(
                 directory.isEmpty()
                         ? new NodeLayout(dataDirectory).dumps()
                         : Path.of(directory).toAbsolutePath(),
                 new BackupCodec(reader.textOrFile(Setting.BACKUP_KEY)),
-                bucket(reader),
+                target,
+                reader.duration(Setting.BACKUP_ARCHIVE_DELAY, Duration.ofSeconds(1), Duration.ofHours(1)),
+                format.equals("auto") ? target.isPresent() : format.equals("snapshot"),
                 schedule(reader));
+    }
+
+    static Optional<RebuildConfig> readRebuild(SettingReader reader) {
+        String at = reader.text(
+                Setting.REBUILD_AT,
+                RebuildSource.POINT,
+                "latest, a time such as 2026-12-01T10:00Z, a sequence number or the ID of a backup");
+        Optional<ObjectStore> source = store(reader, Setting.REBUILD_FROM, 0);
+        if (!reader.isSet(Setting.REBUILD_FROM) && !at.equals("latest")) {
+            reader.addProblem(Setting.REBUILD_FROM, "a value, since REBUILD_AT is set");
+        }
+        Stream.of(Setting.ENGINE_HOST, Setting.ADOPT)
+                .filter(setting -> source.isPresent() && reader.isSet(setting))
+                .forEach(setting -> reader.addProblem(setting, "no value, since REBUILD_FROM is set"));
+        return source.map(store -> new RebuildConfig(store, at));
     }
 
     private static BackupSchedule schedule(SettingReader reader) {
@@ -47,27 +70,30 @@ final class BackupConfigReader {
                 reader.bytes(Setting.BACKUP_KEEP_SIZE, 1_000_000));
     }
 
-    private static Optional<S3Store.Bucket> bucket(SettingReader reader) {
-        if (reader.text(Setting.BACKUP_TARGET).isEmpty()) {
+    private static Optional<ObjectStore> store(SettingReader reader, Setting location, long reserveBytes) {
+        if (reader.text(location).isEmpty()) {
             return Optional.empty();
         }
         Matcher target =
-                TARGET.matcher(reader.text(Setting.BACKUP_TARGET, TARGET, "s3://bucket or s3://bucket/prefix"));
+                TARGET.matcher(reader.text(location, TARGET, "s3://bucket, s3://bucket/prefix or an absolute path"));
+        if (target.matches() && target.group(1) == null) {
+            return Optional.of(new DirectoryObjects(Path.of(target.group()), reserveBytes));
+        }
         Stream.of(Setting.BACKUP_S3_ACCESS_KEY, Setting.BACKUP_S3_SECRET_KEY)
                 .filter(key -> !reader.isSet(key) && !reader.isSet(SettingSources.fileSetting(key)))
-                .forEach(key -> reader.addProblem(key, "a value, since BACKUP_TARGET is set"));
+                .forEach(key -> reader.addProblem(key, "a value, since " + location + " is set"));
         String region = reader.text(Setting.BACKUP_S3_REGION);
         String endpoint = reader.text(Setting.BACKUP_S3_ENDPOINT, ENDPOINT, "a URL without a path");
         if (!target.matches()) {
             return Optional.empty();
         }
-        return Optional.of(new S3Store.Bucket(
+        return Optional.of(new S3Objects(new S3Objects.Bucket(
                 target.group(1),
                 withTrailingSlash(target.group(2)),
                 endpoint.isEmpty() ? "https://s3." + region + ".amazonaws.com/" : withTrailingSlash(endpoint),
                 region,
                 reader.textOrFile(Setting.BACKUP_S3_ACCESS_KEY),
-                reader.textOrFile(Setting.BACKUP_S3_SECRET_KEY)));
+                reader.textOrFile(Setting.BACKUP_S3_SECRET_KEY))));
     }
 
     private static String withTrailingSlash(String text) {

@@ -1,6 +1,7 @@
 package io.shareddb.node.config.internal;
 
 import io.shareddb.api.admin.backup.BackupHost.BackupSettings;
+import io.shareddb.api.admin.backup.archive.RebuildSource;
 import io.shareddb.api.admin.check.CheckScheduler.CheckSchedule;
 import io.shareddb.cluster.storage.StorageLimits;
 import io.shareddb.engine.spi.EngineConfig;
@@ -25,6 +26,7 @@ import java.util.Optional;
  * @param engine the engine settings
  * @param storage the limits on disk usage
  * @param backups the location and schedule of backups
+ * @param rebuild the archive with which a new cluster starts, if any
  * @param check the schedule of the self-check
  * @param logging the logging settings
  * @param settings the raw text and the source of each setting
@@ -40,9 +42,16 @@ public record NodeConfig(
         EngineConfig engine,
         StorageLimits storage,
         BackupSettings backups,
+        Optional<RebuildConfig> rebuild,
         CheckSchedule check,
         LoggingConfig logging,
         SettingSources settings) {
+    /** Returns the source of a rebuild with this node's key and engine family, without reading it. */
+    public RebuildSource open(RebuildConfig from) {
+        return new RebuildSource(
+                from.source(), backups.codec(), engineProvider().families());
+    }
+
     /**
      * Reads and validates the settings. Flags override the environment, which overrides the file that
      * {@code CONFIG_FILE} names.
@@ -73,6 +82,7 @@ public record NodeConfig(
                 engine.withJar(jar),
                 storage,
                 backups,
+                rebuild,
                 check,
                 logging,
                 settings);

@@ -3,6 +3,7 @@ package io.shareddb.node.config.internal;
 import io.shareddb.api.admin.check.CheckScheduler.CheckSchedule;
 import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.member.PeerAddress;
+import io.shareddb.cluster.storage.StorageLimits;
 import io.shareddb.engine.spi.EngineConfig;
 import io.shareddb.engine.spi.EngineProvider;
 import io.shareddb.node.config.Setting;
@@ -42,6 +43,7 @@ final class NodeConfigReader {
         CheckSchedule check = checkSchedule(reader);
         ClusterConfig cluster = cluster(reader);
         Path directory = reader.path(Setting.DATA_DIR);
+        StorageLimits storage = StorageConfigReader.read(reader, directory);
         NodeConfig config = new NodeConfig(
                 nodeName(reader),
                 directory,
@@ -51,8 +53,9 @@ final class NodeConfigReader {
                 access(reader, password),
                 limits(reader),
                 engine(reader),
-                StorageConfigReader.read(reader, directory),
-                BackupConfigReader.read(reader, directory),
+                storage,
+                BackupConfigReader.read(reader, directory, storage),
+                BackupConfigReader.readRebuild(reader),
                 check,
                 logging(reader),
                 reader.sources());
@@ -78,7 +81,8 @@ final class NodeConfigReader {
                 limits(reader),
                 config.engine(),
                 config.storage(),
-                BackupConfigReader.read(reader, config.dataDirectory()),
+                BackupConfigReader.read(reader, config.dataDirectory(), config.storage()),
+                config.rebuild(),
                 check,
                 config.logging().withLevel(logging(reader).level()),
                 sources);

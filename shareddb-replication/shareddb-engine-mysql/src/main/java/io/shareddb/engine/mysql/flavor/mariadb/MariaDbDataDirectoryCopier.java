@@ -67,6 +67,11 @@ final class MariaDbDataDirectoryCopier implements DataDirectoryCopier {
     }
 
     @Override
+    public boolean isExact() {
+        return true;
+    }
+
+    @Override
     public EnginePosition copy(
             EngineAccess access, Path dataDirectory, Path target, Consumer<SnapshotProgress> progress)
             throws IOException {

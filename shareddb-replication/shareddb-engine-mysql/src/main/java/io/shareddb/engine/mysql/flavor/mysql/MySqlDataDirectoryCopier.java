@@ -57,6 +57,11 @@ final class MySqlDataDirectoryCopier implements DataDirectoryCopier {
     }
 
     @Override
+    public boolean isExact() {
+        return false;
+    }
+
+    @Override
     public EnginePosition copy(
             EngineAccess access, Path dataDirectory, Path target, Consumer<SnapshotProgress> progress)
             throws IOException {

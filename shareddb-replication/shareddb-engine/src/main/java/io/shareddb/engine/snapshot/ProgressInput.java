@@ -1,6 +1,5 @@
-package io.shareddb.engine.postgresql.tar;
+package io.shareddb.engine.snapshot;
 
-import io.shareddb.engine.snapshot.FilesWriter;
 import io.shareddb.log.io.BulkInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -40,5 +39,10 @@ public final class ProgressInput extends BulkInputStream {
         if (failure != null) {
             throw failure;
         }
+    }
+
+    @Override
+    public void close() throws IOException {
+        in.close();
     }
 }

@@ -1,0 +1,10 @@
+package io.shareddb.cluster.member;
+
+/**
+ * The archived state with which a rebuilt cluster starts.
+ *
+ * @param cluster the ID of the lost cluster
+ * @param generation the number of that cluster's part of the archive, from 1
+ * @param seq the last transaction of the state, in the numbering of the lost cluster
+ */
+public record RebuildPoint(String cluster, int generation, long seq) {}

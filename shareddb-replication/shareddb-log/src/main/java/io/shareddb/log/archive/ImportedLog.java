@@ -1,0 +1,133 @@
+package io.shareddb.log.archive;
+
+import io.shareddb.log.LogCorruptException;
+import io.shareddb.log.LogCursor;
+import io.shareddb.log.LogEntry;
+import io.shareddb.log.NodeId;
+import io.shareddb.log.Position;
+import io.shareddb.log.RetainedLog;
+import io.shareddb.log.position.PositionCodec;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The transaction history of a lost cluster, assembled from {@link LogExcerpt}s. One thread adds all excerpts. The
+ * {@link #archive} is thread-safe afterwards, and keeps only one excerpt in memory.
+ */
+public final class ImportedLog implements AutoCloseable {
+    private final Loader loader;
+    private final LogArchive archive;
+    private final NavigableMap<Long, LogExcerpt.Span> spans = new ConcurrentSkipListMap<>(); // By last index.
+    private volatile @Nullable LogExcerpt recent;
+
+    /** Reads an excerpt again after it was added. */
+    @FunctionalInterface
+    public interface Loader {
+        LogExcerpt load(LogExcerpt.Span span) throws IOException;
+    }
+
+    /** Creates an empty history, which keeps its index in the empty directory {@code indexDirectory}. */
+    public ImportedLog(Path indexDirectory, Collection<? extends PositionCodec> codecs, Loader loader) {
+        this.loader = loader;
+        this.archive = new LogArchive(indexDirectory, codecs, new Entries(), new NoLeadership());
+    }
+
+    /**
+     * Adds the next excerpt, which may overlap the previous one. The first excerpt must start between transactions.
+     *
+     * @throws LogCorruptException if the excerpt does not continue the history
+     */
+    public void add(LogExcerpt excerpt) {
+        LogExcerpt.Span span = excerpt.span();
+        if (spans.isEmpty()) {
+            archive.onSnapshot(new Position(0, span.firstIndex() - 1), excerpt.state(), span.firstIndex());
+        }
+        long nextIndex = archive.committed().logIndex() + 1;
+        if (span.firstIndex() > nextIndex) {
+            throw new LogCorruptException("log entry " + span.firstIndex() + " (expected: " + nextIndex + ")");
+        }
+        spans.putIfAbsent(Math.max(span.lastIndex(), nextIndex - 1), span);
+        for (long index = nextIndex; index <= span.lastIndex(); index++) {
+            archive.apply(excerpt.entry(index));
+        }
+    }
+
+    public LogArchive archive() {
+        return archive;
+    }
+
+    @Override
+    public void close() {
+        archive.close();
+    }
+
+    private LogExcerpt load(LogExcerpt.Span span) {
+        LogExcerpt excerpt = recent;
+        if (excerpt == null || !excerpt.span().equals(span)) {
+            try {
+                excerpt = loader.load(span);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e.getMessage(), e);
+            }
+            recent = excerpt;
+        }
+        return excerpt;
+    }
+
+    private final class Entries implements RetainedLog {
+        @Override
+        public long firstIndex() {
+            return spans.isEmpty() ? 1 : spans.firstEntry().getValue().firstIndex();
+        }
+
+        @Override
+        public LogCursor read(long fromIndex) {
+            return new LogCursor() {
+                private long next = fromIndex;
+
+                @Override
+                public @Nullable LogEntry next(Duration timeout) throws InterruptedException {
+                    Map.Entry<Long, LogExcerpt.Span> holder = spans.ceilingEntry(next);
+                    if (holder == null) {
+                        TimeUnit.NANOSECONDS.sleep(timeout.toNanos()); // An early return means a closed log.
+                        return null;
+                    }
+                    return load(holder.getValue()).entry(next++);
+                }
+
+                @Override
+                public void close() {}
+            };
+        }
+
+        @Override
+        public void compact(long index) {}
+    }
+
+    /** Ignores the events of a running log, which an imported log never has. */
+    private static final class NoLeadership implements LeadershipListener {
+        @Override
+        public void onLeader(long term) {}
+
+        @Override
+        public void onNotLeader(long term) {}
+
+        @Override
+        public void onLeaderChanged(Optional<NodeId> leader, long term) {}
+
+        @Override
+        public void onReseedRequired(long firstAvailable) {}
+
+        @Override
+        public void onFatal(Throwable cause) {}
+    }
+}

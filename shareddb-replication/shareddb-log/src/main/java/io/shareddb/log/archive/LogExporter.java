@@ -1,0 +1,97 @@
+package io.shareddb.log.archive;
+
+import io.shareddb.log.LogCursor;
+import io.shareddb.log.LogEntry;
+import io.shareddb.log.RetainedLog;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Cuts the committed log into {@link LogExcerpt}s. Not thread-safe. Reads the log's files, so the calling thread must
+ * never be interrupted.
+ */
+public final class LogExporter implements AutoCloseable {
+    private final TransactionSequencer sequencer;
+    private final LogCursor cursor;
+    private final List<byte[]> payloads = new ArrayList<>();
+    private long firstIndex;
+    private long startSeq;
+    private byte[] state = {};
+    private int bytes;
+
+    /** Creates an exporter from a sequencer that is positioned at or before {@code firstIndex}. */
+    LogExporter(RetainedLog log, TransactionSequencer sequencer, long firstIndex) {
+        this.sequencer = sequencer;
+        this.cursor = log.read(sequencer.nextIndex());
+        this.firstIndex = firstIndex;
+    }
+
+    /** Returns the index at which the next excerpt starts. */
+    public long firstIndex() {
+        return firstIndex;
+    }
+
+    /**
+     * Adds the entries that are committed now to the next excerpt, without waiting for more.
+     *
+     * @return true if the excerpt is full, and false if it has reached the end of the log
+     * @throws IllegalStateException if retention has deleted the next entry
+     */
+    public boolean fill() throws InterruptedException {
+        while (!isFull()) {
+            LogEntry entry = cursor.next(Duration.ZERO);
+            if (entry == null) {
+                return false;
+            }
+            if (sequencer.nextIndex() == firstIndex) {
+                state = copy(SnapshotMetadata.write(sequencer));
+                startSeq = isBetweenTransactions() ? sequencer.seq() : LogExcerpt.Span.WITHIN_TRANSACTION;
+            }
+            if (sequencer.nextIndex() >= firstIndex) {
+                payloads.add(copy(entry.payload()));
+                bytes += Integer.BYTES + entry.payload().remaining();
+            }
+            sequencer.apply(entry, transaction -> {});
+        }
+        return true;
+    }
+
+    /** Prefers an end between two transactions, because a replay can start only there. */
+    private boolean isFull() {
+        return bytes >= (isBetweenTransactions() ? LogExcerpt.MAX_BYTES * 3 / 4 : LogExcerpt.MAX_BYTES);
+    }
+
+    private boolean isBetweenTransactions() {
+        return sequencer.partialTransaction() == null;
+    }
+
+    private static byte[] copy(ByteBuffer source) {
+        byte[] copy = new byte[source.remaining()];
+        source.duplicate().get(copy);
+        return copy;
+    }
+
+    public boolean isEmpty() {
+        return payloads.isEmpty();
+    }
+
+    /** Ends the current excerpt, which must not be empty, and returns it. */
+    public LogExcerpt take() {
+        CommitPoint end = sequencer.commitPoint();
+        LogExcerpt excerpt = new LogExcerpt(
+                new LogExcerpt.Span(firstIndex, end.logIndex(), startSeq, end.seq(), end.timestampMillis()),
+                state,
+                payloads);
+        firstIndex = sequencer.nextIndex();
+        payloads.clear();
+        bytes = 0;
+        return excerpt;
+    }
+
+    @Override
+    public void close() {
+        cursor.close();
+    }
+}
