@@ -67,13 +67,15 @@ def is_listening(port):
 class Testbed(contextlib.ExitStack):
     """Owns the directory, ports and processes of a benchmark. Stops the processes on exit, also after SIGTERM."""
 
-    def __init__(self, directory=None):
-        """Keeps the data in the given directory, or else in a temporary one that is deleted on exit."""
+    def __init__(self, directory=None, parent=None):
+        """Keeps the data in the given directory, or else in a temporary one that is deleted on exit. Shares the range
+        of ports with `parent`.
+        """
         super().__init__()
         directory = directory or self.enter_context(tempfile.TemporaryDirectory(prefix="shareddb-bench."))
         self.directory = pathlib.Path(directory).resolve()
         self.directory.mkdir(parents=True, exist_ok=True)
-        self._ports = itertools.count(int(os.environ.get("BENCH_PORT", 23300)))
+        self._ports = parent._ports if parent else itertools.count(int(os.environ.get("BENCH_PORT", 23300)))
         self._processes = []
         self.callback(self._stop_processes)
         signal.signal(signal.SIGTERM, lambda number, frame: sys.exit(128 + number))
@@ -172,11 +174,11 @@ class Node:
     def engine_pid(self):
         return int((self.directory / "engine.pid").read_text())
 
-    def api(self, path, body=None):
-        """Calls the management API with GET, or with POST if there is a body, and returns the parsed response."""
+    def api(self, path, body=None, method=None):
+        """Calls the management API and returns the parsed response. The default is GET, or POST with a body."""
         request = urllib.request.Request(
             f"http://{HOST}:{self.admin_port}{path}", None if body is None else json.dumps(body).encode(),
-            self.authorization | {"Content-Type": "application/json"})
+            self.authorization | {"Content-Type": "application/json"}, method=method)
         with urllib.request.urlopen(request, timeout=60) as response:
             return json.load(response)
 
@@ -196,14 +198,14 @@ class Cluster:
     """A Shared DB cluster that runs from a checkout."""
 
     def __init__(self, testbed, name="cluster", checkout=CHECKOUT, size=3, engine_binary=None, environment=None,
-                 start=True, network=None):
+                 start=True, network=None, archive_classes=True):
         """`environment` contains settings and other variables for all operators. With a `network`, the nodes reach
         each other through its relays.
         """
         self._testbed, checkout = testbed, pathlib.Path(checkout).resolve()
         family = (environment or {}).get("ENGINE_FAMILY", "mysql")
         # This command builds once, instead of in each node.
-        run(checkout / "shareddb", "prepare", "--engine", family,
+        run(checkout / "shareddb", "prepare", "--engine", family, *(() if archive_classes else ("--help",)),
             *(("--engine-binary", engine_binary) if engine_binary else ()))
         self.nodes = [Node(testbed, name, f"node{number + 1}", checkout) for number in range(size)]
         for node in self.nodes if network else ():
@@ -224,20 +226,20 @@ class Cluster:
         for node in self.nodes:
             node.start()
         self.wait_until_ready()
-        self._use_token()
+        self.use_token()
 
-    def _use_token(self):
+    def use_token(self):
         """Checking a password is a read, which would shorten the batches of every follower that is polled."""
         token = self.leader().api("/v1/tokens", {"name": f"bench-{time.time_ns()}", "scope": "admin"})["token"]
         for node in self.nodes:
             node.authorization = {"Authorization": f"Bearer {token}"}
         self.wait_until_ready()
 
-    def wait_until_ready(self):
+    def wait_until_ready(self, seconds=180):
         expected = ["FOLLOWING"] * (len(self.nodes) - 1) + ["LEADING"]
         self._testbed.wait_for(
             "the cluster", lambda: sorted(node.status().get("state", "") for node in self.nodes) == expected,
-            interval=0.25)
+            seconds, interval=0.25)
 
     def leader(self):
         return self._testbed.wait_for("a leader", lambda: self._nodes_in("LEADING"))[0]
@@ -460,12 +462,16 @@ def process_trees(*pids):
     return found
 
 
-def kill_trees(*pids):
+def kill_trees(*pids, while_paused=lambda: None):
     """Kills processes and their descendants. Pauses them first, so that none can react to the end of another."""
-    for number in signal.SIGSTOP, signal.SIGKILL:
+    def send(number):
         for pid in process_trees(*pids):
             with contextlib.suppress(ProcessLookupError):
                 os.kill(pid, number)
+
+    send(signal.SIGSTOP)
+    while_paused()
+    send(signal.SIGKILL)
 
 
 def tree_cpu_seconds(root):
