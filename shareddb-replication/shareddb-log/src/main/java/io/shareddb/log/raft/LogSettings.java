@@ -10,7 +10,7 @@ import java.util.List;
  * @param cluster the name of the cluster, 1 to 200 bytes of UTF-8; a log directory belongs to one cluster
  * @param self this node
  * @param voters the initial voters, identical on all nodes; later memberships are read from disk
- * @param segmentBytes the size of a segment file, and the most bytes of entries between two snapshots; larger
+ * @param segmentBytes the size of a segment file, and the bytes of entries after which a snapshot is due; larger
  *     segments mean fewer files, smaller ones finer retention and faster restarts
  * @param snapshotEvery the number of entries between two snapshots, which limits how many entries a restart delivers
  *     again and how many entry handles stay in memory

@@ -153,7 +153,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
                 .setConfig(config)
                 .setExecutor(raftThread)
                 .setTransport(outbox)
-                .setStateMachine(new StateMachineAdapter(listener, this, settings.segmentBytes()))
+                .setStateMachine(new StateMachineAdapter(listener, this, settings))
                 .setModelFactory(new RaftModels())
                 .setStore(store)
                 .setRandom(new Elections.Jitter(dependencies.random()))

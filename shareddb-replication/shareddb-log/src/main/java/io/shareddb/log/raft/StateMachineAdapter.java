@@ -1,5 +1,6 @@
 package io.shareddb.log.raft;
 
+import io.microraft.impl.log.RaftLog;
 import io.microraft.impl.statemachine.InternalCommitAware;
 import io.microraft.statemachine.StateMachine;
 import io.shareddb.log.LogEntry;
@@ -35,18 +36,15 @@ final class StateMachineAdapter implements StateMachine, InternalCommitAware {
 
     private final LogListener listener;
     private final Callbacks callbacks;
-    private final long snapshotBytes;
+    private final LogSettings settings;
+    private long snapshotIndex;
     private long bytesSinceSnapshot;
+    private boolean snapshotRequested;
 
-    /**
-     * Creates an adapter.
-     *
-     * @param snapshotBytes the size of the entries after which a snapshot is due, because MicroRaft only counts them
-     */
-    StateMachineAdapter(LogListener listener, Callbacks callbacks, long snapshotBytes) {
-        this.snapshotBytes = snapshotBytes;
+    StateMachineAdapter(LogListener listener, Callbacks callbacks, LogSettings settings) {
         this.listener = listener;
         this.callbacks = callbacks;
+        this.settings = settings;
     }
 
     @Override
@@ -54,12 +52,23 @@ final class StateMachineAdapter implements StateMachine, InternalCommitAware {
         if (operation instanceof EntryData data) {
             bytesSinceSnapshot += data.length();
             deliver(data, data.kind() == EntryKind.NEW_TERM);
-            if (bytesSinceSnapshot >= snapshotBytes) {
-                bytesSinceSnapshot = 0;
+            // MicroRaft only counts entries, so a few large ones would make a restart slow.
+            if (!snapshotRequested && bytesSinceSnapshot >= settings.segmentBytes() && allowsSnapshotAt(commitIndex)) {
+                snapshotRequested = true;
                 callbacks.requestSnapshot();
             }
         }
         return operation;
+    }
+
+    /**
+     * Keeps extra snapshots away from other snapshots. MicroRaft retains some entries before each one, and would count
+     * entries as retained that the previous snapshot has dropped (workaround 17 in ADR 2).
+     */
+    private boolean allowsSnapshotAt(long index) {
+        int every = settings.snapshotEvery();
+        int retained = RaftLog.getMaxLogEntryCountToKeepAfterSnapshot(every);
+        return index % every == 0 || (index - snapshotIndex > retained && every - index % every > retained);
     }
 
     @Override
@@ -84,6 +93,11 @@ final class StateMachineAdapter implements StateMachine, InternalCommitAware {
 
     @Override
     public void takeSnapshot(long commitIndex, Consumer<Object> chunks) {
+        snapshotRequested = false;
+        if (!allowsSnapshotAt(commitIndex)) { // The log has advanced since the request, which fails without an effect.
+            throw new IllegalStateException("another snapshot is too close to index " + commitIndex);
+        }
+        snapshotIndex = commitIndex;
         bytesSinceSnapshot = 0;
         try {
             ByteBuffer snapshot = listener.takeSnapshot();
@@ -101,11 +115,13 @@ final class StateMachineAdapter implements StateMachine, InternalCommitAware {
     }
 
     /**
-     * Does nothing. MicroRaft calls this method only at startup, with a snapshot that the listener has already
+     * Records the index. MicroRaft calls this method only at startup, with a snapshot that the listener has already
      * received. A running log never skips entries.
      */
     @Override
-    public void installSnapshot(long commitIndex, List<Object> chunks) {}
+    public void installSnapshot(long commitIndex, List<Object> chunks) {
+        snapshotIndex = commitIndex;
+    }
 
     @Override
     public Object getNewTermOperation() {

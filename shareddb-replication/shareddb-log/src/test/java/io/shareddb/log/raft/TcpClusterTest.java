@@ -84,7 +84,8 @@ class TcpClusterTest {
 
     @Test
     void fewLargeEntriesAlsoCauseASnapshot() throws Exception {
-        try (TcpCluster cluster = new TcpCluster(directory, 1, settings -> settings.withSegmentBytes(16 << 10))) {
+        try (TcpCluster cluster = new TcpCluster(
+                directory, 1, settings -> settings.withSegmentBytes(16 << 10).withSnapshotEvery(20))) {
             for (int i = 0; i < 5; i++) {
                 append(cluster.leader(), "x".repeat(10_000));
             }

@@ -17,6 +17,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -116,7 +117,9 @@ class ArchiveIT {
             node.execute("INSERT INTO shop.t (id) VALUES (2)");
             seqInGap = node.committedSeq();
             Poll.until("retention has deleted that transaction", BackupClient.TIMEOUT, () -> {
-                node.execute("REPLACE INTO shop.t VALUES (3, REPEAT(UUID(), 5000))");
+                node.execute(Collections.nCopies(
+                                200, "REPLACE INTO shop.t VALUES (3, CONCAT(RANDOM_BYTES(1000), REPEAT(UUID(), 500)))")
+                        .toArray(String[]::new));
                 return view(node).at("/oldest/seq").asLong() > seqInGap + 1;
             });
             Files.move(away, target());
