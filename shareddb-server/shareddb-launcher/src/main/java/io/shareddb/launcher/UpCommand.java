@@ -2,6 +2,7 @@ package io.shareddb.launcher;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.api.admin.backup.archive.RebuildException;
+import io.shareddb.cluster.member.RebuildPoint;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.engine.spi.EngineConfig;
 import io.shareddb.engine.spi.EngineInstallation;
@@ -17,6 +18,7 @@ import io.shareddb.launcher.terminal.Terminal;
 import io.shareddb.node.config.Setting;
 import io.shareddb.node.config.internal.NodeConfig;
 import io.shareddb.node.config.internal.NodeConfig.LoggingConfig;
+import io.shareddb.node.config.internal.RebuildConfig;
 import io.shareddb.node.config.internal.SettingSources;
 import io.shareddb.node.layout.ClusterSecretFile;
 import io.shareddb.node.layout.NodeLayout;
@@ -160,7 +162,9 @@ final class UpCommand implements Callable<Integer> {
             NodeConfig firstNode =
                     NodeConfig.read(Map.of(), plan.settings(plan.nodes().get(0), rootPassword.text()));
             checkEngine(firstNode.engine(), terminal);
-            checkRebuild(firstNode);
+            if (firstNode.rebuild().isPresent()) {
+                announceRebuild(plan, firstNode, terminal);
+            }
             terminal.print("Starting " + plan.nodes().size() + (plan.nodes().size() == 1 ? " node in " : " nodes in ")
                     + clusterDirectory);
             if (rootPassword.generated()) {
@@ -184,14 +188,23 @@ final class UpCommand implements Callable<Integer> {
         }
     }
 
-    /** Fails before any node starts if a new cluster could not be rebuilt. */
-    private static void checkRebuild(NodeConfig node) {
-        if (Files.notExists(new NodeLayout(node.dataDirectory()).log())) {
-            try {
-                node.rebuild().ifPresent(rebuild -> node.open(rebuild).resolve(rebuild.at(), Optional.empty()));
-            } catch (RebuildException e) {
-                throw new CommandException(ExitCodes.CANNOT_START, e);
-            }
+    /** Says what the nodes will rebuild, or fails before any of them starts. */
+    private static void announceRebuild(ClusterPlan plan, NodeConfig node, Terminal terminal) {
+        if (Files.exists(new NodeLayout(node.dataDirectory()).log())) {
+            terminal.print("REBUILD_FROM has no effect, because " + plan.directory() + " already holds a cluster.");
+            return;
+        }
+        RebuildConfig rebuild = node.rebuild().orElseThrow();
+        try {
+            RebuildPoint point = node.open(rebuild).resolve(rebuild.at(), Optional.empty());
+            terminal.print("Rebuilding transaction " + point.seq() + " of generation " + point.generation() + " from "
+                    + rebuild.source().name() + ". All accounts keep their old passwords.");
+        } catch (RebuildException e) {
+            throw new CommandException(ExitCodes.CANNOT_START, e);
+        }
+        if (!node.settings().isSet(Setting.CLUSTER_SECRET_PREVIOUS_FILE)) {
+            terminal.print(
+                    "Application secrets need the old cluster's secret: --set CLUSTER_SECRET_PREVIOUS_FILE=FILE");
         }
     }
 

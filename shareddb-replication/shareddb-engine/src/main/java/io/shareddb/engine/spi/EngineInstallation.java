@@ -5,6 +5,7 @@ import io.shareddb.engine.EngineContent;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineProcess;
+import io.shareddb.engine.backup.DumpException;
 import io.shareddb.engine.backup.ScratchInstance;
 import io.shareddb.engine.backup.TaskContext;
 import java.io.IOException;

@@ -140,13 +140,15 @@ public final class RebuildSource {
                 .toList();
         Survey survey = Survey.of(store, generation, backups, span -> !damaged.contains(span));
         if (!store.hasSameKey(owner)) {
-            throw new RebuildException("BACKUP_KEY is not the key of the archive in " + target.name()
-                    + (owner.isEncrypted() ? "" : ", which has none")
-                    + ", so no point is recoverable with it"
-                    + survey.lastReachBefore(Long.MAX_VALUE)
-                            .map(last -> ". With the right key, the last recoverable point is transaction " + last.seq()
-                                    + " of " + Instant.ofEpochMilli(last.millis()))
-                            .orElse(""));
+            throw new RebuildException(
+                    "BACKUP_KEY is " + (store.codec().suffix().isEmpty() ? "needed for" : "not the key of")
+                            + " the archive in " + target.name()
+                            + (owner.isEncrypted() ? "" : ", which has none")
+                            + ", so no point is recoverable"
+                            + survey.lastReachBefore(Long.MAX_VALUE)
+                                    .map(last -> ". With the right key, the last recoverable point is transaction "
+                                            + last.seq() + " of " + Instant.ofEpochMilli(last.millis()))
+                                    .orElse(""));
         }
         return new Contents(
                 generation,
