@@ -107,6 +107,7 @@
     <test.timeout>5m</test.timeout> <!-- of each test and each lifecycle method -->
     <test.tmpdir>${java.io.tmpdir}</test.tmpdir> <!-- holds the files of nodes and engines -->
     <skipUnitTests>${skipTests}</skipUnitTests>
+    <skipITs>${skipTests}</skipITs> <!-- Failsafe no longer reads skipTests. -->
     <!-- Netty tracks every buffer, but records only where it was allocated. Recording each access is slow. -->
     <test.jvm.args>-Xmx1g -XX:+UseSerialGC -Duser.timezone=Pacific/Chatham "-Djava.io.tmpdir=${test.tmpdir}"
       -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0
