@@ -1,6 +1,7 @@
 package io.shareddb.node.engine;
 
 import io.shareddb.api.admin.backup.archive.Rebuild;
+import io.shareddb.api.admin.backup.archive.RebuildException;
 import io.shareddb.api.admin.backup.archive.RebuildSource;
 import io.shareddb.cluster.bootstrap.Bootstrap.BootstrapEngine;
 import io.shareddb.cluster.member.LocalNode;

@@ -232,7 +232,8 @@ public final class RebuildSource {
                             contents.generation(), contents.cluster(), span, store.fetch(contents.generation(), span))
                     .lookUp(millis, families);
         } catch (DamagedObjectException e) {
-            throw examine(contents.generation(), Set.of(span), List.of()).refuse(span.lastSeq(), e.getMessage());
+            throw examine(contents.generation(), Set.of(span), List.of())
+                    .refuse(span.lastSeq(), String.valueOf(e.getMessage()));
         }
         Moment moment = found.moment();
         if (found.beforeGap()) {

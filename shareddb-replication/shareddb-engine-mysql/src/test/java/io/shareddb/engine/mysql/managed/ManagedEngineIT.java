@@ -15,6 +15,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
@@ -22,7 +23,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -159,19 +159,24 @@ class ManagedEngineIT {
 
     private ManagedEngine engineThatFirstRuns(String statements) throws IOException {
         ManagedEngineConfig config = TestEngine.config(directory);
-        Path script = Files.writeString(directory.resolve("slow.sql"), statements);
+        EngineBinaries real = config.binaries();
+        Files.writeString(directory.resolve("slow.sql"), "\n" + statements);
+        Path script = Files.writeString(
+                directory.resolve("slow-engine"),
+                "#!/bin/sh\ncat slow.sql >>engine-init.sql\nexec '" + real.server() + "' \"$@\"\n");
+        Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
+        EngineBinaries slow = new EngineBinaries(real.product(), script, real.version(), real.base(), real.share());
         return new ManagedEngine(new ManagedEngineConfig(
                 directory,
                 config.cache(),
-                config.binaries(),
+                slow,
                 config.port(),
                 config.clients(),
                 config.connections(),
                 config.bufferPoolMegabytes(),
                 config.maxConnections(),
                 Duration.ofSeconds(6),
-                Stream.concat(config.options().stream(), Stream.of("--init-file=" + script))
-                        .toList()));
+                config.options()));
     }
 
     @Test
