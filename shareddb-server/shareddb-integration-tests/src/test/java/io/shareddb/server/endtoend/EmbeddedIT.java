@@ -124,6 +124,8 @@ class EmbeddedIT {
     }
 
     private static Set<String> leakedThreads(Set<Thread> before) {
+        // If a pool aborts a connection during a query, Connector/J's timer ends only once that connection is garbage.
+        System.gc();
         return Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> !before.contains(thread))
                 .map(Thread::getName)

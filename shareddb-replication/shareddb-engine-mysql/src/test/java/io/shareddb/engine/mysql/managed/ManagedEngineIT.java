@@ -152,7 +152,7 @@ class ManagedEngineIT {
         try (ManagedEngine engine = engineThatFirstRuns(work)) {
             engine.start();
         }
-        try (ManagedEngine engine = engineThatFirstRuns("DO SLEEP(600);\n")) {
+        try (ManagedEngine engine = engineThatFirstRuns("DO SLEEP(1);\n".repeat(600))) {
             assertThatThrownBy(engine::start).hasMessageContaining("has done no work for 6s");
         }
     }
