@@ -71,7 +71,7 @@ class MySql(SqlFamily):
 
     def insert_batch(self, connection, table, first):
         self.execute(connection, f"INSERT INTO {table} SELECT n + {first}, RAND() * 1e9,"
-                                 " CONCAT(HEX(RANDOM_BYTES(256)), REPEAT(MD5(n), 14)) FROM numbers")
+                                 " CONCAT(HEX(RANDOM_BYTES(256)), REPEAT(LEFT(SHA2(n, 256), 32), 14)) FROM numbers")
 
     def checksum(self, connection):
         return self.execute(connection, "CHECKSUM TABLE items")[0][1]

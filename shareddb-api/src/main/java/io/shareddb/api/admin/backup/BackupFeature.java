@@ -205,8 +205,10 @@ public final class BackupFeature implements AutoCloseable {
         }
 
         @Override
-        public boolean startBaseBackup() {
-            if (starter.awaitsFollower() || catalog.list().items().stream().anyMatch(this::awaitsUpload)) {
+        public boolean startBaseBackup(Instant neededSince) {
+            if (starter.awaitsFollower()
+                    || catalog.list().items().stream()
+                            .anyMatch(item -> item.backup().time().isAfter(neededSince) && awaitsUpload(item))) {
                 return false;
             }
             starter.startScheduled(BASE_BACKUP, /* snapshot= */ true, /* verify= */ false);

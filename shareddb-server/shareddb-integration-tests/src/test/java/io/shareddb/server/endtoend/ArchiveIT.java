@@ -97,6 +97,20 @@ class ArchiveIT {
     }
 
     @Test
+    void newTargetGetsABackupOfItsOwn() throws Exception {
+        try (TestCluster cluster = archivingCluster().start()) {
+            TestNode node = cluster.leader();
+            awaitArchived(node);
+            node.stop();
+            node.set(
+                            Setting.BACKUP_TARGET,
+                            Files.createDirectory(directory.resolve("new")).toString())
+                    .start();
+            awaitArchived(cluster.leader());
+        }
+    }
+
+    @Test
     void outageOfTheTargetStopsNoWriteAndALongOneLeavesAReportedGap() throws Exception {
         Path away = directory.resolve("away");
         long seqInGap;

@@ -2,6 +2,7 @@ package io.shareddb.api.admin.backup.archive;
 
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.log.archive.LogArchive;
+import java.time.Instant;
 
 /** The archive's view of its node. Thread-safe. */
 public interface ArchiveHost {
@@ -18,8 +19,12 @@ public interface ArchiveHost {
     /** Returns whether any node is creating or uploading a backup. */
     boolean isBackupRunning();
 
-    /** Starts a backup from which a rebuild can start. Returns false if that must wait. Blocks. */
-    boolean startBaseBackup();
+    /**
+     * Starts a backup from which a rebuild can start. Blocks.
+     *
+     * @return false if no node is ready, or if such a backup from after {@code neededSince} awaits its upload
+     */
+    boolean startBaseBackup(Instant neededSince);
 
     /** Records a cluster event with the level {@code info}, {@code warn} or {@code error}. */
     void recordEvent(String level, String text, String detail);

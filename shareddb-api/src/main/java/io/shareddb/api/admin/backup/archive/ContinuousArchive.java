@@ -41,6 +41,7 @@ public final class ContinuousArchive implements AutoCloseable {
     private boolean backupRunning;
     private long nextBackupNanos = System.nanoTime();
     private Duration retryDelay = MIN_RETRY_DELAY;
+    private Instant lastProtected = Instant.now();
 
     /**
      * The result of a survey.
@@ -140,9 +141,10 @@ public final class ContinuousArchive implements AutoCloseable {
     private void startBackupIfNeeded(Findings current) {
         if (current.oldest().isPresent()) {
             retryDelay = MIN_RETRY_DELAY;
+            lastProtected = Instant.now();
         } else if (!backupRunning && System.nanoTime() - nextBackupNanos >= 0) {
             nextBackupNanos = System.nanoTime() + retryDelay.toNanos();
-            if (host.startBaseBackup()) {
+            if (host.startBaseBackup(lastProtected)) {
                 retryDelay = Collections.min(List.of(retryDelay.multipliedBy(2), MAX_RETRY_DELAY));
             } else {
                 nextBackupNanos = System.nanoTime();
