@@ -12,6 +12,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -26,6 +28,9 @@ class FailoverTest {
 
     private final List<ConfigurableApplicationContext> instances = new CopyOnWriteArrayList<>();
 
+    /** Spring Boot configures the process's logging at each start, and that step is not thread-safe. */
+    private final Semaphore loggingSetup = new Semaphore(1);
+
     @TempDir
     Path directory;
 
@@ -35,6 +40,7 @@ class FailoverTest {
         CompletableFuture.allOf(IntStream.of(14440, 14450, 14460)
                         .mapToObj(port -> CompletableFuture.runAsync(() -> start(port), NEW_THREAD))
                         .toArray(CompletableFuture[]::new))
+                .orTimeout(5, TimeUnit.MINUTES)
                 .join();
         ConfigurableApplicationContext leader = awaitLeader();
         leader.getBean(Orders.class).place(1, "lamp");
@@ -54,8 +60,10 @@ class FailoverTest {
     }
 
     private void start(int port) {
-        instances.add(SpringApplication.run(
-                ShopApplication.class,
+        SpringApplication application = new SpringApplication(ShopApplication.class);
+        application.addInitializers(context -> loggingSetup.release());
+        loggingSetup.acquireUninterruptibly();
+        instances.add(application.run(
                 "--node.directory=" + directory.resolve(String.valueOf(port)),
                 "--node.first-port=" + port,
                 "--node.peers=127.0.0.1:14442,127.0.0.1:14452,127.0.0.1:14462"));
