@@ -158,7 +158,8 @@ public final class ContinuousArchive implements AutoCloseable {
         Head head = status.head();
         Findings current = findings;
         String problem = status.problem();
-        if (head == null || current == null) {
+        // A resumed archive may have a gap that earlier findings do not know.
+        if (head == null || current == null || current.starts() != status.starts()) {
             return Optional.of(new ArchiveStatus(target.name(), null, null, null, null, 0, problem))
                     .filter(unknown -> !problem.isEmpty());
         }
