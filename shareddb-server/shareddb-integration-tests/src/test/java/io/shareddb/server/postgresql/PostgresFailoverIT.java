@@ -1,5 +1,8 @@
 package io.shareddb.server.postgresql;
 
+import io.shareddb.junit.internal.Poll;
+import java.util.concurrent.CompletableFuture;
+import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -55,6 +58,22 @@ class PostgresFailoverIT {
             writers.awaitAcknowledged(100, Notes.TIMEOUT);
             writers.stopAndVerify();
         }
+    }
+
+    @Test
+    void bulkLoadPausesWhileTheLogLagsAndContinuesAfterwards() throws Exception {
+        try (Connection connection = cluster.leader().connect(notes.database());
+                Statement statement = connection.createStatement()) {
+            Path stat = Path.of("/proc", Engines.column(statement, "SELECT pg_backend_pid()").get(0), "stat");
+            CompletableFuture<Void> load = CompletableFuture.runAsync(() -> assertThatThrownBy(() -> statement.execute(
+                            "INSERT INTO notes (note) SELECT repeat(generate_series(1, 1e9::int)::text, 200)"))
+                    .hasMessageContaining("canceling statement"));
+            Poll.until("the writing process is suspended", Notes.TIMEOUT, () -> Files.readString(stat).contains(") T "));
+            statement.cancel();
+            load.get();
+        }
+        notes.add(cluster.leader(), "after");
+        notes.assertEverywhere("after");
     }
 
     @Test
