@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Cuts the committed log into {@link LogExcerpt}s. Not thread-safe. Reads the log's files, so the calling thread must
@@ -31,6 +32,18 @@ public final class LogExporter implements AutoCloseable {
     /** Returns the index at which the next excerpt starts. */
     public long firstIndex() {
         return firstIndex;
+    }
+
+    /** Returns the end of the history before the first excerpt, or empty if the log ends earlier. Call it first. */
+    public Optional<CommitPoint> seek() throws InterruptedException {
+        while (sequencer.nextIndex() < firstIndex) {
+            LogEntry entry = cursor.next(Duration.ZERO);
+            if (entry == null) {
+                return Optional.empty();
+            }
+            sequencer.apply(entry, transaction -> {});
+        }
+        return Optional.of(sequencer.commitPoint());
     }
 
     /**

@@ -2,6 +2,7 @@ package io.shareddb.server.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.shareddb.junit.internal.FileTrees;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
@@ -80,7 +81,8 @@ class ArchiveIT {
 
     @Test
     void copyOfARunningClusterLeavesItsArchiveAlone() throws Exception {
-        try (TestCluster original = archivingCluster().start()) {
+        // The copy takes the target after three missed heartbeats, so a short stall must not count.
+        try (TestCluster original = archivingCluster().set(Setting.BACKUP_ARCHIVE_DELAY, "3s").start()) {
             awaitArchived(original.leader());
             try (TestCluster copy = archivingCluster()
                     .set(Setting.REBUILD_FROM, target().toString())
@@ -97,16 +99,26 @@ class ArchiveIT {
     }
 
     @Test
-    void newTargetGetsABackupOfItsOwn() throws Exception {
+    void newTargetGetsABackupOfItsOwnAndOldDisksDoNotContinueIt() throws Exception {
+        Path other = directory.resolve("new");
+        Path oldDisk = directory.resolve("old disk");
+        Files.createDirectories(other.resolve("log/000001")); // An interrupted claim leaves this folder.
+        
         try (TestCluster cluster = archivingCluster().start()) {
             TestNode node = cluster.leader();
             awaitArchived(node);
             node.stop();
-            node.set(
-                            Setting.BACKUP_TARGET,
-                            Files.createDirectory(directory.resolve("new")).toString())
-                    .start();
-            awaitArchived(cluster.leader());
+            assertThat(new ProcessBuilder("cp", "-a", node.directory().toString(), oldDisk.toString()).start().waitFor()).isZero();
+            node.set(Setting.BACKUP_TARGET, other.toString()).start();
+            cluster.leader().execute("CREATE DATABASE lost");
+            awaitArchived(node);
+
+            node.stop();
+            FileTrees.delete(node.directory());
+            Files.move(oldDisk, node.directory());
+            node.start();
+            cluster.leader().execute("CREATE DATABASE other", "CREATE DATABASE another");
+            awaitProblem(node, "has transactions that this cluster lacks");
         }
     }
 
@@ -224,11 +236,12 @@ class ArchiveIT {
 
     /** Returns the first excerpt that ends with the given transaction. */
     private Path excerptOf(long seq) throws IOException {
-        return archivedFiles().keySet().stream()
-                .filter(file -> file.toString().matches(".*-" + seq + "-\\d+\\.log"))
-                .sorted()
-                .findFirst()
-                .orElseThrow();
+        try (Stream<Path> files = Files.list(target().resolve("log/000001"))) {
+            return files.filter(file -> file.toString().matches(".*-" + seq + "-\\d+\\.log"))
+                    .sorted()
+                    .findFirst()
+                    .orElseThrow();
+        }
     }
 
     private TestCluster.Builder rebuildingCluster(String key, String at) {

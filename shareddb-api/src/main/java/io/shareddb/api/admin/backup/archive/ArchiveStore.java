@@ -27,6 +27,7 @@ import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -107,7 +108,22 @@ record ArchiveStore(ObjectStore objects, BackupCodec codec) {
             }
         });
         numbers.sort(Comparator.reverseOrder());
-        return numbers;
+        return numbers.isEmpty() || isClaimed(numbers.get(0)) ? numbers : numbers.subList(1, numbers.size());
+    }
+
+    /** Returns false for the folder that an interrupted claim leaves in a directory. */
+    private boolean isClaimed(int generation) throws IOException {
+        try {
+            var unused = owner(generation);
+            return true;
+        } catch (DamagedObjectException e) {
+            AtomicBoolean found = new AtomicBoolean();
+            objects.list(
+                    folder(generation),
+                    "",
+                    entry -> found.compareAndSet(false, !entry.name().startsWith(".")));
+            return found.get();
+        }
     }
 
     private static String folder(int generation) {

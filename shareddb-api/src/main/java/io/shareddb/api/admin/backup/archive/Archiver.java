@@ -122,7 +122,7 @@ final class Archiver implements AutoCloseable {
                 : new Status(0, status.starts(), null, "");
     }
 
-    private Session resume() throws IOException {
+    private Session resume() throws IOException, InterruptedException {
         Membership cluster = host.membership();
         int generation = ownGeneration(cluster);
         Owner owner = store.owner(generation);
@@ -132,8 +132,23 @@ final class Archiver implements AutoCloseable {
         } catch (DamagedObjectException e) { // The generation is new, or its retained log must be written again.
             head = new Head(0, 0, 0, 0);
         }
-        LogExporter exporter = host.archive().export(head.lastIndex() + 1);
-        return new Session(owner, generation, exporter, head);
+        requireSameHistory(head);
+        return new Session(owner, generation, host.archive().export(head.lastIndex() + 1), head);
+    }
+
+    /** Keeps a cluster whose disks were returned to an earlier state from continuing the history that it has lost. */
+    private void requireSameHistory(Head head) throws IOException, InterruptedException {
+        try (LogExporter exporter = host.archive().export(head.lastIndex() + 1)) {
+            boolean retained = head.lastIndex() > 0 && exporter.firstIndex() == head.lastIndex() + 1;
+            if (retained
+                    && exporter.seek()
+                            .filter(end ->
+                                    end.seq() == head.lastSeq() && end.timestampMillis() <= head.completeMillis() + 1)
+                            .isEmpty()) {
+                throw new IOException(store.objects().name() + " has transactions that this cluster lacks, as after a"
+                        + " return to old disks; rebuild from it, or give this cluster a new BACKUP_TARGET");
+            }
+        }
     }
 
     /** Returns the newest generation, after starting a new one if this cluster may do so. */

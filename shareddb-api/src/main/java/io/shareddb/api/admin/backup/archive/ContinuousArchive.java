@@ -7,6 +7,7 @@ import io.shareddb.api.admin.backup.store.TargetStore;
 import io.shareddb.api.admin.monitor.ArchiveStatus;
 import io.shareddb.log.archive.LogArchive;
 import io.shareddb.log.archive.LogExcerpt;
+import io.shareddb.log.io.FailureText;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,6 +38,7 @@ public final class ContinuousArchive implements AutoCloseable {
     private volatile @Nullable Findings findings;
     private volatile List<String> damagedBackups = List.of();
 
+    private volatile String surveyProblem = "";
     private long inventoryNanos = System.nanoTime(); // This field and those below belong to the maintaining thread.
     private boolean backupRunning;
     private long nextBackupNanos = System.nanoTime();
@@ -67,6 +69,7 @@ public final class ContinuousArchive implements AutoCloseable {
         Head head = status.head();
         if (head == null) {
             findings = null;
+            surveyProblem = "";
         }
         if (head == null || !status.problem().isEmpty()) {
             return;
@@ -76,6 +79,7 @@ public final class ContinuousArchive implements AutoCloseable {
         backupEnded &= !backupRunning;
         Findings current = findings;
         boolean outdated = current == null
+                || !surveyProblem.isEmpty()
                 || backupEnded
                 || current.starts() != status.starts()
                 || System.nanoTime() - current.nanos() > SURVEY_INTERVAL.toNanos()
@@ -84,7 +88,13 @@ public final class ContinuousArchive implements AutoCloseable {
                 current != null && current.oldest().isPresent() ? INVENTORY_INTERVAL : UNPROTECTED_INVENTORY_INTERVAL;
         if (outdated || System.nanoTime() - inventoryNanos > interval.toNanos()) {
             inventoryNanos = System.nanoTime();
-            survey(status, head, outdated ? null : current);
+            try {
+                survey(status, head, outdated ? null : current);
+                surveyProblem = "";
+            } catch (IOException | RuntimeException e) {
+                surveyProblem = "cannot examine " + target.name() + ": " + FailureText.of(e);
+                throw e;
+            }
         }
     }
 
@@ -157,7 +167,7 @@ public final class ContinuousArchive implements AutoCloseable {
         Archiver.Status status = archiver.status();
         Head head = status.head();
         Findings current = findings;
-        String problem = status.problem();
+        String problem = status.problem().isEmpty() ? surveyProblem : status.problem();
         // A resumed archive may have a gap that earlier findings do not know.
         if (head == null || current == null || current.starts() != status.starts()) {
             return Optional.of(new ArchiveStatus(target.name(), null, null, null, null, 0, problem))

@@ -2,11 +2,13 @@ package io.shareddb.api.admin.backup.store;
 
 import io.shareddb.engine.snapshot.FilesWriter;
 import io.shareddb.log.io.DurableFiles;
+import io.shareddb.log.io.Folders;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -70,12 +72,26 @@ public record DirectoryObjects(Path root, long reserveBytes) implements ObjectSt
         Path target = resolve(key);
         requireSpace(content.length);
         // The name is unique, because a deposed leader may write the same object.
-        Path temporary = Files.createTempFile(DurableFiles.createDirectories(target.resolveSibling("")), ".", "");
+        Path temporary = Files.createTempFile(createBelowRoot(target.resolveSibling("")), ".", "");
         try {
             DurableFiles.move(Files.write(temporary, content), target);
         } finally {
             Files.deleteIfExists(temporary);
         }
+    }
+
+    /** Creates a folder and its parents, but fails if the root has just disappeared. */
+    private Path createBelowRoot(Path folder) throws IOException {
+        if (folder.getNameCount() > root.getNameCount() && !Files.isDirectory(folder)) {
+            Path parent = createBelowRoot(folder.resolveSibling(""));
+            try {
+                Files.createDirectory(folder);
+            } catch (FileAlreadyExistsException e) { // Another node was faster.
+                return folder;
+            }
+            Folders.force(parent);
+        }
+        return folder;
     }
 
     @Override
