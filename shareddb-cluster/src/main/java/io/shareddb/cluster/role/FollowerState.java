@@ -60,6 +60,7 @@ final class FollowerState {
     private final ParallelApplyTuner applyTuner = new ParallelApplyTuner();
     private final ApplierCrashDetector crashDetector;
     private DataState dataState = DataState.UNVERIFIED;
+    private long aheadOfEpoch;
     private int failedPromotions;
 
     FollowerState(
@@ -102,6 +103,11 @@ final class FollowerState {
      */
     boolean isAhead() {
         return dataState == DataState.AHEAD;
+    }
+
+    /** Returns whether an epoch has opened since the engine was found ahead, so that its surplus may be void. */
+    boolean isAheadOfAnEarlierEpoch() {
+        return isAhead() && aheadOfEpoch != context.archive().committed().epoch();
     }
 
     /** Counts a failed promotion of an engine that is ahead of the log. */
@@ -345,6 +351,7 @@ final class FollowerState {
         }
         state.originated().ifPresent(last -> savedState.setLastAheadTransaction(last.text()));
         dataState = DataState.AHEAD;
+        aheadOfEpoch = context.archive().committed().epoch();
         reconcileBackOff.reset();
         context.statusReason().set(aheadResult.description() + ": this node was the last leader and is appending it");
         log.warn(

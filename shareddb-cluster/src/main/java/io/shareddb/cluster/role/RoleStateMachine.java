@@ -246,7 +246,7 @@ final class RoleStateMachine {
             }
             return transfer.isActive() ? RoleState.TRANSFERRING : RoleState.LEADING;
         }
-        if (follower.isAhead() && !inputs.isLeader()) {
+        if ((follower.isAhead() && !inputs.isLeader()) || follower.isAheadOfAnEarlierEpoch()) {
             return RoleState.DEPOSED_WHILE_AHEAD;
         }
         if (follower.applierStopReason() != null) {
