@@ -122,6 +122,10 @@ public final class ClusterServer implements AutoCloseable {
                         "POST",
                         "/v1/marker",
                         exchange -> JsonResponses.sendJson(exchange, 200, Futures.await(service.archiveMarker())))
+                .blocking(
+                        "POST",
+                        "/v1/fence",
+                        exchange -> JsonResponses.sendJson(exchange, 200, Futures.await(service.writeFence())))
                 .blocking("POST", "/v1/management", this::handleManagement)
                 .blocking("GET", "/v1/snapshot", this::sendSnapshot)
                 .handler();

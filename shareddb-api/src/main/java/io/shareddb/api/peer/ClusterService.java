@@ -12,6 +12,7 @@ import io.shareddb.cluster.peer.OperationClient.JoinRequest;
 import io.shareddb.cluster.peer.OperationClient.JoinResult;
 import io.shareddb.cluster.peer.OperationService;
 import io.shareddb.cluster.peer.PeerReport;
+import io.shareddb.engine.history.outcome.WriteFence;
 import io.shareddb.engine.snapshot.SnapshotFormat;
 import io.shareddb.engine.snapshot.SnapshotSource;
 import java.util.Optional;
@@ -53,6 +54,9 @@ public interface ClusterService extends OperationService {
 
     /** See {@link io.shareddb.cluster.role.Role#archiveMarker}. */
     CompletionStage<Long> archiveMarker();
+
+    /** Returns this leader's current fence. The stage fails unless this node accepts writes and has a quorum. */
+    CompletionStage<WriteFence> writeFence();
 
     /** Returns a source for a snapshot of the local engine, or empty if none is currently available in this format. */
     Optional<SnapshotSource> snapshot(SnapshotFormat format);

@@ -22,6 +22,7 @@ import io.shareddb.cluster.peer.PeerException;
 import io.shareddb.cluster.peer.PeerException.Reason;
 import io.shareddb.cluster.peer.PeerReport;
 import io.shareddb.cluster.repair.SnapshotInstaller.SnapshotFetcher;
+import io.shareddb.engine.history.outcome.WriteFence;
 import io.shareddb.engine.snapshot.SnapshotFormat;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.io.DaemonThreads;
@@ -214,6 +215,11 @@ public final class HttpPeerClient
     /** Calls {@link ClusterService#archiveMarker} on the leader. */
     public CompletionStage<Long> archiveMarker(PeerAddress leader) {
         return send(leader, "POST", "/v1/marker", new byte[0], OPERATION_TIMEOUT, Long.class);
+    }
+
+    /** Calls {@link ClusterService#writeFence} on the leader. */
+    public CompletionStage<WriteFence> writeFence(PeerAddress leader) {
+        return send(leader, "POST", "/v1/fence", new byte[0], RESPONSE_TIMEOUT, WriteFence.class);
     }
 
     /** Forwards a management API request to the node at {@code address}. */

@@ -31,6 +31,7 @@ import io.shareddb.cluster.peer.PeerException;
 import io.shareddb.cluster.peer.PeerReport;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.history.outcome.WriteFence;
 import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFlavor;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.snapshot.SnapshotFormat;
@@ -149,6 +150,11 @@ class ClusterServerTest {
         public CompletionStage<PasswordResult> changePassword(PasswordRequest request) {
             return CompletableFuture.completedFuture(
                     new PasswordResult(request.account().equals("new")));
+        }
+
+        @Override
+        public CompletionStage<WriteFence> writeFence() {
+            throw new UnsupportedOperationException();
         }
 
         @Override

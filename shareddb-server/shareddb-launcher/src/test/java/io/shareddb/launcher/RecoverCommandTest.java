@@ -26,6 +26,7 @@ import io.shareddb.cluster.peer.OperationService.TransferResult;
 import io.shareddb.cluster.peer.PeerReport;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
+import io.shareddb.engine.history.outcome.WriteFence;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.snapshot.SnapshotFormat;
 import io.shareddb.engine.snapshot.SnapshotSource;
@@ -274,6 +275,11 @@ class RecoverCommandTest {
 
         @Override
         public CompletionStage<PasswordResult> changePassword(PasswordRequest request) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public CompletionStage<WriteFence> writeFence() {
             throw new UnsupportedOperationException();
         }
 

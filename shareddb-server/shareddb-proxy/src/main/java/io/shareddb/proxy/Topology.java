@@ -2,6 +2,7 @@ package io.shareddb.proxy;
 
 import io.shareddb.engine.backup.RestoreFence;
 import io.shareddb.engine.history.NodeHistory;
+import io.shareddb.engine.history.outcome.WriteFence;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.archive.LogArchive;
@@ -57,6 +58,11 @@ public interface Topology {
      */
     default Optional<LogArchive> archive() {
         return Optional.empty();
+    }
+
+    /** Asks the current leader for its fence. The stage fails if no leader accepts writes. */
+    default CompletionStage<WriteFence> writeFence() {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("there is no log"));
     }
 
     /** Returns a message for clients if this node, as leader, must currently reject writes; otherwise empty. */

@@ -29,6 +29,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -281,11 +282,12 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
     }
 
     /**
-     * Returns the generation of the open epoch. An epoch reopens with a new generation when its leader's engine
-     * restarts.
+     * Passes the open epoch and its generation to {@code factory}. An epoch reopens with a new generation when its
+     * leader's engine restarts.
      */
-    public long generation() {
-        return openEpoch.generation();
+    public <T> T generation(BiFunction<Long, Long, T> factory) {
+        OpenEpoch current = openEpoch;
+        return factory.apply(current.epoch(), current.generation());
     }
 
     OpenEpoch openEpoch() {

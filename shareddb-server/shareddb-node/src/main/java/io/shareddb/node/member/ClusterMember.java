@@ -13,6 +13,7 @@ import io.shareddb.cluster.member.StateStore;
 import io.shareddb.cluster.membership.MembershipManager;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.NodeStatus.EngineSummary;
+import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.cluster.peer.PeerReport;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.cluster.peer.PeerStatusPoller;
@@ -43,6 +44,8 @@ import io.shareddb.engine.ReplicaSetProcess;
 import io.shareddb.engine.history.NodeHistory;
 import io.shareddb.engine.history.changes.ChangeDecoder;
 import io.shareddb.engine.history.outcome.CommitOutcomes;
+import io.shareddb.engine.history.outcome.EpochGeneration;
+import io.shareddb.engine.history.outcome.WriteFence;
 import io.shareddb.engine.role.Clients;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.engine.snapshot.FileSnapshots;
@@ -84,6 +87,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
@@ -633,6 +637,14 @@ public final class ClusterMember implements AutoCloseable {
     public CompletionStage<Long> readBarrier() {
         return log.readBarrier().thenCompose(archive::whenApplied).thenApply(applied -> archive.committed()
                 .seq());
+    }
+
+    /** Returns the current fence. The stage fails unless this node accepts writes and has a quorum. */
+    public CompletionStage<WriteFence> writeFence() {
+        EpochGeneration generation = EpochGeneration.current(archive); // Writes stop before the next one opens.
+        return generation.epoch() > 0 && generation.epoch() == writableEpoch()
+                ? readBarrier().thenApply(seq -> new WriteFence(generation, seq))
+                : CompletableFuture.failedFuture(new OperationException("this node accepts no writes"));
     }
 
     /** Returns the engine, or empty on a witness. */

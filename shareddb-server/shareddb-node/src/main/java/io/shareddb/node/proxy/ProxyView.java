@@ -1,10 +1,11 @@
 package io.shareddb.node.proxy;
 
+import io.shareddb.api.peer.HttpPeerClient;
 import io.shareddb.cluster.member.Member;
-import io.shareddb.cluster.peer.AccountClient;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.backup.RestoreFence;
 import io.shareddb.engine.history.NodeHistory;
+import io.shareddb.engine.history.outcome.WriteFence;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.engine.spi.EngineAccount;
@@ -39,12 +40,12 @@ public final class ProxyView implements ProxyHost {
 
     private final NodeId localId;
     private final CurrentMember member;
-    private final AccountClient peers;
+    private final HttpPeerClient peers;
     private final CommittedHistory history;
     private final RestoreFence fence = new RestoreFence();
     private final List<Consumer<RoleView>> listeners = new CopyOnWriteArrayList<>();
 
-    public ProxyView(NodeId localId, CurrentMember member, AccountClient peers) {
+    public ProxyView(NodeId localId, CurrentMember member, HttpPeerClient peers) {
         this.localId = localId;
         this.member = member;
         this.peers = peers;
@@ -155,6 +156,15 @@ public final class ProxyView implements ProxyHost {
         return member.get()
                 .map(ClusterMember::archive)
                 .filter(archive -> archive.committed().epoch() != 0);
+    }
+
+    @Override
+    public CompletionStage<WriteFence> writeFence() {
+        return member.call(joined -> role().leader()
+                .filter(leader -> !leader.equals(localId))
+                .flatMap(joined::member)
+                .map(leader -> peers.writeFence(leader.clusterAddress()))
+                .orElseGet(joined::writeFence));
     }
 
     @Override

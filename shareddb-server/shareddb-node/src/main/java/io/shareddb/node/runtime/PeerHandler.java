@@ -20,6 +20,7 @@ import io.shareddb.cluster.peer.OperationService.RemoveRequest;
 import io.shareddb.cluster.peer.OperationService.TransferRequest;
 import io.shareddb.cluster.peer.OperationService.TransferResult;
 import io.shareddb.cluster.peer.PeerReport;
+import io.shareddb.engine.history.outcome.WriteFence;
 import io.shareddb.engine.snapshot.SnapshotFormat;
 import io.shareddb.engine.snapshot.SnapshotSource;
 import io.shareddb.node.accounts.AccountOperations;
@@ -95,6 +96,11 @@ record PeerHandler(
     @Override
     public CompletionStage<Long> archiveMarker() {
         return member.call(joined -> joined.role().archiveMarker());
+    }
+
+    @Override
+    public CompletionStage<WriteFence> writeFence() {
+        return member.call(ClusterMember::writeFence);
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.shareddb.engine.history.outcome;
 
 import io.shareddb.engine.history.changes.CommitMarker;
-import io.shareddb.engine.history.outcome.TrackedTransaction.EpochGeneration;
 import io.shareddb.engine.history.search.TransactionHistory;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.archive.LogArchive;

@@ -3,6 +3,7 @@ package io.shareddb.proxy.mysql.node;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.backup.RestoreFence;
 import io.shareddb.engine.history.NodeHistory;
+import io.shareddb.engine.history.outcome.WriteFence;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
@@ -188,6 +189,11 @@ final class HostedClusterAccess implements ClusterAccess {
     @Override
     public Optional<LogArchive> archive() {
         return host.archive();
+    }
+
+    @Override
+    public CompletionStage<WriteFence> writeFence() {
+        return host.writeFence();
     }
 
     @Override
