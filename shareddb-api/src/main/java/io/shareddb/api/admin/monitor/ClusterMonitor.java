@@ -229,6 +229,10 @@ public final class ClusterMonitor implements AutoCloseable {
             });
             List<Operation> allOperations = operations();
             detector.detect(cluster, leadership.lastChange(), notes, allOperations, NodeNames.of(state));
+            String localName = name(nodes.localId());
+            counters.pollFailoverSummary()
+                    .ifPresent(summary -> recordEvent(
+                            "node", "info", localName, "Clients of " + localName + " lost the leader", summary));
             if (!isSteady(cluster)
                     || !subscribers.isEmpty()
                     || allOperations.stream().anyMatch(Operation::running)) {

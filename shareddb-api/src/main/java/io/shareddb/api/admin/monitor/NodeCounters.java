@@ -1,5 +1,6 @@
 package io.shareddb.api.admin.monitor;
 
+import java.util.Optional;
 import org.HdrHistogram.Histogram;
 
 /** The counters and gauges of this node. Counters accumulate from startup. Thread-safe and non-blocking. */
@@ -21,4 +22,9 @@ public interface NodeCounters {
 
     /** Returns the oldest transaction that can still be read from the log, or 0 if unknown. */
     long oldestSeq();
+
+    /** Describes, once, how a recent loss of the leader has ended for this node's clients. */
+    default Optional<String> pollFailoverSummary() {
+        return Optional.empty();
+    }
 }

@@ -55,6 +55,7 @@ class BackendPoolIT {
                 defaults.clients(),
                 1,
                 defaults.consistency(),
+                defaults.transactionReplay(),
                 defaults.limits(),
                 defaults.timeouts(),
                 defaults.tls());

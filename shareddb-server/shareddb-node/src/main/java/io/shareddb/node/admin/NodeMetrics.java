@@ -18,6 +18,8 @@ import io.shareddb.cluster.peer.NodeStatus.DiskStatus;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.engine.monitor.EngineMetric;
 import io.shareddb.engine.role.NodeState;
+import io.shareddb.proxy.stats.FailoverStatistics;
+import io.shareddb.proxy.stats.Obstacle;
 import io.shareddb.proxy.stats.ProxyCounter;
 import io.shareddb.proxy.stats.ProxyMetrics;
 import java.time.Duration;
@@ -243,6 +245,27 @@ public final class NodeMetrics implements AutoCloseable {
                     .ifPresent(
                             name -> counter("proxy." + name, counter.help(), "", Tags.empty(), sample -> sources.proxy()
                                     .count(counter)));
+        }
+        FailoverStatistics failovers = sources.proxy().failovers();
+        counter(
+                "failover.resolved.commits",
+                "Commits that lost their leader and whose outcome the log has proven",
+                "",
+                Tags.empty(),
+                sample -> failovers.totals().resolved());
+        counter(
+                "failover.replayed.transactions",
+                "Transactions and autocommit writes that were repeated after the loss of the leader",
+                "",
+                Tags.empty(),
+                sample -> failovers.totals().replayed());
+        for (Obstacle obstacle : Obstacle.values()) {
+            counter(
+                    "failover.errors",
+                    "Errors that clients got after the loss of the leader, by reason",
+                    "",
+                    Tags.of("reason", obstacle.label()),
+                    sample -> failovers.totals().errors().getOrDefault(obstacle, 0L));
         }
         for (String reason : latestSample.pins().keySet()) {
             counter(

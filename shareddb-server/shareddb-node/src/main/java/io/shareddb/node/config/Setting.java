@@ -194,6 +194,13 @@ public enum Setting {
             "10s",
             "The time that a statement waits for a leader before it fails, 0s to 10m. A low value exposes"
                     + " each failover to clients. A high value makes clients hang without a quorum."),
+    TRANSACTION_REPLAY(
+            Group.CLIENTS,
+            "false",
+            "Whether a node repeats its SQL clients' open transactions and autocommit writes after the loss of the"
+                    + " leader. Row locks lapse meanwhile, and forwarded autocommit writes become slower.",
+            "true",
+            "false"),
     LOGIN_ON_LEADER_ONLY(
             Group.CLIENTS,
             "false",

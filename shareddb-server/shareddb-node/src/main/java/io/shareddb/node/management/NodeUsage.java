@@ -62,6 +62,11 @@ final class NodeUsage implements NodeCounters {
     }
 
     @Override
+    public Optional<String> pollFailoverSummary() {
+        return proxy.metrics().failovers().pollSummary();
+    }
+
+    @Override
     public Histogram commitLatencies() {
         return member.get()
                 .flatMap(ClusterMember::captureTimings)

@@ -28,6 +28,7 @@ public final class ProxySettings {
                         config.access().leaderWait(),
                         defaults.timeouts().ownWriteWait()))
                 .with(config.access().consistency())
+                .withTransactionReplay(config.access().transactionReplay())
                 .with(tls);
     }
 }

@@ -11,6 +11,7 @@ import java.time.Duration;
  * @param clients the addresses from which clients may connect
  * @param eventLoops the number of event loop threads
  * @param consistency the consistency level of reads on followers, unless the session or the statement overrides it
+ * @param transactionReplay whether work that a failover has interrupted is replayed, unless the session overrides it
  * @param limits the limits on connections and command size
  * @param timeouts the timeouts
  * @param tls the TLS settings for client connections
@@ -21,6 +22,7 @@ public record ProxyConfig(
         ClientAddresses clients,
         int eventLoops,
         Consistency consistency,
+        boolean transactionReplay,
         Limits limits,
         Timeouts timeouts,
         ClientTls tls) {
@@ -67,6 +69,7 @@ public record ProxyConfig(
                 // One core is left to the engine. With fewer loops, one wake-up also serves more sessions.
                 Math.max(1, Math.min(8, Runtime.getRuntime().availableProcessors() - 1)),
                 Consistency.NODE,
+                false,
                 new Limits(6000, 0, 1000, 256L << 20),
                 new Timeouts(
                         Duration.ofSeconds(10),
@@ -80,18 +83,26 @@ public record ProxyConfig(
     }
 
     public ProxyConfig with(Limits newLimits) {
-        return new ProxyConfig(host, port, clients, eventLoops, consistency, newLimits, timeouts, tls);
+        return new ProxyConfig(
+                host, port, clients, eventLoops, consistency, transactionReplay, newLimits, timeouts, tls);
     }
 
     public ProxyConfig with(Timeouts newTimeouts) {
-        return new ProxyConfig(host, port, clients, eventLoops, consistency, limits, newTimeouts, tls);
+        return new ProxyConfig(
+                host, port, clients, eventLoops, consistency, transactionReplay, limits, newTimeouts, tls);
     }
 
     public ProxyConfig with(Consistency newConsistency) {
-        return new ProxyConfig(host, port, clients, eventLoops, newConsistency, limits, timeouts, tls);
+        return new ProxyConfig(
+                host, port, clients, eventLoops, newConsistency, transactionReplay, limits, timeouts, tls);
+    }
+
+    public ProxyConfig withTransactionReplay(boolean enabled) {
+        return new ProxyConfig(host, port, clients, eventLoops, consistency, enabled, limits, timeouts, tls);
     }
 
     public ProxyConfig with(ClientTls newTls) {
-        return new ProxyConfig(host, port, clients, eventLoops, consistency, limits, timeouts, newTls);
+        return new ProxyConfig(
+                host, port, clients, eventLoops, consistency, transactionReplay, limits, timeouts, newTls);
     }
 }

@@ -32,6 +32,7 @@ public class BufferedChannel extends ChannelInboundHandlerAdapter {
     private ByteBuf input = Unpooled.EMPTY_BUFFER;
     private @Nullable ByteBuf output;
     private long receivedBytes;
+    private boolean corked;
     private boolean closed;
 
     /** Creates a handler that reads until it has {@code inputBytes}. The caller adds it to the channel's pipeline. */
@@ -88,7 +89,14 @@ public class BufferedChannel extends ChannelInboundHandlerAdapter {
             releaseInput();
         }
         updateReading();
-        send();
+        if (!corked || closed) {
+            send();
+        }
+    }
+
+    /** Keeps {@link #flush} from sending while {@code on}, so that output which follows soon shares its packet. */
+    public void cork(boolean on) {
+        corked = on;
     }
 
     private void send() {

@@ -18,6 +18,7 @@ public final class ProxyMetrics {
     private final ConcurrentHistogram gateNanos = new ConcurrentHistogram(MAX_NANOS, 2);
     private final ConcurrentHistogram engineCommitMicros = new ConcurrentHistogram(MAX_NANOS / 1_000, 2);
     private final WriterCount writers = new WriterCount();
+    private final FailoverStatistics failovers = new FailoverStatistics();
     private final Map<ProxyCounter, LongAdder> counters = new EnumMap<>(ProxyCounter.class); // The keys never change.
     private final Map<String, LongAdder> pinCounts = new LinkedHashMap<>(); // The keys never change.
 
@@ -60,6 +61,10 @@ public final class ProxyMetrics {
         Map<String, Long> counts = new LinkedHashMap<>();
         pinCounts.forEach((reason, counter) -> counts.put(reason, counter.sum()));
         return counts;
+    }
+
+    public FailoverStatistics failovers() {
+        return failovers;
     }
 
     /** Returns the counter of the sessions that commit on this node's engine. */

@@ -21,6 +21,7 @@ import java.util.Optional;
  * @param consistency the consistency level of reads on followers, unless the session or statement overrides it
  * @param staleReads whether a node keeps serving reads regardless of how long it has had no leader
  * @param leaderWait how long a statement waits for a leader
+ * @param transactionReplay whether work that a failover has interrupted is replayed, unless the session overrides it
  * @param tls the TLS settings for clients
  * @param secretsByAddress whether clients in {@code allowedClients} may read application secrets without a login
  * @param metricsLogin whether {@code /metrics} requires a login
@@ -39,6 +40,7 @@ public record AccessConfig(
         Consistency consistency,
         boolean staleReads,
         Duration leaderWait,
+        boolean transactionReplay,
         TlsConfig tls,
         boolean secretsByAddress,
         boolean metricsLogin,
@@ -61,6 +63,7 @@ public record AccessConfig(
                 newConsistency,
                 staleReads,
                 leaderWait,
+                transactionReplay,
                 tls,
                 secretsByAddress,
                 metricsLogin,

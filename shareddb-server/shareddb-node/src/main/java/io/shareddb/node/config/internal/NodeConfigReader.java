@@ -208,6 +208,7 @@ final class NodeConfigReader {
                 Consistency.of(reader.choice(Setting.READ_CONSISTENCY)).orElse(Consistency.NODE),
                 reader.choice(Setting.STALE_READS).equals("allow"),
                 reader.duration(Setting.LEADER_WAIT, Duration.ZERO, Duration.ofMinutes(10)),
+                reader.flag(Setting.TRANSACTION_REPLAY),
                 tls(reader),
                 reader.flag(Setting.SECRETS_BY_ADDRESS),
                 reader.flag(Setting.METRICS_LOGIN),
