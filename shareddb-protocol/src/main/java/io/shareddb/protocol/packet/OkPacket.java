@@ -115,6 +115,11 @@ public record OkPacket(
         return new OkPacket(endOfRows, affectedRows, lastInsertId, status, warnings, text, changes, sessionTrack);
     }
 
+    /** Returns a copy with other status flags. */
+    public OkPacket withStatus(ServerStatus flags) {
+        return new OkPacket(endOfRows, affectedRows, lastInsertId, flags, warnings, info, changes, sessionTrack);
+    }
+
     /**
      * Returns a copy for a connection with {@code capabilities}. Without SESSION_TRACK, the copy has no session
      * changes.

@@ -12,6 +12,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.shareddb.protocol.capability.Capabilities;
 import io.shareddb.protocol.capability.ServerStatus;
+import io.shareddb.protocol.capability.StatusFlag;
 import io.shareddb.protocol.packet.EofPacket;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.OkPacket;
@@ -19,6 +20,7 @@ import io.shareddb.protocol.wire.Fields;
 import io.shareddb.protocol.wire.MalformedPacketException;
 import io.shareddb.protocol.wire.Payload;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -117,12 +119,16 @@ public final class ResponseStream {
     private final Capabilities engineCapabilities;
     private final boolean clientDeprecatesEof;
     private final Capabilities clientCapabilities;
-    private final ServerStatus initialStatus;
+
     private final Listener listener;
     private final ByteBufAllocator allocator;
     private final PacketBuffer buffer;
 
     private @Nullable ByteBuf edited; // Owned. Output that precedes the bytes in the buffer; null between chunks.
+    private @Nullable Consumer<ByteBuf> rowObserver;
+    private ServerStatus initialStatus;
+    private boolean hidesTransaction;
+    private boolean forwardsRow;
     private State state;
     private long remainingDefinitions;
     private int preparedColumns;
@@ -168,6 +174,22 @@ public final class ResponseStream {
     public void setRequestSequence(int sequence) {
         lastSequence = sequence;
         awaitingFile = false;
+    }
+
+    /** Passes the bodies of all definitions and rows to {@code observer}, as views that stay this stream's. */
+    public void observeRows(Consumer<ByteBuf> observer) {
+        rowObserver = observer;
+    }
+
+    /** Removes the flag of an open transaction from the response. */
+    public void hideTransaction() {
+        hidesTransaction = true;
+        initialStatus = initialStatus.without(StatusFlag.IN_TRANSACTION);
+    }
+
+    /** Returns whether any part of the response has been forwarded. */
+    public boolean hasForwarded() {
+        return !nothingForwarded;
     }
 
     /** Returns the amount by which the client's sequence numbers are higher than the engine's. */
@@ -246,6 +268,9 @@ public final class ResponseStream {
     private boolean step() {
         if (remainingBodyBytes > 0) {
             int count = Math.min(remainingBodyBytes, buffer.available());
+            if (rowObserver != null && forwardsRow && count > 0) {
+                rowObserver.accept(buffer.view(0, count));
+            }
             buffer.advance(count);
             remainingBodyBytes -= count;
             return remainingBodyBytes == 0;
@@ -272,6 +297,7 @@ public final class ResponseStream {
             return false;
         }
         int firstByte = length == 0 ? -1 : buffer.byteAt(HEADER_BYTES);
+        forwardsRow = true;
         return switch (state) {
             case FIRST -> readFirstPacket(length, firstByte);
             case DEFINITIONS -> {
@@ -354,6 +380,8 @@ public final class ResponseStream {
             return false;
         }
         resultReleased = false;
+        forwardsRow = false;
+        ok = hidesTransaction ? ok.withStatus(ok.status().without(StatusFlag.IN_TRANSACTION)) : ok;
         boolean plainEof = endOfRows && !clientDeprecatesEof;
         if (plainEof) {
             if (!isCursor(ok)) {
@@ -365,8 +393,8 @@ public final class ResponseStream {
             replace(length, ok.forCapabilities(clientCapabilities));
         } else {
             Optional<OkPacket> replacement = listener.replacement(ok);
-            if (replacement.isPresent()) {
-                replace(length, replacement.get());
+            if (replacement.isPresent() || hidesTransaction) {
+                replace(length, replacement.orElse(ok));
             } else {
                 forward(length);
             }
@@ -387,6 +415,7 @@ public final class ResponseStream {
 
     private boolean readError(int length) {
         ErrPacket error = ErrPacket.read(buffer.view(HEADER_BYTES, length));
+        forwardsRow = false;
         if (!listener.onError(error, nothingForwarded)) {
             state = State.DONE;
             return false;

@@ -1,9 +1,14 @@
 package io.shareddb.engine.mysql.history;
 
 import io.shareddb.engine.history.changes.CommitMarker;
+import io.shareddb.engine.history.outcome.CommitTrace.Proof;
+import io.shareddb.engine.mysql.changes.EventCursor;
+import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.protocol.binlog.EventType;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Represents a {@link CommitMarker} as a savepoint. Engines write savepoints to the binlog, and a savepoint needs no
@@ -21,6 +26,28 @@ public final class MarkerSavepoint {
      */
     public static String sql(CommitMarker marker) {
         return "SAVEPOINT " + PREFIX + marker.id();
+    }
+
+    /**
+     * Examines a transaction of the log. Blocks. Rows in a transaction that does not end with an {@code XID} event
+     * belong to a non-transactional table, so they count as an escaped effect of any session.
+     *
+     * @param marker the marker to look for, or null to look only for escaped effects
+     */
+    public static Proof examine(TransactionRecord transaction, @Nullable CommitMarker marker) {
+        EventCursor events = new EventCursor(transaction);
+        boolean marked = false;
+        boolean hasRows = false;
+        while (events.next()) {
+            hasRows |= events.hasRows();
+            if (events.type() == EventType.XID) {
+                return marked ? Proof.COMMITTED : Proof.ABSENT;
+            }
+            if (marker != null && !marked && events.type() == EventType.QUERY) {
+                marked = parse(events.statement().text()).equals(Optional.of(marker));
+            }
+        }
+        return hasRows || marked ? Proof.ESCAPED : Proof.ABSENT;
     }
 
     static Optional<CommitMarker> parse(String statement) {

@@ -101,7 +101,7 @@ public final class TransactionSummary {
 
     private static void addStatement(QueryEvent query, Set<String> descriptions) {
         String kind = leadingKeywords(query.text().toString(StandardCharsets.UTF_8));
-        if (!kind.equals("BEGIN") && !kind.equals("COMMIT")) {
+        if (!kind.equals("BEGIN") && !kind.equals("COMMIT") && !kind.startsWith("SAVEPOINT")) {
             descriptions.add(kind + (query.database().isEmpty() ? "" : " in " + query.database()));
         }
     }

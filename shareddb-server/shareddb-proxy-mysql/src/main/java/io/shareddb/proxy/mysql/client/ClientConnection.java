@@ -1,6 +1,7 @@
 package io.shareddb.proxy.mysql.client;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.OkPacket;
@@ -24,6 +25,8 @@ import org.slf4j.LoggerFactory;
 @SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel, which ends the session.
 public final class ClientConnection {
     private static final Logger log = LoggerFactory.getLogger(ClientConnection.class);
+
+    private static final int MAX_HELD_BYTES = 16 << 10;
 
     /** Receives the events that begin or end the work for a client. */
     public interface Listener {
@@ -70,6 +73,8 @@ public final class ClientConnection {
     private Phase phase = Phase.COMMAND;
     private State state = State.OPEN;
     private boolean killed;
+    private @Nullable ByteBuf held; // On the heap.
+    private boolean heldPartSent;
 
     public ClientConnection(Channel channel, CommandStream commands, Listener listener) {
         this.channel = channel;
@@ -180,10 +185,50 @@ public final class ClientConnection {
 
     /** Queues packets of an engine's response. This method owns {@code packets}. */
     public void relay(ByteBuf packets) {
-        writer.write(packets);
+        ByteBuf earlier = held;
+        if (earlier == null) {
+            writer.write(packets);
+            return;
+        }
+        if (earlier.isReadable() && earlier.readableBytes() + packets.readableBytes() > MAX_HELD_BYTES) {
+            writer.write(earlier);
+            heldPartSent = true;
+            earlier = Unpooled.buffer();
+        }
+        held = earlier.writeBytes(packets);
+        packets.release();
     }
 
+    /** Holds back the response that is relayed from now on. Of a long response, only the end is held. */
+    public void holdResponse() {
+        held = Unpooled.buffer();
+        heldPartSent = false;
+    }
+
+    /** Returns whether the client has received the start of the held response. */
+    public boolean isHeldPartSent() {
+        return held != null && heldPartSent;
+    }
+
+    /** Queues the held response, and stops holding. */
+    public void releaseHeld() {
+        if (held != null) {
+            writer.write(held);
+            held = null;
+        }
+    }
+
+    /** Drops any held response. Closes the connection if the client has received a part of it. */
+    public void discardHeld() {
+        if (isHeldPartSent()) {
+            writer.close();
+        }
+        held = null;
+    }
+
+    /** Queues a packet of the proxy itself, which replaces any held response. */
     public void write(Payload payload, int sequenceId) {
+        discardHeld();
         SequenceCounter sequence = new SequenceCounter();
         sequence.set(sequenceId);
         writer.write(PayloadEncoder.frame(channel.alloc(), payload, sequence));
@@ -198,6 +243,11 @@ public final class ClientConnection {
     /** Delays the end of a response until the session state has been read back. */
     public void withhold() {
         phase = Phase.WITHHOLDING;
+    }
+
+    /** Ends {@link #withhold} without ending the command. */
+    public void stopWithholding() {
+        phase = Phase.COMMAND;
     }
 
     public boolean isWithholding() {

@@ -1,13 +1,17 @@
 package io.shareddb.proxy.mysql.execution;
 
 import io.netty.buffer.ByteBuf;
+import io.shareddb.engine.history.outcome.EpochGeneration;
 import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
+import io.shareddb.proxy.mysql.backend.InternalQuery;
 import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.sql.TracedCommit;
 import io.shareddb.proxy.mysql.state.PreparedStatement;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import io.shareddb.proxy.stats.ProxyCounter;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 abstract class BackendPath {
     final Session session;
     final ResponseListener.Events events;
-    private final CurrentExecution active;
+    final CurrentExecution active;
 
     BackendPath(Session session, CurrentExecution active, ResponseListener.Events events) {
         this.session = session;
@@ -37,6 +41,10 @@ abstract class BackendPath {
     }
 
     abstract ResponseListener newResponseListener(Execution execution, ClientCommand request, Backend backend);
+
+    final Optional<EpochGeneration> currentGeneration() {
+        return session.cluster().archive().map(EpochGeneration::current);
+    }
 
     /** Sends the command to {@code backend}, after {@link #beginStep} has returned false. */
     final void send(Execution execution, ClientCommand request, Backend backend) {
@@ -59,8 +67,15 @@ abstract class BackendPath {
         session.state().beginStatement(request.statement(), session.metrics());
         ResponseListener response = newResponseListener(execution, request, backend);
         execution.markSent(response);
+        events.sending(response);
         response.stream().setRequestSequence(session.client().commands().lastSequence());
-        ByteBuf packet = packetFor(request, backend);
+        TracedCommit trace = response.trace();
+        ByteBuf packet = trace == null
+                ? packetFor(request, backend)
+                : InternalQuery.queryPacket(
+                        backend.channel().alloc(),
+                        trace.sql(),
+                        backend.handshake().capabilities());
         backend.send(packet, response.stream());
         if (request.large()) {
             active.longStatement().ifPresentOrElse(statement -> statement.sendTo(backend), this::streamLargeCommand);

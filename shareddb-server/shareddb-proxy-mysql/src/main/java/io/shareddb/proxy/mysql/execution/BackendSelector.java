@@ -2,6 +2,7 @@ package io.shareddb.proxy.mysql.execution;
 
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.proxy.core.Router;
+import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.sql.Statement.Target;
@@ -68,7 +69,10 @@ final class BackendSelector implements Router.RoutingContext {
 
     @Override
     public boolean hasLeaderConnection() {
-        return session.backends().get(ConnectionRole.WRITER) != null;
+        // During an election, a write that is sent to the previous leader would probably be interrupted.
+        Backend writer = session.backends().get(ConnectionRole.WRITER);
+        return writer != null
+                && (writer.route().local() || session.cluster().role().leader().isPresent());
     }
 
     @Override

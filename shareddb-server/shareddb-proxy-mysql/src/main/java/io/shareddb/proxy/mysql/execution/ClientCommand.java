@@ -2,6 +2,7 @@ package io.shareddb.proxy.mysql.execution;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.shareddb.protocol.relay.ResponseStream.ResponseType;
 import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.protocol.wire.Packets;
@@ -10,11 +11,13 @@ import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.sql.ProxyStatement;
 import io.shareddb.proxy.mysql.sql.SessionPin;
 import io.shareddb.proxy.mysql.sql.Statement;
+import io.shareddb.proxy.mysql.sql.TracedCommit;
 import io.shareddb.proxy.mysql.state.PreparedStatement;
 import io.shareddb.proxy.stats.StatementCounter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +44,7 @@ public final class ClientCommand implements Request {
     private boolean rewritten;
     private List<String> cleanup = List.of();
     private @Nullable ProxyStatement leaderProxyStatement;
+    private @Nullable TracedCommit trace;
 
     /**
      * Creates a command.
@@ -197,6 +201,30 @@ public final class ClientCommand implements Request {
     public ClientCommand leaderProxyStatement(ProxyStatement proxyStatement) {
         leaderProxyStatement = proxyStatement;
         return this;
+    }
+
+    /** Returns the trace that a peer has chosen for this commit, or null. */
+    @Nullable
+    TracedCommit trace() {
+        return trace;
+    }
+
+    public ClientCommand tracedBy(TracedCommit commit) {
+        trace = commit;
+        return this;
+    }
+
+    /** Returns a copy of a command that holds its packet. The copy is on the heap, and needs no release. */
+    ClientCommand copy() {
+        ByteBuf original = Objects.requireNonNull(packet);
+        ByteBuf typed = prepared == null || includesTypes
+                ? original.retainedDuplicate()
+                : prepared.withTypes(original.alloc(), command, original);
+        ClientCommand copy = new ClientCommand(
+                command, statement, responseType, Unpooled.wrappedBuffer(ByteBufUtil.getBytes(typed)));
+        typed.release();
+        copy.prepared = prepared;
+        return copy.withText(text).withTypesIncluded(true).countedBy(counter);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.proxy.CommitGate;
+import io.shareddb.proxy.continuity.OutcomeResolver;
 import io.shareddb.proxy.core.NodeMemory;
 import io.shareddb.proxy.core.PoisonQueryGuard;
 import io.shareddb.proxy.mysql.auth.PeerCredentials;
@@ -41,6 +42,7 @@ public final class CommandExecutor implements Backend.Owner {
     private final CurrentExecution active;
     private final TransactionTokens tokens;
     private final CommitAttribution attribution;
+    private final Continuity continuity;
     private final ConnectionLossHandler lossHandler;
     private final ExecutionSteps steps;
     private final Shared shared;
@@ -59,6 +61,7 @@ public final class CommandExecutor implements Backend.Owner {
             PeerCredentials peers,
             OneShotQueries queries,
             PoisonQueryGuard poisonQueries,
+            OutcomeResolver outcomes,
             StatementStatistics statistics,
             NodeMemory memory,
             Executor checkExecutor) {}
@@ -71,12 +74,15 @@ public final class CommandExecutor implements Backend.Owner {
         this.active = new CurrentExecution(session, recorder);
         this.tokens = new TransactionTokens(session, active, this);
         this.attribution = new CommitAttribution(session);
-        this.lossHandler = new ConnectionLossHandler(session, shared.poisonQueries(), active, tokens, recorder);
+        this.continuity = new Continuity(session, shared.outcomes(), this);
+        this.lossHandler = new ConnectionLossHandler(
+                session, shared.poisonQueries(), active, tokens, recorder, continuity, this::retry);
         ResponseEvents events = new ResponseEvents();
         this.steps = new ExecutionSteps(
                 session,
                 active,
                 lossHandler,
+                continuity,
                 new EnginePath(session, active, events, tokens, attribution, shared.gate(), shared.queries()),
                 new ForwardingPath(session, active, events, shared.poisonQueries()),
                 listener ->
@@ -105,6 +111,13 @@ public final class CommandExecutor implements Backend.Owner {
      */
     public boolean isCommitting() {
         return tokens.isCommitting();
+    }
+
+    /** Ends the current command, whose response is complete, and frees its memory. */
+    public void commandAnswered() {
+        active.finish();
+        continuity.onAnswered();
+        session.memory().commandEnded(session.state().retainedBytes() + continuity.retainedBytes());
     }
 
     /** Starts executing {@code request}, which this method owns. */
@@ -223,6 +236,7 @@ public final class CommandExecutor implements Backend.Owner {
     public boolean areBackendsReusable() {
         return active.inFlight() == null
                 && !client.isKilled()
+                && !session.state().lost().transactionLost()
                 && !client.commands().isForwarding()
                 && session.state().isClean();
     }
@@ -240,6 +254,7 @@ public final class CommandExecutor implements Backend.Owner {
 
     private void releaseOrCloseBackends(boolean reusable) {
         tokens.release();
+        continuity.reset();
         if (reusable) {
             session.backends().releaseAllTo(shared.pool());
         } else {
@@ -338,7 +353,20 @@ public final class CommandExecutor implements Backend.Owner {
     /** Handles the events of the response in flight. */
     private final class ResponseEvents implements ResponseListener.Events {
         @Override
+        public void sending(ResponseListener response) {
+            continuity.onSending(response);
+        }
+
+        @Override
         public void relay(ByteBuf packets) {
+            if (continuity.wrapper().isCommitting()) {
+                ResponseListener response = active.inFlight();
+                if (response == null || !response.failed()) {
+                    packets.release(); // The held response replaces the OK of the proxy's own commit.
+                    return;
+                }
+                client.discardHeld();
+            }
             if (!client.channel().isWritable()) {
                 client.flush();
                 pauseIfClientIsSlow();
@@ -364,6 +392,7 @@ public final class CommandExecutor implements Backend.Owner {
             }
             active.endInFlight();
             tokens.onCompleted(response);
+            continuity.onCompleted(response);
             if (active.isPartlySent()) {
                 // The engine rejected a partly sent long command, so the stream is out of sync.
                 client.close();
@@ -372,10 +401,38 @@ public final class CommandExecutor implements Backend.Owner {
             active.beginTracking();
             client.withhold();
             if (response.mayHaveChangedSession()) {
-                new SessionVariableTracker(session, response, client::finishWithheld).track(response);
+                new SessionVariableTracker(session, response, () -> onTracked(response)).track(response);
             } else {
-                client.finishWithheld();
+                onTracked(response);
             }
+        }
+
+        private void onTracked(ResponseListener response) {
+            AutocommitWrapper wrapper = continuity.wrapper();
+            boolean open =
+                    session.state().inTransaction() || session.state().lost().transactionLost();
+            if (wrapper.isActive() && !wrapper.isCommitting() && (open || !response.failed())) {
+                active.finish();
+                client.stopWithholding();
+                start(wrapper.commit());
+                return;
+            }
+            if (wrapper.isActive() && !open) {
+                wrapper.acknowledge();
+            }
+            client.finishWithheld();
+        }
+
+        @Override
+        public void untraceable(ResponseListener refused) {
+            active.endInFlight();
+            refused.execution().tracing(Execution.Tracing.REFUSED);
+            retry(refused.execution());
+        }
+
+        @Override
+        public boolean interrupted(ResponseListener response) {
+            return lossHandler.onInterrupted(response);
         }
 
         @Override

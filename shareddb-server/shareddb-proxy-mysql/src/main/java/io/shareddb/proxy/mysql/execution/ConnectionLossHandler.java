@@ -1,6 +1,12 @@
 package io.shareddb.proxy.mysql.execution;
 
+import io.shareddb.protocol.capability.Capability;
+import io.shareddb.protocol.capability.StatusFlag;
+import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.protocol.packet.OkPacket;
+import io.shareddb.protocol.packet.SessionChange;
 import io.shareddb.protocol.wire.CommandCode;
+import io.shareddb.proxy.continuity.Verdict;
 import io.shareddb.proxy.core.PoisonQueryGuard;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
@@ -10,9 +16,15 @@ import io.shareddb.proxy.mysql.policy.FailurePolicy.Outcome;
 import io.shareddb.proxy.mysql.sql.Statement.Kind;
 import io.shareddb.proxy.mysql.state.SessionConnections;
 import io.shareddb.proxy.mysql.state.SessionState;
+import io.shareddb.proxy.mysql.state.TrackedChanges;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import io.shareddb.proxy.stats.ProxyCounter;
 import io.shareddb.proxy.stats.ProxyMetrics;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /** Handles the loss of a session's backend and reports it to the client. Event loop only. */
 final class ConnectionLossHandler {
@@ -22,6 +34,8 @@ final class ConnectionLossHandler {
     private final TransactionTokens tokens;
     private final StatementRecorder recorder;
 
+    private final Continuity continuity;
+    private final Consumer<Execution> retry;
     private final ProxyMetrics metrics;
     private final SessionConnections backends;
     private boolean engineLost; // Set only for peers, whose own proxy reports the lost state to the client.
@@ -31,7 +45,11 @@ final class ConnectionLossHandler {
             PoisonQueryGuard poisonQueries,
             CurrentExecution active,
             TransactionTokens tokens,
-            StatementRecorder recorder) {
+            StatementRecorder recorder,
+            Continuity continuity,
+            Consumer<Execution> retry) {
+        this.continuity = continuity;
+        this.retry = retry;
         this.session = session;
         this.poisonQueries = poisonQueries;
         this.active = active;
@@ -46,8 +64,9 @@ final class ConnectionLossHandler {
         return engineLost || session.state().lost().any();
     }
 
-    /** Reports state that was lost with an earlier backend. Returns true if {@code request} must not be executed. */
-    boolean reportLostState(Request request) {
+    /** Reports state that was lost with an earlier backend. Returns true if the request must not be sent now. */
+    boolean reportLostState(Execution execution) {
+        Request request = execution.request();
         if (engineLost) {
             if (request instanceof Request.Login || !request.hasResponse()) {
                 session.client().close();
@@ -69,13 +88,95 @@ final class ConnectionLossHandler {
         if (!state.lost().transactionLost() || request instanceof Request.Login || isPrepare(request)) {
             return false;
         }
-        state.lost().transactionLossReported();
         if (request.statement().kind() == Kind.ROLLBACK) {
+            state.lost().transactionLossReported();
             return false;
         }
-        metrics.increment(ProxyCounter.ROLLBACKS);
-        active.fail(ProxyErrors.rolledBack());
+        if (continuity.isReplayDue()) {
+            execution.requireLeader();
+            return false;
+        }
+        awaitVerdict(execution, continuity.onTransactionLost(request));
         return true;
+    }
+
+    /**
+     * Fails a command that cannot be sent. A transaction that the client may consider finished is rolled back first,
+     * because its next {@code BEGIN} would otherwise commit it.
+     */
+    void failUnsent(Execution execution, ErrPacket error) {
+        Kind kind = execution.request().statement().kind();
+        boolean ends = (kind == Kind.COMMIT || kind == Kind.ROLLBACK)
+                && session.state().inTransaction();
+        if (continuity.wrapper().isCommitting()) {
+            apply(Verdict.Action.REPORT_UNKNOWN, execution); // A non-transactional table keeps the write.
+        } else if (!session.isPeer() && (ends || continuity.isRecovering())) {
+            execution.suspend();
+            continuity.reset();
+            backends.writer().ifPresent(this::onBackendLost);
+            apply(Verdict.Action.REPORT_ROLLBACK, execution);
+        } else {
+            active.fail(error);
+        }
+    }
+
+    /** Suspends a command of whose response the client has received nothing, and then acts on the verdict. */
+    private void awaitVerdict(Execution execution, CompletionStage<Verdict> pending) {
+        execution.suspend();
+        pending.thenAccept(verdict -> {
+            if (active.execution() == execution) {
+                execution.resume();
+                apply(verdict.action(), execution);
+            }
+        });
+    }
+
+    private void apply(Verdict.Action action, Execution execution) {
+        switch (action) {
+            case ACKNOWLEDGE -> acknowledge();
+            case REPEAT -> {
+                metrics.increment(ProxyCounter.RETRIED_STATEMENTS);
+                if (continuity.wrapper().isActive()) {
+                    session.state().lost().transactionLossReported();
+                    active.cancel();
+                    active.begin(continuity.wrapper().restart());
+                }
+                execution.tracing(Execution.Tracing.PENDING);
+                retry.accept(Objects.requireNonNull(active.execution()));
+            }
+            case REPORT_ROLLBACK -> {
+                onRollbackReported(execution.request());
+                metrics.increment(ProxyCounter.ROLLBACKS);
+                active.fail(ProxyErrors.rolledBack());
+            }
+            case REPORT_UNKNOWN -> {
+                metrics.increment(ProxyCounter.UNKNOWN_OUTCOMES);
+                session.client().refuseAndClose(ProxyErrors.outcomeUnknown());
+            }
+        }
+    }
+
+    /** Answers a commit that the log contains. */
+    private void acknowledge() {
+        SessionState state = session.state();
+        state.lost().transactionLossReported();
+        if (continuity.wrapper().isActive()) {
+            continuity.wrapper().acknowledge();
+            session.client().flush();
+            session.client().finish();
+            return;
+        }
+        if (!state.commitsPlainly()) {
+            session.client().closeAfterCommand(); // The client may expect a chained transaction.
+        }
+        OkPacket ok = OkPacket.of(state.lastStatus());
+        if (state.tracked().seq() && session.capabilities().has(Capability.SESSION_TRACK)) {
+            var seq = new SessionChange.SystemVariable(
+                    TrackedChanges.SEQ, Long.toString(state.position().minSeq()));
+            ok = new OkPacket(
+                    false, 0, 0, ok.status().with(StatusFlag.SESSION_STATE_CHANGED), 0, "", List.of(seq), true);
+        }
+        session.client().reply(ok);
     }
 
     /**
@@ -94,6 +195,20 @@ final class ConnectionLossHandler {
 
     /** Handles a backend that was lost or must be closed now. */
     void onBackendLost(Backend backend) {
+        onBackendLost(backend, backend.isLost() && backend.route().local());
+    }
+
+    /** Handles the leader's report that it could not complete a command. Returns false if the report is final. */
+    boolean onInterrupted(ResponseListener response) {
+        if (!continuity.isTraced(response)) {
+            return false;
+        }
+        response.backend().endResponse();
+        onBackendLost(response.backend(), true);
+        return true;
+    }
+
+    private void onBackendLost(Backend backend, boolean engineCrashed) {
         ResponseListener response = active.inFlight();
         boolean inTransaction = session.state().inTransaction();
         removeBackend(backend);
@@ -104,7 +219,7 @@ final class ConnectionLossHandler {
             response.resolve();
         } else {
             active.endInFlight();
-            abandon(response, backend.route().role() == ConnectionRole.WRITER, inTransaction);
+            abandon(response, inTransaction, engineCrashed);
             backend.close();
         }
     }
@@ -112,6 +227,7 @@ final class ConnectionLossHandler {
     private void removeBackend(Backend backend) {
         if (backend.route().role() == ConnectionRole.WRITER && backends.contains(backend)) {
             engineLost |= session.isPeer();
+            continuity.onWriterLost();
             session.state().onWriterLost();
             tokens.release();
         }
@@ -146,20 +262,37 @@ final class ConnectionLossHandler {
     }
 
     /**
-     * Reports the outcome of a command whose backend is lost. The command is never retried, because it may have crashed
-     * the engine and would crash the next one too.
+     * Handles a command whose backend is lost. A command that was running when its engine crashed is never repeated,
+     * because it might crash the next engine too.
      */
-    private void abandon(ResponseListener response, boolean isWriter, boolean inTransaction) {
-        if (response.backend().isLost() && !session.client().isKilled()) {
+    private void abandon(ResponseListener response, boolean inTransaction, boolean engineCrashed) {
+        if ((engineCrashed || response.backend().isLost()) && !session.client().isKilled()) {
             recordCrash(response.request());
             if (response.backend().route().local()) {
                 metrics.engineConnectionLosses.increment();
             }
         }
-        boolean mayCommit = mayCommit(response.execution(), inTransaction);
-        reportOutcome(
-                response,
-                FailurePolicy.onConnectionLost(session.client().isKilled(), isWriter, inTransaction, mayCommit));
+        boolean isWriter = response.backend().route().role() == ConnectionRole.WRITER;
+        boolean transactional = isTransactional(response.request(), inTransaction);
+        Outcome outcome = FailurePolicy.onConnectionLost(
+                session.client().isKilled(), isWriter, transactional, mayCommit(response.execution(), transactional));
+        if (!isWriter || session.isPeer() || outcome == Outcome.KILLED) {
+            reportOutcome(response, outcome);
+            return;
+        }
+        CompletableFuture<Verdict> verdict =
+                continuity.onInterrupted(response, outcome, engineCrashed).toCompletableFuture();
+        if (verdict.isDone() && verdict.join().obstacle() != null) {
+            reportOutcome(response, outcome);
+        } else {
+            awaitVerdict(response.execution(), verdict);
+        }
+    }
+
+    /** Returns whether the command runs in a transaction. Without autocommit, a write opens one. */
+    private boolean isTransactional(ClientCommand request, boolean inTransaction) {
+        return inTransaction
+                || (request.statement().changesRows() && !session.state().isAutocommit());
     }
 
     /** Records that an engine stopped while it was executing {@code request}. */
@@ -175,10 +308,11 @@ final class ConnectionLossHandler {
     /** Decides how to drain {@code backend}, which is connected to a former leader. */
     FailurePolicy.Drain drainPolicy(Backend backend) {
         ResponseListener response = active.inFlight();
-        if (response == null || response.backend() != backend || response.isHeld()) {
+        if (response == null || response.backend() != backend || response.isHeld() || response.trace() != null) {
             return FailurePolicy.Drain.CLOSE;
         }
-        boolean inTransaction = session.state().inTransaction();
+        boolean inTransaction =
+                isTransactional(response.request(), session.state().inTransaction());
         return FailurePolicy.onLeaderChange(
                 !backend.route().local(), inTransaction, mayCommit(response.execution(), inTransaction));
     }

@@ -1,15 +1,19 @@
 package io.shareddb.proxy.mysql.execution;
 
+import io.shareddb.engine.mysql.history.MarkerSavepoint;
 import io.shareddb.protocol.relay.ResponseStream;
 import io.shareddb.proxy.CommitGate;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
+import io.shareddb.proxy.mysql.backend.InternalQuery;
 import io.shareddb.proxy.mysql.client.OneShotQueries;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.programs.StoredPrograms;
 import io.shareddb.proxy.mysql.sql.Statement;
+import io.shareddb.proxy.mysql.sql.TracedCommit;
 import io.shareddb.proxy.mysql.state.PreparedStatement;
 import io.shareddb.proxy.mysql.state.SessionState;
+import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -49,7 +53,26 @@ final class EnginePath extends BackendPath {
         }
         return rewriteDdl(request, backend, step)
                 || loadStoredPrograms(request, step)
+                || writeMarker(execution, request, backend, step)
                 || tokens.prepare(request, backend, step);
+    }
+
+    /** Writes the marker of a peer's commit. Returns true if a step has begun. */
+    private boolean writeMarker(
+            Execution execution, ClientCommand request, Backend backend, Execution.StepListener step) {
+        TracedCommit trace = request.trace();
+        if (trace == null || execution.tracing() == Execution.Tracing.MARKED) {
+            return false;
+        }
+        InternalQuery.run(backend, MarkerSavepoint.sql(trace.marker())).thenAccept(result -> {
+            if (result.error().isPresent() && !result.isLost()) { // For example, the transaction has used Aria.
+                step.stepFailed(ProxyErrors.untraceable());
+            } else {
+                execution.tracing(Execution.Tracing.MARKED);
+                step.stepCompleted();
+            }
+        });
+        return true;
     }
 
     /**
@@ -118,6 +141,11 @@ final class EnginePath extends BackendPath {
     @Override
     boolean beforeSend(ClientCommand request, Backend backend) {
         if (backend.route().role() == ConnectionRole.WRITER) {
+            TracedCommit trace = request.trace();
+            if (trace != null && !currentGeneration().equals(Optional.of(trace.generation()))) {
+                active.fail(ProxyErrors.untraceable());
+                return false;
+            }
             if (tokens.intercept(request, backend)) {
                 return false;
             }

@@ -289,6 +289,7 @@ final class EngineResponseListener extends ResponseListener {
         }
         if (result != Resolution.UNKNOWN) {
             session.metrics().increment(ProxyCounter.RESOLVED_COMMITS);
+            session.metrics().failovers().recordResolved();
         }
         boolean globalsNotStored = mustReplicateGlobals() && result == Resolution.COMMITTED;
         switch (globalsNotStored ? Resolution.UNKNOWN : result) {

@@ -27,12 +27,21 @@ public final class Execution {
         SYNCING,
         /** The backend has the command, and its response goes to the client. */
         STREAMING,
-        /** The engine has committed, and its OK waits for the log. */
+        /** The answer waits for the log, which confirms a commit or proves the outcome of an interrupted command. */
         AWAITING_COMMIT,
         /** The response is complete, and the proxy reads back the session state. */
         TRACKING,
         /** The response was sent, or the command was cancelled. */
         DONE
+    }
+
+    /** The progress of a commit's marker. */
+    enum Tracing {
+        PENDING,
+        /** This leader has written the marker. */
+        MARKED,
+        /** The leader has refused a marker. */
+        REFUSED
     }
 
     /** Receives the result of a step that did not complete immediately. */
@@ -59,6 +68,7 @@ public final class Execution {
     private boolean refusedLocally;
     private boolean databaseUnavailable;
     private boolean readIndexKnown;
+    private Tracing tracing = Tracing.PENDING;
     private long minSeq;
     private long acknowledgedSeq = -1; // The highest sequence number that the node had acknowledged at the start.
     private @Nullable Backend longDataSentTo;
@@ -112,6 +122,16 @@ public final class Execution {
             response.detach();
             phase = Phase.ROUTING;
         }
+    }
+
+    /** Keeps an interrupted command from being sent until {@link #resume} is called. */
+    void suspend() {
+        stopTimer();
+        phase = Phase.AWAITING_COMMIT;
+    }
+
+    void resume() {
+        phase = Phase.ROUTING;
     }
 
     /** Records that the response is complete. The command is never sent again. */
@@ -189,6 +209,14 @@ public final class Execution {
 
     void requireLeader() {
         requiresLeader = true;
+    }
+
+    Tracing tracing() {
+        return tracing;
+    }
+
+    void tracing(Tracing next) {
+        tracing = next;
     }
 
     /** Returns whether the leader has provided the read index for a linearizable read. */

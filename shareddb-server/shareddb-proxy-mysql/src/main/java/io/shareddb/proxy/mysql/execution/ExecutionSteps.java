@@ -27,6 +27,7 @@ import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import io.shareddb.proxy.stats.ProxyCounter;
 import java.net.SocketAddress;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -54,6 +55,7 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
     private final Session session;
     private final CurrentExecution active;
     private final ConnectionLossHandler lossHandler;
+    private final Continuity continuity;
     private final BackendPath enginePath;
     private final BackendPath forwardingPath;
     private final BackendPool pool;
@@ -80,6 +82,7 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
             Session session,
             CurrentExecution active,
             ConnectionLossHandler lossHandler,
+            Continuity continuity,
             BackendPath enginePath,
             BackendPath forwardingPath,
             Function<BackendFactory.Listener, BackendFactory> newBackendFactory,
@@ -89,6 +92,7 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
         this.session = session;
         this.active = active;
         this.lossHandler = lossHandler;
+        this.continuity = continuity;
         this.enginePath = enginePath;
         this.forwardingPath = forwardingPath;
         this.pool = pool;
@@ -115,7 +119,7 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
         execution.enterPhase(Execution.Phase.ROUTING);
         RoleView view = session.cluster().role();
         closeStaleBackends(view);
-        if (lossHandler.hasLostState() && lossHandler.reportLostState(request)) {
+        if (lossHandler.hasLostState() && lossHandler.reportLostState(execution)) {
             return;
         }
         Backend requiredBackend = request.requiredBackend();
@@ -142,7 +146,7 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
         // Check only once, because a second call could return a different result.
         Optional<ErrPacket> refusal = checkRefusal(role, view, execution);
         if (refusal.isPresent()) {
-            active.fail(refusal.get());
+            lossHandler.failUnsent(execution, refusal.get());
         } else if (backend == null) {
             openBackend(role, view, execution);
         } else if (!backend.channel().isActive()) { // Nothing was sent yet, so another backend can be used.
@@ -180,7 +184,8 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
         Request request = execution.request();
         if (request instanceof ClientCommand command) {
             BackendPath path = backend.route().local() ? enginePath : forwardingPath;
-            if (!path.beginStep(execution, command, backend, this)) {
+            if (!continuity.beginStep(execution, command, backend, this)
+                    && !path.beginStep(execution, command, backend, this)) {
                 endSteps(execution);
                 checkContext(execution, command, backend)
                         .ifPresentOrElse(
@@ -276,7 +281,7 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
      */
     private boolean isBlockedByRestore(ClientCommand request) {
         return session.cluster().restoreFence().filter(RestoreFence::isClosed).isPresent()
-                && request.mayWrite()
+                && (request.mayWrite() || continuity.isReplayDue())
                 && session.login()
                         .filter(login -> login.principal().account().user().equals(Authentication.CLUSTER_USER))
                         .isEmpty();
@@ -458,7 +463,7 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
             return;
         }
         if (!ProxyErrors.isConnectionLost(error)) {
-            active.fail(error);
+            lossHandler.failUnsent(Objects.requireNonNull(active.execution()), error);
         } else if (request.large() || !request.hasResponse()) {
             session.client().close(); // The client is not waiting for a response.
         } else {
@@ -522,7 +527,8 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
     @Override
     public void expired(Execution execution, Duration waited) {
         session.metrics().increment(ProxyCounter.LEADER_TIMEOUTS);
-        active.fail(
+        lossHandler.failUnsent(
+                execution,
                 connectionLimitError == null ? unavailableError(execution.request(), waited) : connectionLimitError);
     }
 

@@ -10,6 +10,8 @@ import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.backend.InternalQuery;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.sql.SessionReferences;
+import io.shareddb.proxy.mysql.sql.Statement;
+import io.shareddb.proxy.mysql.sql.TracedCommit;
 import io.shareddb.proxy.mysql.state.SessionState;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import org.jspecify.annotations.Nullable;
@@ -62,13 +64,33 @@ final class ForwardingPath extends BackendPath {
 
     @Override
     ResponseListener newResponseListener(Execution execution, ClientCommand request, Backend backend) {
-        return new ForwardedResponseListener(execution, request, backend);
+        boolean traceable = request.statement().kind() == Statement.Kind.COMMIT
+                && request.command() == CommandCode.QUERY
+                && !request.large()
+                && session.state().inTransaction()
+                && execution.tracing() != Execution.Tracing.REFUSED
+                && TracedCommit.canReplace(request.text());
+        return new ForwardedResponseListener(
+                execution,
+                request,
+                backend,
+                traceable ? currentGeneration().map(TracedCommit::create).orElse(null) : null);
     }
 
     /** Follows a response of the leader's proxy, and handles the errors that only proxies exchange. */
     private final class ForwardedResponseListener extends ResponseListener {
-        ForwardedResponseListener(Execution execution, ClientCommand request, Backend backend) {
+        private final @Nullable TracedCommit trace;
+
+        ForwardedResponseListener(
+                Execution execution, ClientCommand request, Backend backend, @Nullable TracedCommit trace) {
             super(ForwardingPath.this.session, ForwardingPath.this.events, execution, request, backend);
+            this.trace = trace;
+        }
+
+        @Override
+        @Nullable
+        TracedCommit trace() {
+            return trace;
         }
 
         @Override
@@ -86,7 +108,16 @@ final class ForwardingPath extends BackendPath {
                 events.notExecuted(this);
                 return true;
             }
-            if (ProxyErrors.isOutcomeUnknown(error) || ProxyErrors.isConnectionLost(error)) {
+            if (trace != null && error.equals(ProxyErrors.untraceable())) {
+                backend.endResponse();
+                events.untraceable(this);
+                return true;
+            }
+            boolean engineLost = ProxyErrors.isOutcomeUnknown(error) || ProxyErrors.isConnectionLost(error);
+            if ((engineLost || error.equals(ProxyErrors.rolledBack())) && events.interrupted(this)) {
+                return true;
+            }
+            if (engineLost) {
                 request.fingerprint().ifPresent(poisonQueries::recordCrash);
                 session.client().closeAfterCommand();
             }

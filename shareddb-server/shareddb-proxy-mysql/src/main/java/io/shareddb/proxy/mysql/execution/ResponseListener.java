@@ -14,7 +14,9 @@ import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.policy.CommitPolicy;
 import io.shareddb.proxy.mysql.policy.FailurePolicy.Outcome;
 import io.shareddb.proxy.mysql.programs.ProgramState;
+import io.shareddb.proxy.mysql.replay.ResponseDigest;
 import io.shareddb.proxy.mysql.sql.Statement;
+import io.shareddb.proxy.mysql.sql.TracedCommit;
 import io.shareddb.proxy.mysql.state.PreparedStatement;
 import io.shareddb.proxy.mysql.state.SessionState;
 import io.shareddb.proxy.mysql.state.TrackedChanges;
@@ -42,6 +44,9 @@ public abstract class ResponseListener implements ResponseStream.Listener {
 
     /** Receives the response and the events that complete or abort it. */
     interface Events {
+        /** Called just before the command is sent. */
+        void sending(ResponseListener response);
+
         /** Forwards {@code packets} to the client. This method takes ownership of the buffer. */
         void relay(ByteBuf packets);
 
@@ -56,6 +61,15 @@ public abstract class ResponseListener implements ResponseStream.Listener {
 
         /** Called when a former leader rejected the command without executing it. */
         void notExecuted(ResponseListener response);
+
+        /** Called when the leader asks for a commit without a trace. */
+        void untraceable(ResponseListener response);
+
+        /**
+         * Called when the leader has lost its engine or its leadership during the command. Returns false if the client
+         * must get the leader's error.
+         */
+        boolean interrupted(ResponseListener response);
 
         /**
          * Called when the response cannot be completed. The implementation must report {@code outcome} to the client.
@@ -82,6 +96,7 @@ public abstract class ResponseListener implements ResponseStream.Listener {
     private long rowsChanged;
     private boolean fullScan;
     private @Nullable ObservedWaits observedWaits;
+    private @Nullable ResponseDigest digest;
 
     ResponseListener(Session session, Events events, Execution execution, ClientCommand request, Backend backend) {
         this.session = session;
@@ -117,6 +132,22 @@ public abstract class ResponseListener implements ResponseStream.Listener {
     /** Returns the {@link System#nanoTime} at which the command was sent. May be called from any thread. */
     public long startNanos() {
         return startNanos;
+    }
+
+    /** Returns the traced commit that is sent in place of the request, or null. */
+    @Nullable
+    TracedCommit trace() {
+        return null;
+    }
+
+    /** Starts to compute the digest of this response. */
+    void startDigest() {
+        digest = new ResponseDigest(stream);
+    }
+
+    @Nullable
+    ResponseDigest digest() {
+        return digest;
     }
 
     boolean failed() {
@@ -247,6 +278,9 @@ public abstract class ResponseListener implements ResponseStream.Listener {
 
     @Override
     public boolean onResult(OkPacket ok) {
+        if (digest != null) {
+            digest.add(ok);
+        }
         session.state().onResponse(backend.route().role(), ok.status());
         stateChangeExplained |= isStateChangeExplained();
         backend.applySessionChanges(ok.changes());
@@ -387,6 +421,9 @@ public abstract class ResponseListener implements ResponseStream.Listener {
 
     @Override
     public boolean onError(ErrPacket error, boolean nothingForwarded) {
+        if (digest != null) {
+            digest.add(error);
+        }
         failed = true;
         interrupted = ProxyErrors.bypassesHandlers(error);
         events.failed(error);

@@ -39,6 +39,7 @@ public final class ProxyStatements {
     private static final String SEQ = "shareddb_seq";
     private static final String MIN_SEQ = "shareddb_min_seq";
     private static final String TRACK_SEQ = "shareddb_track_seq";
+    private static final String REPLAY = "shareddb_transaction_replay";
     private static final String LAST_ENGINE = "shareddb_last_engine";
     private static final String SESSIONS = "sessions";
 
@@ -118,6 +119,7 @@ public final class ProxyStatements {
             case SEQ -> Optional.of(Long.toString(seq()));
             case MIN_SEQ -> Optional.of(Long.toString(session.state().position().minSeq()));
             case TRACK_SEQ -> Optional.of(session.state().tracked().seq() ? "1" : "0");
+            case REPLAY -> Optional.of(session.state().replaysTransactions(session.config()) ? "1" : "0");
             case LAST_ENGINE -> Optional.of(lastEngine());
             case ProgramState.CHANGED ->
                 Optional.of(Boolean.toString(session.state().programs().holdsState()));
@@ -167,6 +169,13 @@ public final class ProxyStatements {
                     return failure(ProxyErrors.wrongValue(TRACK_SEQ, assign.value(), "ON or OFF"));
                 }
                 session.state().tracked().seq(wanted.get());
+            }
+            case REPLAY -> {
+                Optional<Boolean> wanted = parseBoolean(assign.value());
+                if (wanted.isEmpty()) {
+                    return failure(ProxyErrors.wrongValue(REPLAY, assign.value(), "ON, OFF or DEFAULT"));
+                }
+                session.state().transactionReplay(assign.value().equalsIgnoreCase("DEFAULT") ? null : wanted.get());
             }
             case SEQ, LAST_ENGINE -> {
                 return failure(ProxyErrors.readOnlyVariable(assign.variable()));

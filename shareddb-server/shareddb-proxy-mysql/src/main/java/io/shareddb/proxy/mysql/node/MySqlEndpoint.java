@@ -13,6 +13,7 @@ import io.shareddb.proxy.CommitGate;
 import io.shareddb.proxy.SessionMonitor;
 import io.shareddb.proxy.Topology;
 import io.shareddb.proxy.config.ProxyConfig;
+import io.shareddb.proxy.continuity.OutcomeResolver;
 import io.shareddb.proxy.core.ApiLogin;
 import io.shareddb.proxy.core.FailedLogins;
 import io.shareddb.proxy.core.NodeMemory;
@@ -60,6 +61,7 @@ public final class MySqlEndpoint implements ClientEndpoint {
     private final SessionRegistry sessions;
     private final BackendPool pool;
     private final AppliedWatermark watermark;
+    private final OutcomeResolver outcomes;
     private final StatementStatistics statistics =
             new StatementStatistics(MAX_DIGESTS, StatementDigest::of, System::currentTimeMillis);
     private final NodeMemory memory = new NodeMemory(Runtime.getRuntime().maxMemory());
@@ -86,6 +88,7 @@ public final class MySqlEndpoint implements ClientEndpoint {
         this.pool = new BackendPool(initial.timeouts().engineIdle().dividedBy(2), node.metrics(), cluster::accountsSeq);
         this.watermark =
                 new AppliedWatermark(cluster.history(), initial.timeouts().ownWriteWait());
+        this.outcomes = new OutcomeResolver(cluster);
         IdleReaper idleReaper = new IdleReaper(initial, sessions, pool);
         EngineConnector connector = new EngineConnector();
         CommandExecutor.Shared shared = new CommandExecutor.Shared(
@@ -97,6 +100,7 @@ public final class MySqlEndpoint implements ClientEndpoint {
                 peers,
                 new OneShotQueries(node, connector, peers),
                 new PoisonQueryGuard(System::nanoTime),
+                outcomes,
                 statistics,
                 memory,
                 newCheckExecutor());
@@ -234,6 +238,7 @@ public final class MySqlEndpoint implements ClientEndpoint {
     @Override
     public void close() {
         registration.close();
+        outcomes.close();
         listener.close();
         authExecutor.shutdownNow();
     }

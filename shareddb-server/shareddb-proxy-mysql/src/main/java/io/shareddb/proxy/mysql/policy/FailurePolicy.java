@@ -23,7 +23,7 @@ public final class FailurePolicy {
 
     private FailurePolicy() {}
 
-    /** Returns the outcome of a command that was sent on a connection that is now lost. It is never retried. */
+    /** Returns the outcome of a command that was sent on a connection that is now lost. */
     public static Outcome onConnectionLost(
             boolean killed, boolean onLeaderConnection, boolean inTransaction, boolean mayCommit) {
         if (killed) {

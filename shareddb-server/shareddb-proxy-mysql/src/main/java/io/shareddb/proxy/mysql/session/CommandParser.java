@@ -38,6 +38,7 @@ import io.shareddb.proxy.mysql.sql.Statement;
 import io.shareddb.proxy.mysql.sql.Statement.Kind;
 import io.shareddb.proxy.mysql.sql.Statement.Target;
 import io.shareddb.proxy.mysql.sql.StatementClassifier;
+import io.shareddb.proxy.mysql.sql.TracedCommit;
 import io.shareddb.proxy.mysql.sql.TrackerChange;
 import io.shareddb.proxy.mysql.state.PreparedStatement;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
@@ -202,6 +203,13 @@ final class CommandParser {
         String sql = session.state().charset().hideTrailingBytes(text.get());
         if (session.isReadOnly() && !ReadOnlyRules.isAllowed(sql, backslashEscapes())) {
             return reject(packet, ProxyErrors.readOnlySession());
+        }
+        Optional<TracedCommit> traced = session.isPeer() ? TracedCommit.parse(sql) : Optional.empty();
+        if (traced.isPresent()) {
+            Plan plan = query(StatementText.replace(packet, text.get(), "COMMIT"));
+            return plan instanceof Plan.Forward commit
+                    ? new Plan.Forward(commit.command().tracedBy(traced.get()))
+                    : plan;
         }
         if (DumpedClusterTables.matches(sql, session.state().variables().database())) {
             return query(StatementText.replace(packet, text.get(), DumpedClusterTables.REPLACEMENT));

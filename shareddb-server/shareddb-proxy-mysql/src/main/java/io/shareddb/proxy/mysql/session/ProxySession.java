@@ -208,8 +208,7 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
     private final class Lifecycle implements ClientConnection.Listener {
         @Override
         public void commandAnswered() {
-            executor.active().finish();
-            session.memory().commandEnded(session.state().retainedBytes());
+            executor.commandAnswered();
             idleTimeout.onResponseSent();
             client.expectCommand();
             session.nextCommand();

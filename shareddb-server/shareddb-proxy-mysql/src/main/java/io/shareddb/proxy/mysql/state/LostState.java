@@ -44,6 +44,11 @@ public final class LostState {
         stateLost = true;
     }
 
+    /** Records the loss of a transaction whose first statement has had no response. */
+    public void markTransactionLost() {
+        transactionLost = true;
+    }
+
     public boolean transactionLost() {
         return transactionLost;
     }

@@ -4,6 +4,7 @@ import io.shareddb.engine.mysql.sql.ClientCharset;
 import io.shareddb.protocol.capability.CharacterSet;
 import io.shareddb.protocol.capability.ServerStatus;
 import io.shareddb.protocol.capability.StatusFlag;
+import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.programs.ProgramState;
 import io.shareddb.proxy.mysql.sql.SessionPin;
@@ -38,6 +39,7 @@ public final class SessionState {
     private boolean lastStatementLost;
     private boolean lastSelectLost;
     private @Nullable LoginDefaults loginDefaults;
+    private @Nullable Boolean transactionReplay;
 
     /** Keeps the escape mode of {@code former} after a reset, because drivers escape strings by the status flags. */
     public void assumeDefaults(LoginDefaults former) {
@@ -126,6 +128,28 @@ public final class SessionState {
     /** Returns whether a transaction is open on the leader. */
     public boolean inTransaction() {
         return transaction.inTransaction();
+    }
+
+    public boolean isAutocommit() {
+        return transaction.isAutocommit();
+    }
+
+    /** Returns whether {@code COMMIT} certainly neither starts another transaction nor ends the session. */
+    public boolean commitsPlainly() {
+        return loginDefaults != null
+                && loginDefaults.value("completion_type").equals("NO_CHAIN")
+                && variables.entriesAfter(0, true).stream()
+                        .noneMatch(entry -> entry.names().contains("completion_type"));
+    }
+
+    /** Returns whether the session wants its interrupted transactions to be replayed. */
+    public boolean replaysTransactions(ProxyConfig config) {
+        return transactionReplay == null ? config.transactionReplay() : transactionReplay;
+    }
+
+    /** Overrides the node's setting, or restores it if {@code enabled} is null. */
+    public void transactionReplay(@Nullable Boolean enabled) {
+        transactionReplay = enabled;
     }
 
     /** Returns whether every statement must run on the connection to the leader. */

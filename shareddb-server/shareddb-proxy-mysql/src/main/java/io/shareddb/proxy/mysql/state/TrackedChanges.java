@@ -40,6 +40,11 @@ public final class TrackedChanges {
         return seq || variables.contains(ALL);
     }
 
+    /** Returns whether the response to a statement must say more if the statement has committed. */
+    public boolean reportsCommits() {
+        return seq() || gtids || transactionState || variables.contains("last_gtid");
+    }
+
     public void seq(boolean enabled) {
         seq = enabled;
     }

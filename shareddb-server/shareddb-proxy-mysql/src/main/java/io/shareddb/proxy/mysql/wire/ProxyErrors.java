@@ -20,6 +20,7 @@ public final class ProxyErrors {
 
     private static final int CONNECTION_LOST = 2013; // No engine sends this client-side error.
     private static final int NOT_LEADER = 9001; // No engine uses this number.
+    private static final int UNTRACEABLE = 9002;
     private static final String NOT_LEADER_SQL_STATE = "SD001";
     private static final String OUTCOME_UNKNOWN_SQL_STATE = "08007";
 
@@ -170,6 +171,11 @@ public final class ProxyErrors {
 
     public static boolean isNotLeader(ErrPacket error) {
         return error.equals(notLeader());
+    }
+
+    /** Returns the error with which the leader asks another node to send its traced commit again as a plain one. */
+    public static ErrPacket untraceable() {
+        return new ErrPacket(UNTRACEABLE, "SD002", "this commit cannot be traced; nothing was executed");
     }
 
     /** Returns whether another node reports that the outcome of a forwarded command is unknown. */

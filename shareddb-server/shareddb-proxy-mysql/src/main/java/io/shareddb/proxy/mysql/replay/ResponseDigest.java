@@ -1,0 +1,45 @@
+package io.shareddb.proxy.mysql.replay;
+
+import io.shareddb.protocol.capability.StatusFlag;
+import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.protocol.packet.OkPacket;
+import io.shareddb.protocol.relay.ResponseStream;
+import io.shareddb.proxy.continuity.AnswerDigest;
+
+/** The digest of a response, without the flags and session changes that depend on the node. Event loop only. */
+public final class ResponseDigest {
+    private final AnswerDigest answer = new AnswerDigest();
+    private boolean generatedId;
+    private boolean openedCursor;
+
+    /** Creates a digest that receives the definitions and rows of {@code stream}. */
+    public ResponseDigest(ResponseStream stream) {
+        stream.observeRows(answer::add);
+    }
+
+    public void add(OkPacket ok) {
+        answer.add(ok.affectedRows());
+        answer.add(ok.lastInsertId());
+        answer.add(ok.warnings());
+        answer.add(ok.info());
+        generatedId |= ok.lastInsertId() != 0;
+        openedCursor |= ok.status().has(StatusFlag.CURSOR_EXISTS);
+    }
+
+    public void add(ErrPacket error) {
+        answer.add(error.number());
+        answer.add(error.message());
+    }
+
+    public boolean openedCursor() {
+        return openedCursor;
+    }
+
+    boolean generatedId() {
+        return generatedId;
+    }
+
+    public AnswerDigest answer() {
+        return answer;
+    }
+}
