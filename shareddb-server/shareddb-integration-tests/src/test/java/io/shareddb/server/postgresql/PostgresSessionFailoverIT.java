@@ -261,7 +261,7 @@ class PostgresSessionFailoverIT {
                 // On a slow machine, the leader may step down before a statement starts.
                 assertThat(trick.getKey().responses())
                         .as(trick.getValue())
-                        .containsAnyOf("FATAL 08007", "ERROR 57P03", "ERROR 57014", "FATAL 57P01")
+                        .containsAnyOf("ERROR 08007", "ERROR 57P03", "ERROR 57014", "FATAL 57P01")
                         .doesNotContain("INSERT 0 1", "SELECT 1", "DO");
             }
         } finally {

@@ -7,6 +7,7 @@ import io.shareddb.engine.postgresql.server.Sql;
 import io.shareddb.engine.postgresql.wal.ControlFile;
 import io.shareddb.engine.postgresql.wal.InvalidWalException;
 import io.shareddb.engine.postgresql.wal.PieceAssembler;
+import io.shareddb.engine.postgresql.wal.Timeline;
 import io.shareddb.engine.postgresql.wal.WalDirectory;
 import io.shareddb.engine.postgresql.wal.WalParser;
 import io.shareddb.engine.postgresql.wal.WalPiece;
@@ -67,7 +68,7 @@ class WalFormatIT {
 
         @Override
         public Iterator<ByteBuffer> events() {
-            return fragments.iterator();
+            return fragments.stream().map(ByteBuffer::duplicate).iterator();
         }
     }
 
@@ -91,6 +92,7 @@ class WalFormatIT {
         assertThat(dump.lines().reduce((first, second) -> second).orElseThrow()).contains("CHECKPOINT_SHUTDOWN");
         assertThat(Sha256.hex(dump(major, copy, startLsn, end.lsn()))).isEqualTo(Sha256.hex(dump));
         assertPieceEndsAfterEachCommit(dump, pieces);
+        assertCommitIsFoundOnlyOnItsTimeline(dump, pieces, end.timeline());
         ControlFile control = ControlFile.read(data);
         assertThat(control.hasDefaultWalSizes()).isTrue();
         assertThat(control.limits()).containsEntry("max_prepared_transactions", 150);
@@ -156,6 +158,33 @@ class WalFormatIT {
                         .isIn(next, next - 24, next - 40); // A page header may precede the next record.
             }
         }
+    }
+
+    /** A new leader reuses the ID of a lost transaction, but on another timeline. */
+    private static void assertCommitIsFoundOnlyOnItsTimeline(String dump, List<Logged> pieces, Timeline timeline)
+            throws IOException {
+        long committed = firstXid(dump, "COMMIT");
+        assertThat(countCommits(pieces, timeline, committed)).isOne();
+        assertThat(countCommits(pieces, new Timeline(timeline.number(), timeline.tag() + 1), committed))
+                .isZero();
+        assertThat(countCommits(pieces, timeline, firstXid(dump, "PREPARE"))).isZero();
+    }
+
+    private static long firstXid(String dump, String kind) {
+        return Long.parseLong(Pattern.compile("tx: +(\\d+), .* desc: " + kind + " ")
+                .matcher(dump)
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1));
+    }
+
+    private static int countCommits(List<Logged> pieces, Timeline timeline, long xid) throws IOException {
+        int count = 0;
+        for (Logged piece : pieces) {
+            count += WalPiece.commits(piece, timeline, xid) ? 1 : 0;
+        }
+        return count;
     }
 
     private static void assertDamageIsDetected(WalDirectory wal, long startLsn) throws IOException {

@@ -25,7 +25,7 @@ public record StoredCode(String name, Use use, String code) {
 
     // Objects with an OID below 16384 are built in. pg_depend omits references to them, so the parse trees are
     // searched. The command types 2 to 5 are UPDATE, INSERT, DELETE and MERGE. The list of numbers is the constant
-    // 'synchronous_commit', which can expose a commit as a signal can.
+    // 'synchronous_commit', which can expose a commit as a signal can. A volatile native function may write.
     private static final String QUERY = """
             WITH tree(name, use, nodes) AS (
                 SELECT relname, CASE ev_type WHEN '1' THEN 'READ' ELSE 'WRITE' END, ev_action::text
@@ -76,6 +76,9 @@ public record StoredCode(String name, Use use, String code) {
                     ELSE 'EXECUTE body' END
                 FROM pg_proc p JOIN pg_language l ON l.oid = prolang
                 WHERE p.oid >= 16384 AND lanname NOT IN ('c', 'internal') AND proname <> 'shareddb_client'
+            UNION ALL SELECT quote_ident(proname), 'CALL', 'SELECT nextval()'
+                FROM pg_proc p JOIN pg_language l ON l.oid = prolang
+                WHERE p.oid >= 16384 AND lanname IN ('c', 'internal') AND provolatile = 'v'
             """;
 
     /** The occasion on which the code runs. */

@@ -32,6 +32,7 @@ public final class WalParser {
     private static final int PAGE_REST_OFFSET = 16;
 
     private static final int RECORD_HEADER_BYTES = 24;
+    private static final int XID_OFFSET = 4;
     private static final int PREVIOUS_OFFSET = 8;
     private static final int INFO_OFFSET = 16;
     private static final int MANAGER_OFFSET = 17;
@@ -108,6 +109,13 @@ public final class WalParser {
             }
         }
         return null;
+    }
+
+    /** Returns whether the record that has just ended is the commit of the transaction with this 32-bit ID. */
+    boolean isCommitOf(int xid) {
+        return header.get(MANAGER_OFFSET) == RM_XACT
+                && (header.get(INFO_OFFSET) & XACT_OPERATION_MASK) == XACT_COMMIT
+                && header.getInt(XID_OFFSET) == xid;
     }
 
     /** Returns the LSN at which the current record will end. The parser must have read the record's header. */

@@ -71,6 +71,25 @@ public final class WalPiece {
         return history;
     }
 
+    /**
+     * Returns whether a transaction of the log holds the commit record of {@code xid}. Another timeline can reuse the
+     * ID of a lost transaction, so only {@code timeline} counts. Reads the log's files.
+     */
+    public static boolean commits(TransactionRecord transaction, Timeline timeline, long xid) throws IOException {
+        WalPiece piece = open(transaction).orElse(null);
+        if (piece == null || !piece.end.timeline().equals(timeline)) {
+            return false;
+        }
+        WalParser parser = new WalParser(piece.startLsn);
+        piece.copyTo(piece.startLsn, (lsn, bytes, length) -> {
+            ByteBuffer wal = ByteBuffer.wrap(bytes, 0, length);
+            while (wal.hasRemaining() && parser.lsn() == lsn + wal.position()) { // A switch record skips its padding.
+                parser.advance(wal);
+            }
+        });
+        return parser.isCommitOf((int) xid);
+    }
+
     /** Passes on the WAL that lies at or after {@code fromLsn}. Reads the log's files. Call this method only once. */
     public void copyTo(long fromLsn, Sink sink) throws IOException {
         byte[] chunk = new byte[(int) Math.min(CHUNK_BYTES, end.lsn() - startLsn)];

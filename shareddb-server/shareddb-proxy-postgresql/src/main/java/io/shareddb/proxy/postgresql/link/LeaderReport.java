@@ -4,30 +4,35 @@ import io.netty.buffer.ByteBuf;
 import io.shareddb.engine.postgresql.wire.Fields;
 import io.shareddb.engine.postgresql.wire.MessageWriter;
 import io.shareddb.proxy.postgresql.sql.Effects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The message that the leader's proxy sends to a peer before each {@code ReadyForQuery}, commit and notification. On a
  * control connection, it answers a message of the same type with one Int64: the oldest transaction ID whose rows the
  * follower's reads need, 0 for none, or -1 for no news.
  *
- * <pre>Byte1 'y' | Int32 length | Int64 seq | Int64 catalogSeq | Int32 effects</pre>
+ * <pre>Byte1 'y' | Int32 length | Int64 seq | Int64 catalogSeq | Int32 effects | transaction</pre>
  *
  * @param seq a sequence number that covers everything that the session has written or read
  * @param catalogSeq a sequence number that covers the last change of a routine, view, trigger or policy
  * @param effects the effects of the current statements, according to the leader's catalog
+ * @param transaction the open transaction, or null if it has not written
  */
-public record LeaderReport(long seq, long catalogSeq, Effects effects) {
+public record LeaderReport(
+        long seq,
+        long catalogSeq,
+        Effects effects,
+        @Nullable WritingTransaction transaction) {
     public static final byte TYPE = 'y';
 
     public static LeaderReport read(ByteBuf body) {
-        return new LeaderReport(Fields.int64(body), Fields.int64(body), new Effects(Fields.int32(body)));
+        return new LeaderReport(
+                Fields.int64(body), Fields.int64(body), new Effects(Fields.int32(body)), WritingTransaction.read(body));
     }
 
     public void write(ByteBuf out) {
-        MessageWriter.begin(out, TYPE)
-                .int64(seq)
-                .int64(catalogSeq)
-                .int32(effects.bits())
-                .end();
+        MessageWriter message =
+                MessageWriter.begin(out, TYPE).int64(seq).int64(catalogSeq).int32(effects.bits());
+        WritingTransaction.write(transaction, message).end();
     }
 }

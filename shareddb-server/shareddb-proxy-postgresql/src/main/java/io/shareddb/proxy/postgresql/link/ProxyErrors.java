@@ -18,6 +18,10 @@ public final class ProxyErrors {
             "08007",
             "the leader was lost during a statement that may have committed, so the outcome is unknown; check whether"
                     + " a change exists before you repeat it");
+    /** Tells a peer that its statement must not be repeated. Clients never see this error. */
+    public static final ErrorResponse ENGINE_CRASHED =
+            ErrorResponse.fatal("08006", "the engine crashed while it was executing this statement");
+
     public static final ErrorResponse STATE_LOST = ErrorResponse.error(
             "57P01",
             "the connection to the engine was lost with session state that cannot be recreated, such as "

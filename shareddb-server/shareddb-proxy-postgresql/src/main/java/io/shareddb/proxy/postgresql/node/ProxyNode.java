@@ -4,6 +4,7 @@ import io.netty.channel.EventLoop;
 import io.shareddb.proxy.ProxyHost;
 import io.shareddb.proxy.WireProtocol;
 import io.shareddb.proxy.config.ProxyConfig;
+import io.shareddb.proxy.continuity.OutcomeResolver;
 import io.shareddb.proxy.core.ApiLogin;
 import io.shareddb.proxy.core.FailedLogins;
 import io.shareddb.proxy.core.NodeMemory;
@@ -30,6 +31,7 @@ public record ProxyNode(
         ReadFeedback feedback,
         CatalogCache catalogs,
         PoisonQueryGuard poisonQueries,
+        OutcomeResolver outcomes,
         NodeMemory memory,
         ProxyMetrics metrics,
         StatementStatistics statistics)
@@ -64,6 +66,7 @@ public record ProxyNode(
                 new ReadFeedback(host, engine, readIndex, progress, loop),
                 new CatalogCache(host.history(), engine, progress),
                 new PoisonQueryGuard(System::nanoTime),
+                new OutcomeResolver(host),
                 new NodeMemory(Runtime.getRuntime().maxMemory()),
                 metrics,
                 // Sessions pass digests instead of statements, because literals would make each cache key unique.
@@ -84,6 +87,7 @@ public record ProxyNode(
 
     @Override
     public void close() {
+        outcomes.close();
         catalogs.close();
         engine.close();
     }

@@ -23,14 +23,15 @@ import org.jspecify.annotations.Nullable;
 final class Attempt {
     private final Session session;
     private final Backend backend;
-    private final Link client;
+    private final Answer answer;
     private final Link server;
+    private final Batch batch;
     private final StatementRecorder recorder;
     private final PreparedChanges changes;
     private final CommitGuard guard;
     private final RequestSender sender;
     private final boolean startedFree;
-    private Visibility visibility = Visibility.NOTHING;
+    private boolean withinMessage;
     private boolean ownError;
     private @Nullable ErrorResponse farewell;
 
@@ -41,22 +42,17 @@ final class Attempt {
         LOST
     }
 
-    /** The part of the response that has been passed to the client's link. */
-    private enum Visibility {
-        NOTHING,
-        WHOLE_MESSAGES,
-        PARTIAL_MESSAGE
-    }
-
     Attempt(
             Session session,
             Batch batch,
             Backend backend,
             @Nullable CatalogEffects catalog,
-            StatementRecorder recorder) {
+            StatementRecorder recorder,
+            Answer answer) {
         this.session = session;
         this.backend = backend;
-        this.client = session.client();
+        this.answer = answer;
+        this.batch = batch;
         this.server = backend.link();
         this.recorder = recorder;
         this.changes = new PreparedChanges(session, backend);
@@ -67,6 +63,10 @@ final class Attempt {
 
     Backend backend() {
         return backend;
+    }
+
+    Answer answer() {
+        return answer;
     }
 
     CommitGuard guard() {
@@ -96,12 +96,12 @@ final class Attempt {
 
     /** Returns whether the client's output ends within a message, so that no error can follow. */
     boolean isWithinMessage() {
-        return visibility == Visibility.PARTIAL_MESSAGE;
+        return withinMessage;
     }
 
     /** Returns whether the batch needed no state of this backend, and the client has been sent no response. */
     boolean isUndoable() {
-        return startedFree && visibility == Visibility.NOTHING;
+        return startedFree && !answer.isVisible();
     }
 
     /** Releases the memory of the attempt. */
@@ -119,9 +119,9 @@ final class Attempt {
     }
 
     private Outcome receive() {
-        while (client.hasRoom()) {
+        while (answer.hasRoom()) {
             if (isWithinMessage() && server.input().isReadable()) {
-                client.output().writeBytes(server.readTail());
+                answer.writeTail(server.readTail());
                 onForwarded();
                 continue;
             }
@@ -145,7 +145,7 @@ final class Attempt {
                 return onReady(TransactionStatus.read(frame.body()));
             }
             if (inspect(frame)) {
-                frame.write(client.output());
+                answer.write(frame);
                 onForwarded();
             }
         }
@@ -153,7 +153,7 @@ final class Attempt {
     }
 
     private void onForwarded() {
-        visibility = server.hasTail() ? Visibility.PARTIAL_MESSAGE : Visibility.WHOLE_MESSAGES;
+        withinMessage = server.hasTail();
     }
 
     private Outcome onReady(TransactionStatus status) {
@@ -195,11 +195,25 @@ final class Attempt {
             case LeaderReport.TYPE -> {
                 LeaderReport report = LeaderReport.read(frame.body());
                 session.onReport(report);
+                backend.transaction(report.transaction());
                 session.state().onEffects(report.effects());
                 yield false;
             }
             default -> true;
         };
+    }
+
+    /** Passes on an error, a notice or a parameter of a query with which the proxy has continued the batch. */
+    void onOwnQueryMessage(Frame frame) {
+        boolean error = frame.type() == BackendMessages.ERROR_RESPONSE;
+        if (error && !batch.isExtended()) {
+            answer.dropLastTag(); // An engine commits a Query before it sends the last tag.
+        }
+        if (frame.isWhole() && (frame.type() != BackendMessages.PARAMETER_STATUS || onParameter(frame.body()))) {
+            answer.write(frame);
+        } else if (error) {
+            frame.error().write(answer.output());
+        }
     }
 
     private Expected oldest() {
@@ -263,8 +277,7 @@ final class Attempt {
         sender.onError(error);
         if (refusal != null) {
             ownError = true;
-            refusal.write(client.output());
-            visibility = Visibility.WHOLE_MESSAGES;
+            refusal.write(answer.output());
         }
         return refusal == null;
     }

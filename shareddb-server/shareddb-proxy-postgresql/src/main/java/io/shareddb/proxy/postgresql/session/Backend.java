@@ -1,13 +1,19 @@
 package io.shareddb.proxy.postgresql.session;
 
+import io.netty.buffer.ByteBuf;
 import io.shareddb.engine.postgresql.wire.BackendMessages;
+import io.shareddb.engine.postgresql.wire.Fields;
 import io.shareddb.engine.postgresql.wire.FrontendMessages;
+import io.shareddb.engine.postgresql.wire.MessageWriter;
 import io.shareddb.engine.postgresql.wire.StartupPacket;
 import io.shareddb.engine.postgresql.wire.TransactionStatus;
 import io.shareddb.engine.role.RoleView;
+import io.shareddb.proxy.Topology;
 import io.shareddb.proxy.postgresql.link.Frame;
 import io.shareddb.proxy.postgresql.link.Link;
+import io.shareddb.proxy.postgresql.link.WritingTransaction;
 import io.shareddb.proxy.postgresql.node.Connector;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -24,6 +30,9 @@ final class Backend {
     private static final int MAX_RESULT_BYTES = 128 << 10;
     private static final int ROW_BYTES = 200;
 
+    /** The OID of {@code pg_current_xact_id_if_assigned} since version 13. */
+    private static final int XID_FUNCTION = 5060;
+
     private final Kind kind;
     private final RoleView openedIn;
     private final Connector.Connected connection;
@@ -35,6 +44,8 @@ final class Backend {
     private boolean restored;
     private boolean hasObsoleteUnnamed;
     private @Nullable Query query;
+    private @Nullable WritingTransaction transaction;
+    private final Optional<WritingTransaction> template;
 
     enum Kind {
         /** This follower's engine. */
@@ -58,16 +69,20 @@ final class Backend {
     /** A query of the proxy itself, whose response the client does not see. */
     private static final class Query {
         private final Consumer<Optional<List<List<String>>>> action;
+        private final Consumer<Frame> diagnostics;
         private final List<List<String>> rows = new ArrayList<>();
         private long bytes;
         private boolean failed;
 
-        Query(Consumer<Optional<List<List<String>>>> action) {
+        Query(Consumer<Frame> diagnostics, Consumer<Optional<List<List<String>>>> action) {
+            this.diagnostics = diagnostics;
             this.action = action;
         }
     }
 
-    Backend(Kind kind, RoleView openedIn, Connector.Connected connection) {
+    /** Creates a backend. {@code template} was taken before the connection was opened. */
+    Backend(Kind kind, RoleView openedIn, Optional<WritingTransaction> template, Connector.Connected connection) {
+        this.template = template;
         this.kind = kind;
         this.openedIn = openedIn;
         this.connection = connection;
@@ -122,6 +137,39 @@ final class Backend {
         status = reported;
     }
 
+    /** Returns the open transaction if it is known to have written, and otherwise null. */
+    @Nullable
+    WritingTransaction transaction() {
+        return transaction;
+    }
+
+    void transaction(@Nullable WritingTransaction current) {
+        transaction = current;
+    }
+
+    /**
+     * Asks this leader's engine for the ID of the open transaction. A function call needs no planning, and keeps the
+     * unnamed statement and portal. Closes the connection if the leadership has changed since it was opened.
+     */
+    void identifyTransaction(Topology node, Consumer<Frame> diagnostics) {
+        query = new Query(diagnostics, rows -> {
+            if (template.isEmpty() || !template.equals(WritingTransaction.template(node))) {
+                link().close();
+            } else if (rows.isPresent()) {
+                transaction = rows.get().isEmpty()
+                        ? null
+                        : template.get()
+                                .withXid(Long.parseLong(rows.get().get(0).get(0)));
+            }
+        });
+        MessageWriter.begin(link().output(), FrontendMessages.FUNCTION_CALL)
+                .int32(XID_FUNCTION)
+                .int16(0) // formats
+                .int16(0) // arguments
+                .int16(0) // The result is text.
+                .end();
+    }
+
     Commits commits() {
         return commits;
     }
@@ -174,7 +222,12 @@ final class Backend {
      * @param action receives the rows, or empty after an error; does not run if the connection is lost
      */
     void query(String sql, Consumer<Optional<List<List<String>>>> action) {
-        query = new Query(action);
+        query(sql, frame -> {}, action);
+    }
+
+    /** Sends a query of the proxy itself, and passes its errors, notices and parameters to {@code diagnostics}. */
+    void query(String sql, Consumer<Frame> diagnostics, Consumer<Optional<List<List<String>>>> action) {
+        query = new Query(diagnostics, action);
         onClosed(""); // Each Query destroys the unnamed statement.
         FrontendMessages.query(link().output(), sql);
     }
@@ -199,7 +252,17 @@ final class Backend {
                             .toList());
                 }
             }
-            case BackendMessages.ERROR_RESPONSE -> running.failed = true;
+            case BackendMessages.FUNCTION_CALL_RESPONSE -> {
+                ByteBuf value = frame.body();
+                if (Fields.int32(value) >= 0) {
+                    running.rows.add(List.of(value.toString(StandardCharsets.US_ASCII)));
+                }
+            }
+            case BackendMessages.NOTICE_RESPONSE, BackendMessages.PARAMETER_STATUS -> running.diagnostics.accept(frame);
+            case BackendMessages.ERROR_RESPONSE -> {
+                running.failed = true;
+                running.diagnostics.accept(frame);
+            }
             case BackendMessages.READY_FOR_QUERY -> {
                 query = null;
                 status = TransactionStatus.read(frame.body());

@@ -1,12 +1,17 @@
 package io.shareddb.proxy.postgresql.session;
 
+import io.shareddb.engine.postgresql.wire.BackendMessages;
 import io.shareddb.engine.postgresql.wire.ErrorResponse;
 import io.shareddb.engine.postgresql.wire.FrontendMessages;
+import io.shareddb.engine.postgresql.wire.MessageWriter;
+import io.shareddb.proxy.continuity.AnswerDigest;
 import io.shareddb.proxy.core.SessionMemory;
 import io.shareddb.proxy.postgresql.link.FatalException;
+import io.shareddb.proxy.postgresql.sql.Classifier;
 import io.shareddb.proxy.postgresql.sql.Effect;
 import io.shareddb.proxy.postgresql.sql.Effects;
 import io.shareddb.proxy.postgresql.sql.SqlStatement;
+import io.shareddb.proxy.stats.Obstacle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -36,9 +41,85 @@ final class Batch {
     private boolean hasSimpleRequest;
     private @Nullable ErrorResponse failure;
 
+    /** The requests of a batch that has ended, for a journal. */
+    record Kept(List<Request> requests, boolean extended) {}
+
     Batch(Session session, RequestReader reader) {
         this.session = session;
         this.reader = reader;
+    }
+
+    /** Returns a batch that sends kept requests again. It reads nothing from the client. */
+    Batch replayOf(Kept kept) {
+        Batch copy = new Batch(session, reader);
+        copy.gathered.addAll(kept.requests());
+        copy.extended = kept.extended();
+        copy.complete = true;
+        return copy;
+    }
+
+    /** Adds this batch, which has ended, to the session's journal. */
+    void addToJournal(AnswerDigest answer) {
+        boolean pipelined = gathered.size() > 1;
+        if (!repeatable || (pipelined && hasSimpleRequest)) { // After an error, such a batch would wait for a Sync.
+            session.journal().abandon(repeatable ? Obstacle.NOT_REPEATABLE : Obstacle.JOURNAL_FULL);
+        } else {
+            session.journal().add(new Kept(List.copyOf(gathered), extended), keptBytes, answer);
+        }
+    }
+
+    /** Returns whether the batch executes one {@code COMMIT}, and otherwise at most closes statements. */
+    boolean isCommit() {
+        return complete
+                && repeatable
+                && has(Effect.COMMITS)
+                && statements.stream().allMatch(Classifier::isCommit)
+                && gathered.stream()
+                                .filter(request -> request.type() == FrontendMessages.QUERY
+                                        || request.type() == FrontendMessages.EXECUTE)
+                                .count()
+                        == 1;
+    }
+
+    /**
+     * Answers a batch that {@link #isCommit} as an engine does, up to the {@code ReadyForQuery}.
+     *
+     * @param alreadySent the number of these messages that the client has
+     */
+    void acknowledgeCommit(int alreadySent) {
+        List<Byte> responses = new ArrayList<>();
+        for (Request request : gathered) {
+            String name = request.type() == FrontendMessages.QUERY ? "" : request.preparedName();
+            switch (request.type()) {
+                case FrontendMessages.PARSE -> responses.add(BackendMessages.PARSE_COMPLETE);
+                case FrontendMessages.BIND -> responses.add(BackendMessages.BIND_COMPLETE);
+                case FrontendMessages.CLOSE -> responses.add(BackendMessages.CLOSE_COMPLETE);
+                case FrontendMessages.EXECUTE, FrontendMessages.QUERY ->
+                    responses.add(BackendMessages.COMMAND_COMPLETE);
+                case FrontendMessages.DESCRIBE -> {
+                    if (name != null) {
+                        responses.add(BackendMessages.PARAMETER_DESCRIPTION);
+                    }
+                    responses.add(BackendMessages.NO_DATA);
+                }
+                default -> {}
+            }
+            if (name != null
+                    && request.type() != FrontendMessages.BIND
+                    && request.type() != FrontendMessages.DESCRIBE) {
+                session.state()
+                        .setPrepared(name, request.type() == FrontendMessages.PARSE ? new Prepared(request) : null);
+            }
+        }
+        for (byte type : responses.subList(Math.min(alreadySent, responses.size()), responses.size())) {
+            MessageWriter message = MessageWriter.begin(session.client().output(), type);
+            if (type == BackendMessages.COMMAND_COMPLETE) {
+                message.string("COMMIT");
+            } else if (type == BackendMessages.PARAMETER_DESCRIPTION) {
+                message.int16(0);
+            }
+            message.end();
+        }
     }
 
     boolean isEmpty() {
@@ -143,6 +224,11 @@ final class Batch {
     /** Returns whether the text of a gathered statement has the effect. */
     boolean has(Effect effect) {
         return effects.has(effect);
+    }
+
+    /** Returns the effects that the texts of the gathered statements show. */
+    Effects effects() {
+        return effects;
     }
 
     /** Returns whether a gathered request executes a statement, instead of only preparing it. */

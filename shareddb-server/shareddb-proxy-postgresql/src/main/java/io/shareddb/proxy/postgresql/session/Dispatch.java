@@ -8,6 +8,7 @@ import io.shareddb.proxy.core.Router;
 import io.shareddb.proxy.postgresql.auth.Login;
 import io.shareddb.proxy.postgresql.link.FatalException;
 import io.shareddb.proxy.postgresql.link.ProxyErrors;
+import io.shareddb.proxy.postgresql.link.WritingTransaction;
 import io.shareddb.proxy.postgresql.node.Connector;
 import io.shareddb.proxy.postgresql.node.ProxyNode;
 import io.shareddb.proxy.postgresql.node.Role;
@@ -138,6 +139,7 @@ final class Dispatch implements Router.RoutingContext {
             session.pump().run();
             return;
         }
+        Optional<WritingTransaction> template = WritingTransaction.template(node.host());
         Login login = session.login();
         var attempt = node.connector()
                 .connect(session.loop(), address.get(), local.isPresent() ? login.forEngine() : login.forPeer(api));
@@ -145,7 +147,7 @@ final class Dispatch implements Router.RoutingContext {
             attempt.whenComplete((connected, error) -> releaseWhenClosed(connected));
         }
         connecting = attempt;
-        attempt.thenAccept(connected -> session.attach(new Backend(kind, role, connected)));
+        attempt.thenAccept(connected -> session.attach(new Backend(kind, role, template, connected)));
         session.pump()
                 .await(
                         attempt.handle((connected, error) -> error),
@@ -204,7 +206,7 @@ final class Dispatch implements Router.RoutingContext {
         } else if (!backend.isRestored()) {
             backend.query(
                     Role.CURRENT_IDENTITY + ";" + session.state().restoreScript(), rows -> onRestored(backend, rows));
-        } else if (session.state().inTransaction()) {
+        } else if (session.state().inTransaction() && !session.awaitsReplay()) {
             backend.query(ABORTED_TRANSACTION, rows -> {});
         } else if (backend.kind() == Backend.Kind.PRIMARY && backend.commits() == Backend.Commits.UNCHECKED) {
             CommitGuard.checkSettings(backend);

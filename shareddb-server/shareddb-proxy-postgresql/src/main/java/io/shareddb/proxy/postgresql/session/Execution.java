@@ -2,14 +2,19 @@ package io.shareddb.proxy.postgresql.session;
 
 import static java.util.Objects.requireNonNull;
 
+import io.shareddb.engine.history.outcome.CommitTrace.Proof;
 import io.shareddb.engine.postgresql.wire.ErrorResponse;
 import io.shareddb.engine.postgresql.wire.TransactionStatus;
+import io.shareddb.proxy.continuity.Verdict;
 import io.shareddb.proxy.postgresql.link.FatalException;
 import io.shareddb.proxy.postgresql.link.ProxyErrors;
+import io.shareddb.proxy.postgresql.link.WritingTransaction;
 import io.shareddb.proxy.postgresql.node.ProxyNode;
+import io.shareddb.proxy.postgresql.sql.Classifier;
 import io.shareddb.proxy.postgresql.sql.Effect;
 import io.shareddb.proxy.postgresql.sql.Effects;
 import io.shareddb.proxy.postgresql.sql.SqlStatement;
+import io.shareddb.proxy.stats.Obstacle;
 import io.shareddb.proxy.stats.ProxyCounter;
 import io.shareddb.proxy.stats.SessionActivity;
 import java.time.Duration;
@@ -20,20 +25,35 @@ import org.jspecify.annotations.Nullable;
 /** Takes one batch to its {@code ReadyForQuery}, in one or more attempts. Event loop only. */
 final class Execution {
     private static final String REPORT_ORIGIN = "shareddb.report_origin";
+    private static final Verdict UNDECIDED = Verdict.of(true, Proof.MISSING, null);
+    private static final Duration PROOF_MARGIN = Duration.ofSeconds(3);
 
     private final Session session;
     private final SessionState state;
     private final Batch batch;
     private final Dispatch dispatch;
     private final StatementRecorder recorder;
+    private final Continuity continuity;
     private final boolean wasPinned;
     private Phase phase = Phase.WAITING;
     private @Nullable Attempt attempt;
+    private @Nullable Replay replay;
+    private Verdict verdict = UNDECIDED;
+    private boolean wrapped; // The attempt runs in a transaction block that the client does not know.
+    private boolean replayDue;
     private boolean canceled;
 
     enum Phase {
         WAITING,
+        /** The backend receives the transaction that was lost with an earlier one. */
+        REPLAYING,
+        /** The backend opens a transaction block for an autocommit write, whose answer then survives the leader. */
+        BEGINNING,
         RELAYING,
+        /** The backend commits that block. */
+        COMMITTING,
+        /** The backend is lost, and the session waits for a {@link Verdict}. */
+        RESOLVING,
         /** The backend has answered. The proxy takes a snapshot of the session, or applies flow control. */
         FINISHING,
         /** The proxy has reported an error of its own, and drops the remaining requests. */
@@ -47,6 +67,7 @@ final class Execution {
         this.batch = batch;
         this.dispatch = new Dispatch(session, batch);
         this.recorder = new StatementRecorder(session);
+        this.continuity = new Continuity(session, batch);
         this.wasPinned = state.isPinned() && !state.inTransaction();
     }
 
@@ -65,7 +86,7 @@ final class Execution {
     /** Returns the attempt whose backend is executing the batch, or null. */
     @Nullable
     Attempt running() {
-        return phase == Phase.RELAYING ? attempt : null;
+        return phase == Phase.REPLAYING ? requireNonNull(replay).running() : phase == Phase.RELAYING ? attempt : null;
     }
 
     /** Returns the statement that is running, or else the last one that was gathered. */
@@ -78,14 +99,17 @@ final class Execution {
 
     /** Returns whether the client awaits the outcome of a possible commit. */
     boolean mayHaveCommitted() {
-        return (phase == Phase.RELAYING || phase == Phase.FINISHING)
-                && requireNonNull(attempt).guard().mayCommit();
+        return switch (phase) {
+            case RELAYING, FINISHING -> requireNonNull(attempt).guard().mayCommit();
+            case COMMITTING, RESOLVING -> true;
+            case WAITING, REPLAYING, BEGINNING, SKIPPING, DONE -> false;
+        };
     }
 
     SessionActivity.Phase activity() {
         return switch (phase) {
-            case WAITING -> SessionActivity.Phase.WAITING_FOR_NODE;
-            case RELAYING, FINISHING ->
+            case WAITING, REPLAYING -> SessionActivity.Phase.WAITING_FOR_NODE;
+            case BEGINNING, RELAYING, COMMITTING, RESOLVING, FINISHING ->
                 session.pump().isWaiting() ? SessionActivity.Phase.WAITING_FOR_LOG : SessionActivity.Phase.EXECUTING;
             case SKIPPING, DONE -> SessionActivity.Phase.IDLE;
         };
@@ -103,9 +127,15 @@ final class Execution {
     boolean advance() {
         switch (phase) {
             case WAITING -> dispatchBatch();
+            case REPLAYING -> {
+                return continueReplay(requireNonNull(replay));
+            }
+            case BEGINNING -> onBegun();
             case RELAYING -> {
                 return relay(requireNonNull(attempt));
             }
+            case COMMITTING -> onBlockEnded(requireNonNull(attempt));
+            case RESOLVING -> apply(requireNonNull(attempt));
             case FINISHING -> finish(requireNonNull(attempt));
             case SKIPPING -> {
                 if (!batch.skipRest()) {
@@ -120,8 +150,10 @@ final class Execution {
 
     private void dispatchBatch() {
         ErrorResponse failure = dispatch.failure();
-        if (state.isRollbackUnreported() && !startsWithRollback()) {
-            session.count(ProxyCounter.ROLLBACKS);
+        if (state.isRollbackUnreported() && startsWithRollback()) {
+            session.journal().abandon(Obstacle.NOT_REPEATABLE);
+        } else if (state.isRollbackUnreported() && !session.awaitsReplay()) {
+            countRollback(session.journal().obstacle());
             failure = ProxyErrors.ROLLED_BACK;
         } else if (canceled && !state.inTransaction()) {
             failure = ProxyErrors.CANCELED;
@@ -136,11 +168,77 @@ final class Execution {
             return;
         }
         Backend backend = dispatch.advance();
-        if (backend != null) {
-            dispatch.stop();
-            recorder.onAttempt(backend);
-            attempt = new Attempt(session, batch, backend, dispatch.catalog(), recorder);
-            phase = Phase.RELAYING;
+        if (backend == null) {
+            return;
+        }
+        dispatch.stop();
+        if (replayDue || session.awaitsReplay()) {
+            replayDue = false;
+            replay = new Replay(session, batch, backend);
+            phase = Phase.REPLAYING;
+        } else if (continuity.needsBlock(backend)) {
+            backend.query("BEGIN", rows -> {});
+            phase = Phase.BEGINNING;
+        } else {
+            send(backend, false);
+        }
+    }
+
+    private void send(Backend backend, boolean inOwnBlock) {
+        wrapped = inOwnBlock;
+        recorder.onAttempt(backend);
+        attempt = new Attempt(
+                session, batch, backend, dispatch.catalog(), recorder, continuity.onSending(backend, wrapped));
+        phase = Phase.RELAYING;
+    }
+
+    private void countRollback(@Nullable Obstacle obstacle) {
+        session.count(ProxyCounter.ROLLBACKS);
+        session.node().metrics().failovers().recordError(obstacle);
+    }
+
+    private boolean continueReplay(Replay current) {
+        if (!current.advance()) {
+            return false;
+        }
+        if (current.obstacle() == null) {
+            state.onRollbackReported();
+            session.node().metrics().failovers().recordReplayed();
+            phase = Phase.WAITING;
+        } else {
+            session.detach();
+            countRollback(current.obstacle());
+            fail(ProxyErrors.ROLLED_BACK);
+        }
+        return true;
+    }
+
+    private void onBegun() {
+        Backend backend = session.backend();
+        if (backend != null && backend.status() == TransactionStatus.IN_TRANSACTION && !canceled) {
+            send(backend, true);
+        } else {
+            session.detach();
+            dispatch.retry();
+            phase = Phase.WAITING;
+        }
+    }
+
+    /** Commits the block of an autocommit write. The engine rolls back instead if the write has failed. */
+    private void endBlock(Attempt current) {
+        continuity.onCommitSending(current.backend());
+        current.backend().query("COMMIT", current::onOwnQueryMessage, rows -> {});
+        phase = Phase.COMMITTING;
+    }
+
+    private void onBlockEnded(Attempt current) {
+        if (current.backend().status() == TransactionStatus.IDLE) {
+            current.answer().release();
+            onAnswered(current);
+        } else {
+            current.finish();
+            session.detach();
+            resolve(current, true, false);
         }
     }
 
@@ -172,7 +270,14 @@ final class Execution {
             case RUNNING -> {
                 return false;
             }
-            case ANSWERED -> onAnswered(current);
+            case ANSWERED -> {
+                if (wrapped && current.backend().status() != TransactionStatus.IDLE) {
+                    endBlock(current);
+                } else {
+                    current.answer().release();
+                    onAnswered(current);
+                }
+            }
             case LOST -> onLost(current);
         }
         return true;
@@ -187,6 +292,30 @@ final class Execution {
         if (backend.status() == TransactionStatus.IDLE && !session.isPeer() && state.needsSnapshot()) {
             backend.query(
                     state.snapshotQuery(), rows -> rows.map(StateSnapshot::of).ifPresent(state::onSnapshot));
+        } else if (session.isPeer()) {
+            identifyTransaction(current);
+        }
+    }
+
+    /** Finds the ID by which the peer can look for the commit, once the transaction may have written. */
+    private void identifyTransaction(Attempt current) {
+        Backend backend = current.backend();
+        Effects effects = current.effects();
+        TransactionStatus status = backend.status();
+        if (status == TransactionStatus.IDLE || effects.has(Effect.ENDS)) {
+            // After an error, the engine may have skipped the end of the earlier transaction.
+            backend.transaction(status == TransactionStatus.FAILED ? WritingTransaction.UNIDENTIFIED : null);
+        }
+        if (status != TransactionStatus.IDLE && backend.transaction() == null && effects.hasAny(Effects.WRITING)) {
+            backend.transaction(WritingTransaction.UNIDENTIFIED);
+        }
+        // The query would take the first snapshot of a transaction in which no statement has taken one yet.
+        if (status == TransactionStatus.IN_TRANSACTION
+                && WritingTransaction.UNIDENTIFIED.equals(backend.transaction())
+                && !effects.has(Effect.ENDS)
+                && (effects.has(Effect.WRITES)
+                        || batch.statements().stream().anyMatch(Classifier::startsWithDataVerb))) {
+            backend.identifyTransaction(session.node().host(), current::onOwnQueryMessage);
         }
     }
 
@@ -196,8 +325,7 @@ final class Execution {
             node.catalogs().invalidate();
             node.progress().recordCatalogChange(node.host().history().committedSeq());
         }
-        if (state.transactionEffects().has(Effect.WRITES)
-                || state.transactionEffects().has(Effect.CALLS)) {
+        if (state.transactionEffects().hasAny(Effects.WRITING)) {
             session.countWriter();
             node.metrics().recordGateWait(guard.waitNanos());
             long delayNanos = node.host().reserveDelayNanos();
@@ -210,6 +338,9 @@ final class Execution {
 
     private void finish(Attempt current) {
         Backend backend = current.backend();
+        if (session.isPeer() && !backend.link().isOpen() && backend.status() != TransactionStatus.IDLE) {
+            throw new FatalException(ProxyErrors.SHUTDOWN); // The peer must not take the transaction for a reader.
+        }
         boolean onStandby = backend.kind() == Backend.Kind.STANDBY;
         boolean pinned = state.isPinned() && backend.status() == TransactionStatus.IDLE && !session.isPeer();
         if (pinned && !wasPinned) {
@@ -230,7 +361,7 @@ final class Execution {
             sendReadyAfterOwnError(
                     backend.status() != TransactionStatus.IDLE, current.guard().waitNanos());
         } else {
-            sendReady(backend.status(), current.guard().waitNanos());
+            sendReady(current, backend.status(), current.guard().waitNanos());
         }
         if (!backend.link().isOpen() && state.inTransaction()) {
             state.onTransactionLost();
@@ -254,10 +385,14 @@ final class Execution {
             state.setPrepared("", null);
             Optional.ofNullable(session.backend()).ifPresent(Backend::retireUnnamed);
         }
-        sendReady(inBlock || batch.mayOpenBlock() ? TransactionStatus.FAILED : TransactionStatus.IDLE, commitWaitNanos);
+        sendReady(
+                null,
+                inBlock || batch.mayOpenBlock() ? TransactionStatus.FAILED : TransactionStatus.IDLE,
+                commitWaitNanos);
     }
 
-    private void sendReady(TransactionStatus status, long commitWaitNanos) {
+    private void sendReady(@Nullable Attempt answered, TransactionStatus status, long commitWaitNanos) {
+        continuity.onReady(answered, status);
         status.write(session.client().output());
         // Drivers ignore the errors of their own cleanup, and would take the answer to COMMIT for a success.
         if (status != TransactionStatus.FAILED || (batch.executes() && !batch.has(Effect.RELEASES_STATE))) {
@@ -272,10 +407,12 @@ final class Execution {
     private void onLost(Attempt lost) {
         ErrorResponse farewell = lost.farewell();
         boolean executed = !ProxyErrors.NOT_LEADER.equals(farewell);
-        // A backend that ends without a word may have crashed because of this batch.
-        boolean suspect = farewell == null
-                && !lost.guard().wasInterrupted()
-                && lost.effects().has(Effect.READS);
+        // An engine that ends without a word may have crashed because of this batch.
+        boolean silent = farewell == null && !lost.guard().wasInterrupted();
+        boolean crashed = lost.backend().kind() == Backend.Kind.PEER
+                ? ProxyErrors.ENGINE_CRASHED.equals(farewell)
+                : silent && !lost.backend().link().isClosed();
+        boolean suspect = crashed && lost.effects().has(Effect.READS);
         if (suspect) {
             recordCrash(lost);
         }
@@ -285,34 +422,84 @@ final class Execution {
         if (farewell != null && session.isEndedBy(lost.backend(), farewell)) {
             throw new FatalException(farewell);
         }
-        if (executed && (lost.guard().mayCommit() || lost.guard().mayCommitUnseen())) {
-            session.count(ProxyCounter.UNKNOWN_OUTCOMES);
-            throw new FatalException(ProxyErrors.OUTCOME_UNKNOWN);
+        boolean mayHaveCommitted = executed
+                && !wrapped
+                && (lost.guard().mayCommit() || lost.guard().mayCommitUnseen());
+        if (session.isPeer()) {
+            throw new FatalException(
+                    suspect
+                            ? ProxyErrors.ENGINE_CRASHED
+                            : mayHaveCommitted ? ProxyErrors.OUTCOME_UNKNOWN : ProxyErrors.SHUTDOWN);
         }
-        if (!suspect && lost.isUndoable() && batch.isRepeatable() && !session.isPeer()) {
+        boolean orderly = !suspect && !(silent && lost.effects().has(Effect.READS));
+        if (orderly && !mayHaveCommitted && !wrapped && lost.isUndoable() && batch.isRepeatable()) {
             state.onAttemptUndone();
-            batch.rewind();
-            session.count(ProxyCounter.RETRIED_STATEMENTS);
-            dispatch.retry();
-            phase = Phase.WAITING;
-            return;
+            retry();
+        } else {
+            resolve(lost, mayHaveCommitted, suspect);
         }
-        if (session.isPeer() && !suspect) {
-            throw new FatalException(ProxyErrors.SHUTDOWN);
+    }
+
+    private void retry() {
+        batch.rewind();
+        session.count(ProxyCounter.RETRIED_STATEMENTS);
+        dispatch.retry();
+        phase = Phase.WAITING;
+    }
+
+    private void resolve(Attempt lost, boolean mayHaveCommitted, boolean suspect) {
+        phase = Phase.RESOLVING;
+        session.pump()
+                .await(
+                        continuity.onInterrupted(lost, mayHaveCommitted, suspect),
+                        session.timeouts().leaderWait().plus(PROOF_MARGIN),
+                        result -> verdict = result.orElse(UNDECIDED));
+    }
+
+    private void apply(Attempt lost) {
+        session.node().metrics().failovers().recordError(verdict.obstacle());
+        if (wrapped
+                && verdict.action() != Verdict.Action.ACKNOWLEDGE
+                && !lost.answer().isVisible()) {
+            state.rewindPrepared(); // The client gets no part of the held answer.
         }
-        if (lost.isWithinMessage() || session.isPeer()) {
-            session.client().close();
+        switch (verdict.action()) {
+            case ACKNOWLEDGE -> {
+                if (wrapped) {
+                    lost.answer().release();
+                } else {
+                    batch.acknowledgeCommit(lost.answer().messageCount());
+                }
+                sendReady(null, TransactionStatus.IDLE, 0);
+            }
+            case REPEAT -> {
+                replayDue = lost.effects().hasAny(Effects.WRITING);
+                retry();
+            }
+            case REPORT_ROLLBACK -> failLost(lost, ProxyCounter.ROLLBACKS, ProxyErrors.ROLLED_BACK);
+            case REPORT_UNKNOWN -> {
+                if ((state.inTransaction() && !batch.endsBlock()) || batch.mayOpenBlock()) {
+                    session.count(ProxyCounter.UNKNOWN_OUTCOMES);
+                    throw new FatalException(ProxyErrors.OUTCOME_UNKNOWN); // An aborted block would claim a rollback.
+                }
+                failLost(lost, ProxyCounter.UNKNOWN_OUTCOMES, ProxyErrors.OUTCOME_UNKNOWN);
+            }
         }
-        session.count(ProxyCounter.ROLLBACKS);
-        fail(ProxyErrors.ROLLED_BACK);
+    }
+
+    /** Reports an error that is not fatal, because libpq would hide its code behind the lost connection. */
+    private void failLost(Attempt lost, ProxyCounter counter, ErrorResponse error) {
+        session.count(counter);
+        if (wrapped ? lost.answer().isVisible() : lost.isWithinMessage()) {
+            session.client().close(); // The client's input may end within a message.
+        }
+        fail(error);
     }
 
     private void recordCrash(Attempt lost) {
         SqlStatement running = lost.running();
         ProxyNode node = session.node();
-        if (running != null
-                && lost.backend().kind() != Backend.Kind.PEER
-                && !lost.backend().link().isClosed()) {
+        if (running != null && lost.backend().kind() != Backend.Kind.PEER) {
             node.metrics().engineConnectionLosses.increment();
             node.poisonQueries().recordCrash(running.text().hashCode());
         }

@@ -83,6 +83,10 @@ public final class ProxySession {
             withBackend(this::watch);
         } while (client.isOpen() && !isWaiting() && step());
         withBackend(backend -> backend.link().flush());
+        client.cork(session.isPeer()
+                && Optional.ofNullable(session.backend())
+                        .filter(Backend::isQuerying)
+                        .isPresent());
         client.flush();
         if (client.channel().isWritable()) {
             session.memory().responseDrained();
@@ -186,7 +190,9 @@ public final class ProxySession {
             if (frame.type() == BackendMessages.NOTIFICATION_RESPONSE) {
                 session.forwardNotification(backend, frame);
             } else if (frame.type() == LeaderReport.TYPE) {
-                session.onReport(LeaderReport.read(frame.body()));
+                LeaderReport report = LeaderReport.read(frame.body());
+                session.onReport(report);
+                backend.transaction(report.transaction());
             } else if (frame.type() == BackendMessages.ERROR_RESPONSE
                     && frame.error().isFatal()) {
                 onFarewell(backend, frame.error());

@@ -11,6 +11,7 @@ import io.shareddb.engine.postgresql.wire.MessageWriter;
 import io.shareddb.engine.postgresql.wire.StartupPacket;
 import io.shareddb.engine.postgresql.wire.TransactionStatus;
 import io.shareddb.proxy.config.ProxyConfig;
+import io.shareddb.proxy.continuity.Journal;
 import io.shareddb.proxy.core.SessionMemory;
 import io.shareddb.proxy.endpoint.Pump;
 import io.shareddb.proxy.postgresql.auth.Login;
@@ -33,6 +34,7 @@ final class Session {
     private final Pump pump;
     private final SessionMemory memory;
     private final SessionState state;
+    private final Journal<Batch.Kept> journal;
     private @Nullable Backend backend;
     private volatile StartupPacket.@Nullable CancelRequest key; // Null before the greeting.
     private long seenSeq;
@@ -46,6 +48,7 @@ final class Session {
         this.pump = pump;
         this.memory = new SessionMemory(node.memory(), pump::runLater);
         this.state = new SessionState(memory);
+        this.journal = new Journal<>(memory);
         this.seenSeq = principal.minSeq();
     }
 
@@ -108,6 +111,16 @@ final class Session {
 
     SessionState state() {
         return state;
+    }
+
+    /** Returns the journal of the open transaction. */
+    Journal<Batch.Kept> journal() {
+        return journal;
+    }
+
+    /** Returns whether the client's transaction is lost, and can be replayed on the next backend. */
+    boolean awaitsReplay() {
+        return state.isRollbackUnreported() && journal.isComplete();
     }
 
     ProxyConfig.Timeouts timeouts() {
@@ -190,11 +203,17 @@ final class Session {
         node.progress().recordCatalogChange(report.catalogSeq());
     }
 
+    /** Makes later reads see the transaction {@code seq}, which this session has committed. */
+    void onCommitted(long seq) {
+        boolean defines = state.transactionEffects().has(Effect.CHANGES_CATALOG);
+        onReport(new LeaderReport(seq, defines ? seq : 0, Effects.NONE, null));
+    }
+
     /** Records this leader's progress before a message that reveals commits, and passes it on to a peer. */
     void reportProgress(Backend source, Effects effects) {
         if (source.kind() == Backend.Kind.PRIMARY) {
             LeaderReport report = new LeaderReport(
-                    node.host().history().committedSeq(), node.progress().catalogSeq(), effects);
+                    node.host().history().committedSeq(), node.progress().catalogSeq(), effects, source.transaction());
             onReport(report);
             if (isPeer()) {
                 report.write(client.output());

@@ -8,6 +8,7 @@ import io.shareddb.proxy.postgresql.sql.Effects;
 import io.shareddb.proxy.postgresql.sql.SqlStatement;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,7 @@ final class SessionState {
     private Effects transactionEffects = Effects.NONE;
     private Effects deferredEffects = Effects.NONE;
     private boolean rollbackUnreported;
+    private @Nullable Map<String, Optional<Prepared>> markedStatements; // The former values of those that changed.
 
     /** The relation of the snapshot to the real state. */
     private enum Knowledge {
@@ -190,7 +192,24 @@ final class SessionState {
     /** Replaces a prepared statement, or removes it if {@code next} is null. */
     void setPrepared(String name, @Nullable Prepared next) {
         Prepared previous = next == null ? prepared.remove(name) : prepared.put(name, next);
+        if (markedStatements != null) {
+            markedStatements.putIfAbsent(name, Optional.ofNullable(previous));
+        }
         memory.retain((next == null ? 0L : next.heapBytes()) - (previous == null ? 0L : previous.heapBytes()));
+    }
+
+    /** Remembers the current prepared statements for {@link #rewindPrepared}, or forgets those of the last mark. */
+    void markPrepared(boolean remember) {
+        markedStatements = remember ? new HashMap<>() : null;
+    }
+
+    /** Restores the prepared statements of the last mark. Returns an action that undoes this. */
+    Runnable rewindPrepared() {
+        Map<String, Optional<Prepared>> marked = markedStatements == null ? Map.of() : Map.copyOf(markedStatements);
+        Map<String, Optional<Prepared>> latest = new HashMap<>();
+        marked.keySet().forEach(name -> latest.put(name, Optional.ofNullable(prepared(name))));
+        marked.forEach((name, statement) -> setPrepared(name, statement.orElse(null)));
+        return () -> latest.forEach((name, statement) -> setPrepared(name, statement.orElse(null)));
     }
 
     SqlStatement portal(String name) {

@@ -20,9 +20,11 @@ final class Builtins {
         Map<String, Effects> special = new HashMap<>();
         BiConsumer<Effects, String> put = (effects, names) -> words(names).forEach(name -> special.put(name, effects));
         put.accept(Effects.of(Effect.CALLS), """
-                lo_creat lo_create lo_from_bytea lo_put lo_unlink lowrite nextval pg_logical_emit_message pg_notify
-                setval
+                lo_creat lo_create lo_from_bytea lo_import lo_put lo_truncate lo_truncate64 lo_unlink lowrite nextval
+                pg_logical_emit_message pg_notify
                 """);
+        put.accept(Effects.of(Effect.CALLS, Effect.ESCAPES), "setval");
+        put.accept(Effects.of(Effect.ESCAPES), "lo_export pg_export_snapshot");
         put.accept(Effects.of(Effect.LOCKS), """
                 pg_advisory_xact_lock pg_advisory_xact_lock_shared pg_try_advisory_xact_lock
                 pg_try_advisory_xact_lock_shared

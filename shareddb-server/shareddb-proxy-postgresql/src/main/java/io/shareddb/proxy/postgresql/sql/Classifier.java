@@ -90,6 +90,25 @@ public final class Classifier {
         return new Lexer(sql, start, sql.length, false).next().isAnyOf(DATA_VERBS);
     }
 
+    /** Returns whether the statement begins with a query or a change of rows. */
+    public static boolean startsWithDataVerb(SqlStatement statement) {
+        return startsWithDataVerb(statement.text().getBytes(UTF_8), 0);
+    }
+
+    /** Returns whether the statement is one {@code COMMIT} without options. */
+    public static boolean isCommit(SqlStatement statement) {
+        if (!statement.has(Effect.COMMITS) || statement.text().getBytes(UTF_8).length >= MAX_TEXT_BYTES) {
+            return false;
+        }
+        Lexer words = Lexer.of(statement.text(), false);
+        Token verb = words.next();
+        Token next = words.next();
+        while (next.is("work") || next.is("transaction") || next.is(";")) {
+            next = words.next();
+        }
+        return (verb.is("commit") || verb.is("end")) && next.isEnd();
+    }
+
     /** Classifies the body of a routine in SQL or PL/pgSQL. */
     static SqlStatement classifyBody(String body) {
         Findings findings = new Findings();

@@ -51,5 +51,7 @@ public enum Effect {
     /** The statement may turn the read-only mode of the transaction or the session off. */
     ALLOWS_WRITES,
     /** The statement may turn off the warnings that the engine sends. */
-    HIDES_WARNINGS
+    HIDES_WARNINGS,
+    /** The statement has an effect that a rollback does not undo, and that must not be repeated. */
+    ESCAPES
 }

@@ -14,7 +14,10 @@ public record Effects(int bits) {
             OPAQUE.with(of(Effect.HIDES_STATE, Effect.RELEASES_STATE, Effect.EXPOSES_COMMITS));
 
     /** The effects that a routine, a view or a cursor passes on to the statements that use it. */
-    public static final Effects INHERITED = UNIDENTIFIED.with(of(Effect.LOCKS));
+    public static final Effects INHERITED = UNIDENTIFIED.with(of(Effect.LOCKS, Effect.ESCAPES));
+
+    /** The effects of which each means that a statement may write. */
+    public static final Effects WRITING = of(Effect.WRITES, Effect.CALLS);
 
     public static Effects of(Effect... effects) {
         int bits = 0;
@@ -26,6 +29,10 @@ public record Effects(int bits) {
 
     public boolean has(Effect effect) {
         return (bits & bit(effect)) != 0;
+    }
+
+    public boolean hasAny(Effects others) {
+        return (bits & others.bits) != 0;
     }
 
     public Effects with(Effects other) {

@@ -1,0 +1,216 @@
+package io.shareddb.proxy.postgresql.session;
+
+import io.shareddb.engine.history.outcome.CommitTrace;
+import io.shareddb.engine.history.outcome.CommitTrace.Proof;
+import io.shareddb.engine.history.outcome.EpochGeneration;
+import io.shareddb.engine.postgresql.wire.TransactionStatus;
+import io.shareddb.proxy.CommittedHistory;
+import io.shareddb.proxy.continuity.Journal;
+import io.shareddb.proxy.continuity.Verdict;
+import io.shareddb.proxy.postgresql.link.WritingTransaction;
+import io.shareddb.proxy.postgresql.node.ProxyNode;
+import io.shareddb.proxy.postgresql.sql.CatalogEffects;
+import io.shareddb.proxy.postgresql.sql.Classifier;
+import io.shareddb.proxy.postgresql.sql.Effect;
+import io.shareddb.proxy.postgresql.sql.Effects;
+import io.shareddb.proxy.postgresql.sql.SqlStatement;
+import io.shareddb.proxy.stats.Obstacle;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records one batch for a {@link Replay}, and gathers the facts for a {@link Verdict} if the batch loses the leader.
+ * Event loop only.
+ */
+final class Continuity {
+    private static final String SETTING = "shareddb.transaction_replay";
+    private static final Set<String> ON = Set.of("on", "true", "1");
+    private static final Effects UNREPEATABLE =
+            Effects.of(Effect.LOCKS, Effect.ESCAPES, Effect.HIDES_STATE, Effect.EXPOSES_COMMITS, Effect.COPIES_IN);
+    private static final Effects ENDING = Effects.of(Effect.ENDS, Effect.COMMITS);
+
+    /** The effects of statements that may behave differently in a transaction block. */
+    private static final Effects UNWRAPPABLE = UNREPEATABLE
+            .with(ENDING)
+            .with(Effects.of(Effect.LEAVES_BLOCK_OPEN, Effect.EVADES_QUORUM, Effect.CHANGES_STATE, Effect.DEFINES));
+
+    private final Session session;
+    private final SessionState state;
+    private final Journal<Batch.Kept> journal;
+    private final Batch batch;
+    private @Nullable Supplier<CompletionStage<Proof>> commitProof; // Null unless a commit has been sent.
+
+    private boolean interruptedBefore;
+
+    Continuity(Session session, Batch batch) {
+        this.session = session;
+        this.state = session.state();
+        this.journal = session.journal();
+        this.batch = batch;
+    }
+
+    private boolean isEnabled() {
+        String value = session.setting(SETTING);
+        return !session.isPeer()
+                && (value.isEmpty()
+                        ? session.node().config().transactionReplay()
+                        : ON.contains(value.toLowerCase(Locale.ROOT)));
+    }
+
+    /** Returns whether the batch is a forwarded autocommit write that gets a transaction block of its own. */
+    boolean needsBlock(Backend backend) {
+        Prepared unnamed = state.prepared("");
+        return backend.kind() == Backend.Kind.PEER
+                && !state.inTransaction()
+                && batch.effects().hasAny(Effects.WRITING)
+                && isEnabled()
+                && batch.isComplete()
+                && batch.isRepeatable()
+                && batch.executes()
+                && !batch.effects().hasAny(UNWRAPPABLE)
+                && !state.isPinned()
+                && (unnamed == null || unnamed.parseBody() != null || batch.replacesUnnamed()) // BEGIN destroys it.
+                && batch.statements().stream().allMatch(Classifier::startsWithDataVerb);
+    }
+
+    /** Called before the batch is sent. Returns the destination of its responses. */
+    Answer onSending(Backend backend, boolean wrapped) {
+        if (!state.inTransaction()) {
+            journal.restart(isEnabled() ? null : Obstacle.REPLAY_OFF);
+            boolean begins =
+                    !batch.statements().isEmpty() && batch.statements().get(0).has(Effect.BEGINS);
+            if (!(begins || wrapped) || backend.kind() == Backend.Kind.STANDBY) {
+                journal.abandon(Obstacle.NOT_REPEATABLE);
+            }
+            state.markPrepared(journal.isComplete());
+        }
+        commitProof = null;
+        if (backend.kind() == Backend.Kind.PEER
+                && state.status() == TransactionStatus.IN_TRANSACTION
+                && batch.isCommit()) {
+            onCommitSending(backend);
+        }
+        return new Answer(
+                session.client(), wrapped ? Answer.Mode.HOLD : Answer.Mode.FORWARD, journal.isComplete() && !wrapped);
+    }
+
+    void onCommitSending(Backend backend) {
+        WritingTransaction transaction = backend.transaction();
+        if (transaction == null || transaction.equals(WritingTransaction.UNIDENTIFIED)) {
+            // Notifications and cursors WITH HOLD get their transaction's ID only during the commit.
+            boolean harmless =
+                    transaction == null && !state.transactionEffects().has(Effect.CALLS);
+            commitProof = () -> CompletableFuture.completedFuture(harmless ? Proof.ABSENT : Proof.MISSING);
+        } else {
+            CommitTrace trace =
+                    transaction.trace(session.node().host().history().committedSeq());
+            commitProof = () -> search(trace);
+        }
+    }
+
+    /**
+     * Called when the client has the whole answer.
+     *
+     * @param answered the attempt whose engine has given the answer, or null if the proxy has
+     */
+    void onReady(@Nullable Attempt answered, TransactionStatus status) {
+        if (answered == null
+                || status == TransactionStatus.IDLE
+                || answered.effects().hasAny(ENDING)
+                || state.transactionEffects().hasAny(UNREPEATABLE)) {
+            journal.abandon(Obstacle.NOT_REPEATABLE);
+        } else if (journal.isComplete()) {
+            batch.addToJournal(answered.answer().digest(status));
+        }
+        if (!journal.isComplete()) {
+            state.markPrepared(false);
+        }
+    }
+
+    /**
+     * Decides about a batch that has lost its backend. The stage completes on any thread, or never.
+     *
+     * @param mayHaveCommitted whether the backend may have committed the batch or the open transaction
+     * @param suspected whether the batch was running when its engine crashed
+     */
+    CompletionStage<Verdict> onInterrupted(Attempt lost, boolean mayHaveCommitted, boolean suspected) {
+        boolean reads = lost.isUndoable() && !lost.effects().hasAny(Effects.WRITING);
+        Obstacle obstacle = obstacleOf(lost, reads, suspected);
+        if (!mayHaveCommitted) {
+            return CompletableFuture.completedFuture(Verdict.of(false, Proof.ABSENT, obstacle));
+        }
+        return findProof(lost).thenApply(proof -> Verdict.of(true, proof, obstacle));
+    }
+
+    private @Nullable Obstacle obstacleOf(Attempt lost, boolean reads, boolean suspected) {
+        boolean again = interruptedBefore;
+        interruptedBefore = true;
+        if (suspected || again) {
+            return suspected ? Obstacle.SUSPECTED_CRASH : Obstacle.SECOND_FAILURE;
+        }
+        if (lost.answer().isVisible()) {
+            return Obstacle.ANSWER_STARTED;
+        }
+        if (!batch.isRepeatable() || state.transactionEffects().hasAny(UNREPEATABLE)) {
+            return Obstacle.NOT_REPEATABLE;
+        }
+        if (state.isPinned()) {
+            return Obstacle.STATE_LOST;
+        }
+        boolean rollsBack = batch.endsBlock() && !batch.has(Effect.COMMITS);
+        return (reads && commitProof == null) || rollsBack ? null : journal.obstacle();
+    }
+
+    private CompletionStage<Proof> findProof(Attempt lost) {
+        if (commitProof != null) {
+            return commitProof.get();
+        }
+        return lost.guard().mayCommit() || !batch.isComplete() || lost.backend().kind() != Backend.Kind.PEER
+                ? CompletableFuture.completedFuture(Proof.MISSING)
+                : proveReadOnly(List.copyOf(batch.statements()));
+    }
+
+    /** Checks that no view or function can have written, once this node's engine has all committed definitions. */
+    private CompletionStage<Proof> proveReadOnly(List<SqlStatement> statements) {
+        ProxyNode node = session.node();
+        CommittedHistory history = node.host().history();
+        CommitTrace upToFence = new CommitTrace(history.committedSeq(), EpochGeneration.NONE, any -> Proof.ABSENT);
+        return node.outcomes()
+                .resolve(upToFence, session.timeouts().leaderWait())
+                .thenCompose(finding ->
+                        finding.proof() == Proof.MISSING || node.host().role().writable()
+                                ? CompletableFuture.completedFuture(finding.proof() != Proof.MISSING)
+                                : node.progress()
+                                        .whenApplied(
+                                                history.committedSeq(),
+                                                session.timeouts().leaderWait(),
+                                                session.loop()))
+                .thenCompose(current -> current
+                        ? node.catalogs().load(session.login().database())
+                        : CompletableFuture.completedFuture(CatalogEffects.UNKNOWN))
+                .thenApply(catalog -> statements.stream()
+                                .anyMatch(statement -> catalog.of(statement).hasAny(Effects.WRITING.with(UNREPEATABLE)))
+                        ? Proof.MISSING
+                        : Proof.ABSENT);
+    }
+
+    private CompletionStage<Proof> search(CommitTrace commit) {
+        ProxyNode node = session.node();
+        return node.outcomes()
+                .resolve(commit, session.timeouts().leaderWait())
+                .thenApplyAsync(
+                        finding -> {
+                            if (finding.proof() != Proof.MISSING) {
+                                node.metrics().failovers().recordResolved();
+                            }
+                            session.onCommitted(finding.seq());
+                            return finding.proof();
+                        },
+                        session.loop());
+    }
+}
