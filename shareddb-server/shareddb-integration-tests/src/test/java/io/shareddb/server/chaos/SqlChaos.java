@@ -33,6 +33,7 @@ interface SqlChaos extends ChaosFamily {
      *
      * @param driverOptions alternative options, which make clients use different parts of the protocol
      * @param limitLockWaits a statement that limits a session's waits for locks to five seconds
+     * @param enableReplay a statement that turns a session's transaction replay on
      * @param generatedKey the type of an integer column whose values the engine generates
      * @param appendOnConflict a clause that makes an insert into {@code lists} append to an existing row
      * @param currentSchema an expression for the schema of unqualified table names
@@ -40,6 +41,7 @@ interface SqlChaos extends ChaosFamily {
     record Dialect(
             List<String> driverOptions,
             String limitLockWaits,
+            String enableReplay,
             String generatedKey,
             String appendOnConflict,
             String currentSchema) {}

@@ -9,6 +9,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 
 /** The workloads of one round on an engine that speaks SQL. */
 final class SqlRound implements Round {
@@ -61,6 +62,9 @@ final class SqlRound implements Round {
         return (client, node, visit) -> {
             try (Connection connection = cluster.node(node).connect(database, options.get(client % options.size()))) {
                 connection.createStatement().execute(family.dialect().limitLockWaits());
+                if (ThreadLocalRandom.current().nextBoolean()) {
+                    connection.createStatement().execute(family.dialect().enableReplay());
+                }
                 Workload.Session session = workload.session(client, node, connection);
                 while (visit.isActive() && session.step()) {
                     visit.think();
