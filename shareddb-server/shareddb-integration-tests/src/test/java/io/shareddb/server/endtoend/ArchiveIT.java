@@ -2,11 +2,11 @@ package io.shareddb.server.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.shareddb.junit.internal.FileTrees;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
+import io.shareddb.junit.internal.FileTrees;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.node.config.Setting;
 import io.shareddb.testing.Tags;
@@ -82,7 +82,8 @@ class ArchiveIT {
     @Test
     void copyOfARunningClusterLeavesItsArchiveAlone() throws Exception {
         // The copy takes the target after three missed heartbeats, so a short stall must not count.
-        try (TestCluster original = archivingCluster().set(Setting.BACKUP_ARCHIVE_DELAY, "3s").start()) {
+        try (TestCluster original =
+                archivingCluster().set(Setting.BACKUP_ARCHIVE_DELAY, "3s").start()) {
             awaitArchived(original.leader());
             try (TestCluster copy = archivingCluster()
                     .set(Setting.REBUILD_FROM, target().toString())
@@ -103,12 +104,15 @@ class ArchiveIT {
         Path other = directory.resolve("new");
         Path oldDisk = directory.resolve("old disk");
         Files.createDirectories(other.resolve("log/000001")); // An interrupted claim leaves this folder.
-        
+
         try (TestCluster cluster = archivingCluster().start()) {
             TestNode node = cluster.leader();
             awaitArchived(node);
             node.stop();
-            assertThat(new ProcessBuilder("cp", "-a", node.directory().toString(), oldDisk.toString()).start().waitFor()).isZero();
+            assertThat(new ProcessBuilder("cp", "-a", node.directory().toString(), oldDisk.toString())
+                            .start()
+                            .waitFor())
+                    .isZero();
             node.set(Setting.BACKUP_TARGET, other.toString()).start();
             cluster.leader().execute("CREATE DATABASE lost");
             awaitArchived(node);
