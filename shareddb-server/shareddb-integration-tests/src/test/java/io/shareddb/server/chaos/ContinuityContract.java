@@ -3,11 +3,13 @@ package io.shareddb.server.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.shareddb.junit.NodeMode;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.node.config.Setting;
+import io.shareddb.testing.Tags;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -17,16 +19,23 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -236,6 +245,69 @@ abstract class ContinuityContract {
 
         await(commit);
         assertThat(read(plain, "name FROM entries", commit)).containsExactly("plain");
+    }
+
+    @Test
+    @Tag(Tags.SOAK)
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
+    void pooledClientsWithPreparedStatementsSeeNoErrorInTwentyCrashes() throws Exception {
+        Set<String> acknowledged = ConcurrentHashMap.newKeySet();
+        for (int crash = 0; crash < 20; crash++) {
+            cluster.awaitHealthy(TIMEOUT);
+            TestNode victim = cluster.leader();
+            AtomicBoolean stopped = new AtomicBoolean();
+            try (HikariDataSource pool = pool(cluster.follower())) {
+                List<Future<?>> writers = new ArrayList<>();
+                for (boolean autocommit : List.of(true, true, true, true, false, false, false, false)) {
+                    writers.add(clients.submit(() -> {
+                        while (!stopped.get()) {
+                            acknowledged.add(write(pool, autocommit));
+                        }
+                        return null;
+                    }));
+                }
+                awaitMore(acknowledged);
+                victim.kill();
+                awaitMore(acknowledged);
+                stopped.set(true);
+                for (Future<?> writer : writers) {
+                    await(writer);
+                }
+            }
+            victim.start();
+        }
+        assertThat(stored(cluster.leader(), "name FROM entries"))
+                .hasSize(acknowledged.size())
+                .allMatch(acknowledged::contains)
+                .doesNotHaveDuplicates();
+    }
+
+    private HikariDataSource pool(TestNode node) {
+        HikariDataSource pool = new HikariDataSource();
+        pool.setJdbcUrl("jdbc:%s://%s:%d/%s?sslMode=REQUIRED%s"
+                .formatted(family.name(), node.host(), node.clientPort(), DATABASE, serverPrepared()));
+        pool.setUsername(cluster.user());
+        pool.setPassword(cluster.password());
+        pool.setConnectionInitSql(family.dialect().enableReplay());
+        pool.setMaximumPoolSize(8);
+        return pool;
+    }
+
+    private static String write(DataSource pool, boolean autocommit) throws SQLException {
+        String name = UUID.randomUUID().toString();
+        try (Connection connection = pool.getConnection()) {
+            connection.setAutoCommit(autocommit);
+            insert(connection, name);
+            if (!autocommit) {
+                connection.commit();
+            }
+        }
+        return name;
+    }
+
+    private static void awaitMore(Set<String> acknowledged) {
+        int target = acknowledged.size() + 200;
+        Poll.until("the clients write", TIMEOUT, () -> acknowledged.size() >= target);
     }
 
     /** Drops the data behind the cut first, because the network delivers it when its sender dies. */

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * one column. Event loop only.
  */
 public final class InternalQuery implements ResponseStream.Listener {
-    /** The error that a query reports if the proxy itself closed the connection. */
+    /** The error that a query reports if the proxy itself closed the connection, or lost another node. */
     private static final ErrPacket CLOSED_BY_PROXY = new ErrPacket(1927, "70100", "the connection was closed");
 
     private static final Set<Integer> NUMERIC_TYPES =
@@ -226,7 +226,9 @@ public final class InternalQuery implements ResponseStream.Listener {
     @Override
     public void onCancelled() {
         packets.release();
-        resultFuture.complete(Result.of(backend.isLost() ? ProxyErrors.connectionLost() : CLOSED_BY_PROXY));
+        // Another node reports a crash of its engine itself, so its silence does not blame the query.
+        boolean engineLost = backend.isLost() && backend.route().local();
+        resultFuture.complete(Result.of(engineLost ? ProxyErrors.connectionLost() : CLOSED_BY_PROXY));
     }
 
     /** Reads the column count, the column definitions and all rows. */
