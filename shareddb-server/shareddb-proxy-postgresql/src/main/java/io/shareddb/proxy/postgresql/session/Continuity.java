@@ -163,7 +163,11 @@ final class Continuity {
             return Obstacle.STATE_LOST;
         }
         boolean rollsBack = batch.endsBlock() && !batch.has(Effect.COMMITS);
-        return (reads && commitProof == null) || rollsBack ? null : journal.obstacle();
+        if ((reads && commitProof == null) || rollsBack) {
+            return null;
+        }
+        // An aborted transaction is not replayed, so ROLLBACK TO would find no savepoint.
+        return state.status() == TransactionStatus.FAILED ? Obstacle.NOT_REPEATABLE : journal.obstacle();
     }
 
     private CompletionStage<Proof> findProof(Attempt lost) {
