@@ -46,16 +46,16 @@ import org.junit.jupiter.api.io.TempDir;
 abstract class ContinuityContract {
     static final String DATABASE = "shop";
 
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final SqlChaos family;
-    private final ExecutorService clients = Executors.newCachedThreadPool();
-    private final List<Connection> connections = new ArrayList<>();
-    private Machines machines;
-    private TestCluster cluster;
+    final ExecutorService clients = Executors.newCachedThreadPool();
+    final List<Connection> connections = new ArrayList<>();
+    Machines machines;
+    TestCluster cluster;
     TestNode leader;
-    private TestNode entry;
-    private TestNode third;
+    TestNode entry;
+    TestNode third;
 
     ContinuityContract(SqlChaos family) {
         this.family = family;
@@ -311,12 +311,12 @@ abstract class ContinuityContract {
     }
 
     /** Drops the data behind the cut first, because the network delivers it when its sender dies. */
-    private void killLeaderAndItsAnswers() {
+    void killLeaderAndItsAnswers() {
         machines.network().reset(leader.index(), entry.index());
         leader.kill();
     }
 
-    private Connection connect(TestNode node, boolean replay) throws SQLException {
+    Connection connect(TestNode node, boolean replay) throws SQLException {
         Connection connection = node.connect(DATABASE, replay ? serverPrepared() : "");
         connections.add(connection);
         if (replay) {
@@ -325,7 +325,7 @@ abstract class ContinuityContract {
         return connection;
     }
 
-    private Connection transaction(boolean replay, String name) throws SQLException {
+    Connection transaction(boolean replay, String name) throws SQLException {
         Connection connection = connect(entry, replay);
         connection.setAutoCommit(false);
         insert(connection, name);
@@ -334,7 +334,7 @@ abstract class ContinuityContract {
         return connection;
     }
 
-    private static void insert(Connection connection, String name) throws SQLException {
+    static void insert(Connection connection, String name) throws SQLException {
         try (PreparedStatement insert = connection.prepareStatement("INSERT INTO entries VALUES (?)")) {
             insert.setString(1, name);
             assertThat(insert.executeUpdate()).isOne();
@@ -353,14 +353,14 @@ abstract class ContinuityContract {
         }
     }
 
-    private Future<?> commit(Connection connection) {
+    Future<?> commit(Connection connection) {
         return clients.submit(() -> {
             connection.commit();
             return null;
         });
     }
 
-    private void awaitWaiting(int sessions) throws SQLException {
+    void awaitWaiting(int sessions) throws SQLException {
         try (Connection engine = leader.connectEngine(DATABASE);
                 Statement statement = engine.createStatement()) {
             Poll.until(sessions + " sessions wait", TIMEOUT, () -> Rows.number(statement, countWaiting()) == sessions);
@@ -373,23 +373,23 @@ abstract class ContinuityContract {
                 .contains(text));
     }
 
-    private static List<String> stored(TestNode node, String query) throws SQLException {
+    static List<String> stored(TestNode node, String query) throws SQLException {
         try (Connection engine = node.connectEngine(DATABASE)) {
             return Rows.column(engine.createStatement(), "SELECT " + query);
         }
     }
 
     /** Runs a query on a client's connection after {@code earlier} has completed. */
-    private static List<String> read(Connection connection, String query, Future<?> earlier) throws Exception {
+    static List<String> read(Connection connection, String query, Future<?> earlier) throws Exception {
         await(earlier);
         return Rows.column(connection.createStatement(), "SELECT " + query);
     }
 
-    private static <T> T await(Future<T> answer) throws Exception {
+    static <T> T await(Future<T> answer) throws Exception {
         return answer.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
-    private static void assertRolledBack(Future<?> commit) {
+    static void assertRolledBack(Future<?> commit) {
         assertThatThrownBy(() -> await(commit)).cause().isInstanceOfSatisfying(SQLException.class, e -> assertThat(
                         e.getSQLState())
                 .as("%s", e)

@@ -111,13 +111,20 @@ final class ConnectionLossHandler {
         if (continuity.wrapper().isCommitting()) {
             apply(Verdict.Action.REPORT_UNKNOWN, execution); // A non-transactional table keeps the write.
         } else if (!session.isPeer() && (ends || continuity.isRecovering())) {
-            execution.suspend();
-            continuity.reset();
-            backends.writer().ifPresent(this::onBackendLost);
-            apply(Verdict.Action.REPORT_ROLLBACK, execution);
+            rollBack(execution);
         } else {
             active.fail(error);
         }
+    }
+
+    /** Fails a command that has not been sent with the rollback error, and ends any open transaction. */
+    void rollBack(Execution execution) {
+        execution.suspend();
+        continuity.reset();
+        if (session.state().inTransaction() || session.state().lost().transactionLost()) {
+            backends.writer().ifPresent(this::onBackendLost);
+        }
+        apply(Verdict.Action.REPORT_ROLLBACK, execution);
     }
 
     /** Suspends a command of whose response the client has received nothing, and then acts on the verdict. */

@@ -45,6 +45,8 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
     private static final Logger log = LoggerFactory.getLogger(ExecutionSteps.class);
     private static final long RETRY_MILLIS = 50;
     private static final int MAX_RETRY_FACTOR = 4;
+    private static final String LOST_WARNINGS = "SELECT 'Warning' AS Level, 1105 AS Code,"
+            + " 'The warnings of the previous statement are lost with its engine connection' AS Message";
 
     /**
      * How long a former leader may take to report the outcome of a forwarded write. In a switchover, a follower can
@@ -124,7 +126,7 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
         }
         Backend requiredBackend = request.requiredBackend();
         if (requiredBackend != null && !backends.contains(requiredBackend)) {
-            active.fail(ProxyErrors.rolledBack()); // A cursor or long data was lost with the backend.
+            lossHandler.rollBack(execution); // A cursor or long data was lost with the backend.
             return;
         }
         ConnectionRole role = requiredBackend == null
@@ -187,6 +189,7 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
             if (!continuity.beginStep(execution, command, backend, this)
                     && !path.beginStep(execution, command, backend, this)) {
                 endSteps(execution);
+                reportLostWarnings(command, backend);
                 checkContext(execution, command, backend)
                         .ifPresentOrElse(
                                 refusal -> active.fail(ProxyErrors.refused(refusal)),
@@ -197,6 +200,17 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
         } else {
             endSteps(execution);
             completeLogin(backend);
+        }
+    }
+
+    /** Replaces lost warnings with a warning. An error would make a driver fail the write that they belong to. */
+    private void reportLostWarnings(ClientCommand command, Backend backend) {
+        if (session.state().hasDiagnostics()
+                && !session.state().knowsLastStatement(backend.route().role())
+                && command.command() == CommandCode.QUERY
+                && !command.isRewritten()
+                && command.text().strip().equalsIgnoreCase("SHOW WARNINGS")) {
+            command.rewrite(command.text().length(), LOST_WARNINGS);
         }
     }
 
@@ -222,7 +236,9 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
                         : !state.knowsLastStatement(role) && name.matches("ROW_COUNT|DIAGNOSTICS"))
                 .findFirst()
                 .map(name -> new Refusal(
-                        name, "the previous statement ran on another engine connection; send both in one transaction"));
+                        name,
+                        "the previous statement ran on another engine connection, or with TRANSACTION_REPLAY;"
+                                + " send both in one transaction"));
     }
 
     private void endSteps(Execution execution) {

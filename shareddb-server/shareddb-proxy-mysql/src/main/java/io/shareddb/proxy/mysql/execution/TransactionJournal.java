@@ -25,6 +25,7 @@ final class TransactionJournal {
     private final Journal<TransactionReplay.Command> journal;
     private long afterSeq;
     private long settingsVersion;
+    private boolean leadingSavepoint; // Engines keep it, although they do not report a transaction yet.
 
     TransactionJournal(Session session) {
         this.session = session;
@@ -58,9 +59,16 @@ final class TransactionJournal {
             return;
         }
         boolean first = !session.state().inTransaction();
-        boolean begins = request.statement().kind() == Kind.BEGIN;
+        Kind kind = request.statement().kind();
+        boolean begins = kind == Kind.BEGIN;
+        boolean autocommit = session.state().isAutocommit();
+        if (!first || autocommit || begins || kind == Kind.COMMIT || kind == Kind.ROLLBACK) {
+            leadingSavepoint = false;
+        } else {
+            leadingSavepoint |= kind == Kind.SAVEPOINT;
+        }
         if (first) {
-            begin(begins || !session.state().isAutocommit());
+            begin(begins || !(autocommit || leadingSavepoint));
         }
         if (!journal.isComplete() || response.trace() != null) {
             return;
