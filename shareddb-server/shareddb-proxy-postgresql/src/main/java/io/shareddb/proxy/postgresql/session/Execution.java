@@ -155,7 +155,7 @@ final class Execution {
         } else if (state.isRollbackUnreported() && !session.awaitsReplay()) {
             countRollback(session.journal().obstacle());
             failure = ProxyErrors.ROLLED_BACK;
-        } else if (canceled && !state.inTransaction()) {
+        } else if (canceled && (!state.inTransaction() || session.awaitsReplay())) {
             failure = ProxyErrors.CANCELED;
         }
         if (failure != null) {
@@ -306,7 +306,7 @@ final class Execution {
             // After an error, the engine may have skipped the end of the earlier transaction.
             backend.transaction(status == TransactionStatus.FAILED ? WritingTransaction.UNIDENTIFIED : null);
         }
-        if (status != TransactionStatus.IDLE && backend.transaction() == null && effects.hasAny(Effects.WRITING)) {
+        if (status != TransactionStatus.IDLE && backend.transaction() == null && mayHaveWritten(effects)) {
             backend.transaction(WritingTransaction.UNIDENTIFIED);
         }
         // The query would take the first snapshot of a transaction in which no statement has taken one yet.
@@ -319,8 +319,17 @@ final class Execution {
         }
     }
 
+    private boolean mayHaveWritten(Effects effects) {
+        return effects.hasAny(Effects.WRITING)
+                || (effects.has(Effect.READS)
+                        && !session.node().catalogs().isCertain(session.login().database(), dispatch.catalog()));
+    }
+
     private void onCommit(CommitGuard guard) {
         ProxyNode node = session.node();
+        if (state.transactionEffects().within(Effects.OPAQUE).equals(Effects.OPAQUE)) {
+            node.catalogs().recordOpaqueCommit();
+        }
         if (state.transactionEffects().has(Effect.CHANGES_CATALOG)) {
             node.catalogs().invalidate();
             node.progress().recordCatalogChange(node.host().history().committedSeq());
