@@ -101,6 +101,22 @@ class NodeRoleContentTest {
     }
 
     @Test
+    void unreplicatedWritesAreDiscardedIfAnEpochOpensBetweenTwoSteps() {
+        makeEngineAheadOfLog("0-105-2");
+        node.addFollower("10.6.0"); // The node yields to an older series, so it does not start a promotion.
+        node.start();
+        node.elect(6);
+        node.executor.advance(Duration.ofMillis(100));
+        assertThat(node.engine.calls).doesNotContain("wipe", "openEpoch");
+        node.peers.clear();
+        node.depose(7);
+        node.archive.openEpoch(7);
+        node.elect(8);
+        node.awaitLeading();
+        assertThat(node.engine.calls).contains("wipe");
+    }
+
+    @Test
     void unreplicatedWritesOfEarlierEpochAreDiscarded() {
         makeEngineAheadOfLog("0-104-2");
         node.start();
