@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param engine the engine, or null before its first start
  * @param disk the disk status, or null before the first check
  * @param copyPercent the progress of loading a snapshot, 0 to 100, or null if no snapshot is being loaded
- * @param conditions the conditions that keep clients from using the node; {@code reason} describes them too
+ * @param conditions the conditions that the state does not express; {@code reason} describes them too
+ * @param leaderPriority the preference for this node as the leader, 0 to 100
  */
 public record NodeStatus(
         NodeState state,
@@ -44,12 +45,14 @@ public record NodeStatus(
         @Nullable Double copyPercent,
 
         @JsonFormat(with = JsonFormat.Feature.READ_UNKNOWN_ENUM_VALUES_AS_NULL)
-        Set<Condition> conditions) {
+        Set<Condition> conditions,
+
+        int leaderPriority) {
 
     /** The prefix of the reason while a draining node is shutting down. */
     public static final String STOPPING = "is stopping";
 
-    /** A condition that keeps clients from using a node, and that its state does not express. */
+    /** A condition of a node that its state does not express. */
     public enum Condition {
         /** The initial database does not exist yet, or the initial SQL files have not all run. */
         INITIALIZING("the initial data is not complete"),
@@ -64,7 +67,9 @@ public record NodeStatus(
         NOT_VOTING(""),
 
         /** The node recovers, copies or rebuilds its data, which takes longer for more data. */
-        LOADING_DATA("");
+        LOADING_DATA(""),
+        /** The leader's engine works, but needs an administrator. */
+        ENGINE_WARNING("");
 
         private final String text;
 
@@ -114,7 +119,8 @@ public record NodeStatus(
                 engine,
                 disk,
                 copyPercent,
-                Set.of());
+                Set.of(),
+                0);
     }
 
     /**
@@ -171,7 +177,16 @@ public record NodeStatus(
         return disk == null ? this : withDisk(new DiskStatus(disk.level(), 0, disk.totalBytes(), disk.logBytes()));
     }
 
+    public NodeStatus withLeaderPriority(int priority) {
+        return copy(reason, disk, conditions, priority);
+    }
+
     private NodeStatus copy(String newReason, @Nullable DiskStatus newDisk, Set<Condition> newConditions) {
+        return copy(newReason, newDisk, newConditions, leaderPriority);
+    }
+
+    private NodeStatus copy(
+            String newReason, @Nullable DiskStatus newDisk, Set<Condition> newConditions, int priority) {
         return new NodeStatus(
                 state,
                 newReason,
@@ -186,7 +201,8 @@ public record NodeStatus(
                 engine,
                 newDisk,
                 copyPercent,
-                newConditions);
+                newConditions,
+                priority);
     }
 
     /**

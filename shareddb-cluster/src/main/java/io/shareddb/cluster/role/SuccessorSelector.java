@@ -23,7 +23,7 @@ final class SuccessorSelector {
 
     /**
      * Returns the voters that can take over, best first. Voters whose engine follows come first, then voters with no
-     * known problem. Within each group, voters with a lagging applier come last, and a higher match index wins.
+     * known problem. Within each group, voters with a lagging applier come last. A higher priority wins, and then a higher match index.
      *
      * <p>If a following voter has an engine of an older series, voters with a newer series are excluded.
      */
@@ -41,6 +41,7 @@ final class SuccessorSelector {
                 .filter(voter -> ranks.getOrDefault(voter, 1) < 2)
                 .sorted(Comparator.comparing((NodeId voter) -> ranks.getOrDefault(voter, 1))
                         .thenComparing(voter -> isLagging(voter, peers))
+                        .thenComparing(voter -> -priority(voter, peers))
                         .thenComparing(voter -> -log.matchIndex().getOrDefault(voter, 0L))
                         .thenComparing(Comparator.naturalOrder()))
                 .toList();
@@ -51,6 +52,10 @@ final class SuccessorSelector {
         return lastStatus(node, peers)
                 .filter(status -> status.lagSeconds() >= LAG_THRESHOLD_SECONDS)
                 .isPresent();
+    }
+
+    static int priority(NodeId node, List<PeerStatus> peers) {
+        return lastStatus(node, peers).map(NodeStatus::leaderPriority).orElse(0);
     }
 
     /** Returns whether {@code node} has reported a disk that accepts no writes. */

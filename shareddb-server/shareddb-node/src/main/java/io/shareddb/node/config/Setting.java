@@ -101,6 +101,16 @@ public enum Setting {
             "1s",
             "The silence after which the followers elect a new leader, 300ms to 1m. A low value lets a busy"
                     + " machine cause failovers. A high value delays the failover from a leader that hangs."),
+    LEADER_PRIORITY(
+            Group.CLUSTER,
+            "0",
+            "The preference for this node as the leader, 0 to 100. A leader switches over to a healthy voter with a"
+                    + " higher value."),
+    LEADER_RETURN_DELAY(
+            Group.CLUSTER,
+            "30s",
+            "The time for which a voter with a higher LEADER_PRIORITY must be healthy before it takes over, 1s to 1h."
+                    + " It doubles with each recent attempt. A low value lets an unstable node interrupt more writes."),
     LEADER_SYNC(
             Group.CLUSTER,
             "log",

@@ -14,6 +14,8 @@ import java.util.Optional;
  * @param peers the cluster addresses of the other nodes; may include this node
  * @param discovery how to discover nodes that are not listed in {@code peers}
  * @param leaderTimeout the time without contact after which the leader is considered failed
+ * @param leaderPriority the preference for this node as the leader
+ * @param leaderReturnDelay the time for which a preferred node must be healthy before it takes over
  * @param kind whether this node is a full node, a replica or a witness
  * @param replaceAfter the time without contact after which a voter is removed, if enough voters remain; if empty,
  *     voters are never removed automatically
@@ -27,6 +29,8 @@ public record ClusterConfig(
         List<PeerAddress> peers,
         DiscoveryConfig discovery,
         Duration leaderTimeout,
+        int leaderPriority,
+        Duration leaderReturnDelay,
         NodeKind kind,
         Optional<Duration> replaceAfter,
         String adopt,

@@ -175,6 +175,8 @@ final class NodeConfigReader {
                 peers,
                 discovery,
                 reader.duration(Setting.LEADER_TIMEOUT, Duration.ofMillis(300), Duration.ofMinutes(1)),
+                reader.number(Setting.LEADER_PRIORITY, 0, 100),
+                reader.duration(Setting.LEADER_RETURN_DELAY, Duration.ofSeconds(1), Duration.ofHours(1)),
                 switch (reader.choice(Setting.NODE_KIND)) {
                     case "replica" -> NodeKind.REPLICA;
                     case "witness" -> NodeKind.WITNESS;
