@@ -120,6 +120,7 @@ public final class Main {
         ManagementCommands.addTo(shareddb, recover);
         shareddb.addSubcommand(
                 CommandGroup.of("account", "Reset the password of a database account.", new ResetPasswordCommand()));
+        shareddb.addSubcommand(ImportCommands.group());
     }
 
     private static int reportUsageError(ParameterException exception) {

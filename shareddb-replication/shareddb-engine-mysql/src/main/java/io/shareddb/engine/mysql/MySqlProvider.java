@@ -20,6 +20,7 @@ import io.shareddb.engine.mysql.managed.ManagedEngine;
 import io.shareddb.engine.mysql.managed.ManagedEngineConfig;
 import io.shareddb.engine.mysql.managed.SnapshotFiles;
 import io.shareddb.engine.mysql.managed.UserOptions;
+import io.shareddb.engine.mysql.migration.MySqlImport;
 import io.shareddb.engine.mysql.scratch.LogReplay;
 import io.shareddb.engine.mysql.scratch.ScratchEngine;
 import io.shareddb.engine.spi.EngineConfig;
@@ -28,6 +29,7 @@ import io.shareddb.engine.spi.EngineProvider;
 import io.shareddb.engine.spi.EngineReplication;
 import io.shareddb.engine.spi.ExternalServer;
 import io.shareddb.engine.spi.Feature;
+import io.shareddb.engine.spi.LiveImport;
 import io.shareddb.engine.sql.Undo;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -67,6 +69,11 @@ public final class MySqlProvider implements EngineProvider {
     @Override
     public Set<Feature> features() {
         return EnumSet.allOf(Feature.class);
+    }
+
+    @Override
+    public Optional<LiveImport> liveImport(LiveImport.Options options) {
+        return Optional.of(new MySqlImport(options));
     }
 
     @Override

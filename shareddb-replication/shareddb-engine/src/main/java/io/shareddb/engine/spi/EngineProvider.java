@@ -172,6 +172,11 @@ public interface EngineProvider {
      */
     default void deleteScratchLeftovers(Path parent) throws IOException, InterruptedException {}
 
+    /** Returns an import from a running server, or empty if the family relies on its engine's own tools for that. */
+    default Optional<LiveImport> liveImport(LiveImport.Options options) {
+        return Optional.empty();
+    }
+
     /** Returns the undo feature. An undo uses only client sessions, so it works on witnesses too. */
     default Optional<Undo> undo() {
         return Optional.empty();

@@ -10,6 +10,9 @@ import java.util.Optional;
  * {@link SessionDialect#protectedVariables} lists the most harmful variables, which are checked separately.
  */
 public interface StatementPolicy {
+    /** The start of the only permitted {@code BINLOG} statement, whose sender leaves the session's identity alone. */
+    String IMPORTED_ROWS = "BINLOG /* import */ '";
+
     /**
      * Checks one statement, or several that are separated by semicolons.
      *

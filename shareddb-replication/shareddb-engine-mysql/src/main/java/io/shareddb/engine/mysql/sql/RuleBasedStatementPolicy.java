@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * A statement policy that enforces a {@link RefusalTable}. Thread-safe.
@@ -19,6 +20,7 @@ import java.util.Set;
  */
 public final class RuleBasedStatementPolicy implements StatementPolicy {
     private static final String OPERATOR = EngineAccess.OPERATOR.toUpperCase(Locale.ROOT);
+    private static final Pattern IMPORT = Pattern.compile(Pattern.quote(IMPORTED_ROWS) + "[A-Za-z0-9+/=\\n]*+'");
     private static final int MAX_REREADS = 8; // Limits lookahead to this multiple of the text's length.
     private static final int MAX_LOCALS = 4096;
     private static final int MAX_DYNAMIC_CHARS = 2 << 20;
@@ -98,7 +100,9 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
 
     @Override
     public Optional<Refusal> findRefusal(CharSequence sql, boolean backslashEscapes) {
-        return hints.occursIn(sql) ? inspect(sql, backslashEscapes, 0) : Optional.empty();
+        return hints.occursIn(sql) && !IMPORT.matcher(sql).matches()
+                ? inspect(sql, backslashEscapes, 0)
+                : Optional.empty();
     }
 
     private Optional<Refusal> inspect(CharSequence sql, boolean backslashEscapes, int nesting) {

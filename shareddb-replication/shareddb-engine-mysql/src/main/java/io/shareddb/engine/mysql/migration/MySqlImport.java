@@ -1,0 +1,258 @@
+package io.shareddb.engine.mysql.migration;
+
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.managed.EngineFiles;
+import io.shareddb.engine.mysql.dump.Spool;
+import io.shareddb.engine.mysql.dump.SqlScript;
+import io.shareddb.engine.mysql.migration.Target.State;
+import io.shareddb.engine.spi.LiveImport;
+import io.shareddb.log.io.DaemonThreads;
+import io.shareddb.log.io.DurableFiles;
+import io.shareddb.log.io.FailureText;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.SeekableByteChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Imports a running MariaDB or MySQL with that engine's own dump and binlog programs. */
+public final class MySqlImport implements LiveImport {
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+    private static final Duration REPORT_INTERVAL = Duration.ofSeconds(5);
+    private static final Duration SOURCE_POLL_INTERVAL = Duration.ofMillis(100);
+    private static final int HEAD_BYTES = 8 << 10;
+    private static final Pattern DUMP_POSITION = Pattern.compile("_LOG_FILE='([^']+)', \\w+_LOG_POS=(\\d+)");
+    private static final Pattern SESSION_STATEMENT = Pattern.compile("(?is)(/\\*M?!\\d+ +)?(SET|USE) .*");
+
+    private final Options options;
+    private final Consumer<String> progress;
+    private final String owner = UUID.randomUUID().toString();
+    private boolean owns;
+    private boolean compared;
+
+    private interface Work {
+        void run(Source source, Target target, Optional<State> state) throws IOException, InterruptedException;
+    }
+
+    public MySqlImport(Options options) {
+        this.options = options;
+        this.progress = options.progress();
+    }
+
+    @Override
+    public void start() throws InterruptedException {
+        try {
+            retry(false, (source, target, stored) -> {
+                State state = stored.isPresent() && stored.get().loaded() == State.COPIED
+                        ? stored.get()
+                        : copy(source, target, stored);
+                try (Target session = new Target(options, owner); // The dump has changed the first session's settings.
+                        BinlogApplier applier = new BinlogApplier(source, session, state, options)) {
+                    applier.applyUntil(position -> false);
+                }
+            });
+        } catch (Target.TakenOverException e) {
+            progress.accept("Another command has taken the import over.");
+        }
+    }
+
+    /** Runs {@code work} with new connections until it completes. A failure of the first connections is final. */
+    private void retry(boolean needsCopy, Work work) throws InterruptedException {
+        EngineFiles.run(
+                "cannot create " + options.directory(),
+                () -> Files.createDirectories(
+                        options.directory(),
+                        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"))));
+        while (true) {
+            try (Source source = new Source(options);
+                    Target target = new Target(options, owner)) {
+                if (!owns && needsCopy && !target.hasCopy()) {
+                    throw new EngineException("the copy is not complete; run 'shareddb import start', and wait for it");
+                } else if (!owns) {
+                    takeOver(target);
+                }
+                Optional<State> state = target.read();
+                if (state.isPresent() && !state.get().source().equals(source.identity())) {
+                    throw new EngineException(
+                            "the import began with another server, whose binlog positions differ; start over");
+                }
+                work.run(source, target, state);
+                return;
+            } catch (IOException e) {
+                if (!owns) {
+                    throw new EngineException("cannot connect: " + FailureText.of(e), e);
+                }
+                progress.accept("Resuming after a failure: " + FailureText.of(e));
+                Thread.sleep(RETRY_DELAY.toMillis());
+            }
+        }
+    }
+
+    private void takeOver(Target target) throws IOException {
+        target.takeOver();
+        Optional<State> unknown = target.read().filter(state -> state.ddl() == Target.Ddl.UNKNOWN);
+        if (unknown.isPresent() && options.ddlApplied().isPresent()) {
+            target.commit(unknown.get()
+                    .at(
+                            unknown.get().position(),
+                            options.ddlApplied().get() ? Target.Ddl.APPLIED : Target.Ddl.NOT_SENT));
+        }
+        owns = true;
+    }
+
+    private State copy(Source source, Target target, Optional<State> stored) throws IOException, InterruptedException {
+        List<String> problems = stored.isEmpty() ? source.findProblems(target) : List.of();
+        if (!problems.isEmpty()) {
+            throw new EngineException("cannot import the source:\n- " + String.join("\n- ", problems));
+        }
+        Path dump = options.directory().resolve("dump.sql");
+        State state;
+        if (stored.isPresent()
+                && Files.exists(dump)
+                && positionOf(dump).equals(stored.get().position())) {
+            state = stored.get();
+        } else {
+            String identity = source.identity();
+            Path partial = options.directory().resolve("dump.partial");
+            progress.accept("Dumping the source to " + partial + ".");
+            source.dump(
+                    partial,
+                    "--routines",
+                    "--add-drop-database",
+                    "--add-drop-trigger",
+                    source.isMariaDb() ? "--master-data=2" : "--source-data=2");
+            DurableFiles.move(partial, dump);
+            state = new State(identity, positionOf(dump), 0, Target.Ddl.NOT_SENT);
+            target.create(state);
+        }
+        load(dump, target, state);
+        State copied = state.withLoaded(State.COPIED);
+        target.commit(copied);
+        Files.delete(dump);
+        progress.accept("The copy is complete. Run 'shareddb import finish' when the lag is small.");
+        return copied;
+    }
+
+    private static Position positionOf(Path dump) throws IOException {
+        try (InputStream in = Files.newInputStream(dump)) {
+            Matcher position =
+                    DUMP_POSITION.matcher(new String(in.readNBytes(HEAD_BYTES), StandardCharsets.ISO_8859_1));
+            if (!position.find()) {
+                throw new EngineException(dump + " has no binlog position");
+            }
+            return new Position(position.group(1), Long.parseLong(position.group(2)));
+        }
+    }
+
+    /** Executes a dump after its last committed {@code INSERT}. Its definitions can be repeated, as each drops its object. */
+    private void load(Path dump, Target target, State state) throws IOException {
+        try (SeekableByteChannel file = Files.newByteChannel(dump);
+                Spool statement = new Spool(options.directory())) {
+            SqlScript script = new SqlScript(Channels.newInputStream(file));
+            long reportNanos = System.nanoTime();
+            for (long number = 1; script.next(statement); number++) {
+                String head = statement.head(64);
+                if (SESSION_STATEMENT.matcher(head).matches()) {
+                    target.execute(statement);
+                } else if (number > state.loaded() && head.startsWith("INSERT ")) {
+                    target.begin();
+                    target.execute(statement);
+                    target.commit(state.withLoaded(number));
+                } else if (number > state.loaded()) {
+                    target.execute(statement);
+                }
+                if (System.nanoTime() - reportNanos > REPORT_INTERVAL.toNanos()) {
+                    reportNanos = System.nanoTime();
+                    progress.accept(String.format(
+                            Locale.ROOT,
+                            "Loaded %,d of %,d MB.",
+                            file.position() / 1_000_000,
+                            file.size() / 1_000_000));
+                }
+            }
+        }
+    }
+
+    @Override
+    public void finish(boolean writesStopped) throws InterruptedException {
+        try {
+            retry(true, (source, target, stored) -> {
+                if (stored.isEmpty() && compared) {
+                    return; // The last attempt has lost only its final answer.
+                }
+                State state = stored.orElseThrow(Target.TakenOverException::new);
+                try (BinlogApplier applier = new BinlogApplier(source, target, state, options)) {
+                    if (!compared) {
+                        compare(applier);
+                        compared = true;
+                    }
+                    if (!writesStopped) {
+                        awaitReadOnly(source, applier);
+                    }
+                    Position end = source.end();
+                    applier.applyUntil(position -> position.hasReached(end));
+                }
+                AccountCopy.run(source, target, progress);
+                Path events = options.directory().resolve("events.sql");
+                source.dump(events, "--events", "--skip-triggers", "--no-data", "--no-create-info", "--no-create-db");
+                load(events, target, state.withLoaded(0));
+                target.dropState();
+            });
+        } catch (Target.TakenOverException e) {
+            throw new EngineException("another command has taken the import over", e);
+        }
+        progress.accept("The import is complete. Point the application at the cluster.");
+    }
+
+    /** Compares two snapshots of the same position, while the import goes on. */
+    private void compare(BinlogApplier applier) throws IOException, InterruptedException {
+        try (Source source = new Source(options);
+                Target target = new Target(options, owner)) {
+            Position snapshot = source.beginSnapshot();
+            applier.applyUntil(position -> position.hasReached(snapshot));
+            target.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT");
+            progress.accept("Comparing the data at " + snapshot + ". The source may keep writing.");
+            FutureTask<Map<String, String>> expected = new FutureTask<>(() -> Contents.read(source));
+            FutureTask<Map<String, String>> actual = new FutureTask<>(() -> Contents.read(target));
+            DaemonThreads.start("compare-source", expected);
+            DaemonThreads.start("compare-cluster", () -> {
+                actual.run();
+                target.abort(); // The snapshot's locks would block the next schema change.
+            });
+            applier.applyUntil(position -> expected.isDone() && actual.isDone());
+            List<String> differences = Contents.differences(expected.get(), actual.get());
+            if (!differences.isEmpty()) {
+                throw new EngineException("the data differs. Repeat the command if the schema has just changed, and"
+                        + " otherwise start over:\n- " + String.join("\n- ", differences));
+            }
+            progress.accept("All " + expected.get().size() + " tables and other objects are equal.");
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof IOException lost) {
+                throw lost;
+            }
+            throw new EngineException("cannot compare the data: " + FailureText.of(e), e);
+        }
+    }
+
+    private void awaitReadOnly(Source source, BinlogApplier applier) throws IOException, InterruptedException {
+        progress.accept("Stop the application now, and then run SET GLOBAL read_only=1 on the source.");
+        while (source.value("SELECT @@read_only").matches("0|OFF")) {
+            long startNanos = System.nanoTime();
+            applier.applyUntil(position -> System.nanoTime() - startNanos > SOURCE_POLL_INTERVAL.toNanos());
+        }
+    }
+}

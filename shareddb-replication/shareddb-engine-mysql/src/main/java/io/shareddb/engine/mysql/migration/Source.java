@@ -1,0 +1,313 @@
+package io.shareddb.engine.mysql.migration;
+
+import com.mysql.cj.jdbc.MysqlDataSource;
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.EngineVersion;
+import io.shareddb.engine.mysql.client.AdminSession;
+import io.shareddb.engine.mysql.client.EngineErrors;
+import io.shareddb.engine.mysql.flavor.InternalSessions;
+import io.shareddb.engine.mysql.sql.Quoting;
+import io.shareddb.engine.spi.LiveImport;
+import io.shareddb.log.io.FailureText;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A session on the server that is imported, and the engine's own programs that read it. Not thread-safe. */
+final class Source implements Server, AutoCloseable {
+    private static final int TIMEOUT_MILLIS = 30_000;
+    private static final String STORE_PASSWORD = "public"; // The store holds only certificates.
+    private static final Pattern TRANSIENT = Pattern.compile(
+            "(?i)lost connection|can't connect|gone away|shutdown|was killed|too many conn|TLS/SSL error: (unexpected eof|conn)|\\b1412\\b|definition has changed");
+
+    private final LiveImport.Options options;
+    private final Connection connection;
+    private final String version;
+
+    Source(LiveImport.Options options) throws IOException {
+        this.options = options;
+        MysqlDataSource source = new MysqlDataSource();
+        source.setServerName(options.source().getHostString());
+        source.setPort(options.source().getPort());
+        try {
+            source.setConnectTimeout(TIMEOUT_MILLIS);
+            source.setSocketTimeout(TIMEOUT_MILLIS);
+            if (options.sourceAuthority().isPresent()) {
+                source.setSslMode("VERIFY_IDENTITY");
+                source.setTrustCertificateKeyStoreUrl(
+                        writeTrustStore(options.sourceAuthority().get()).toUri().toString());
+                source.setTrustCertificateKeyStorePassword(STORE_PASSWORD);
+            } else {
+                source.setAllowPublicKeyRetrieval(true);
+            }
+            connection = source.getConnection(
+                    options.sourceAccount().user(), options.sourceAccount().password());
+        } catch (SQLException e) {
+            throw translate(e);
+        }
+        rows("SET time_zone='+00:00', sql_mode='', " + InternalSessions.NO_LIMITS);
+        version = value("SELECT VERSION()");
+    }
+
+    private Path writeTrustStore(Path pem) {
+        Path file = options.directory().resolve("authority.p12");
+        try (InputStream in = Files.newInputStream(pem);
+                OutputStream out = Files.newOutputStream(file)) {
+            KeyStore store = KeyStore.getInstance("PKCS12");
+            store.load(null, null);
+            for (Certificate certificate :
+                    CertificateFactory.getInstance("X.509").generateCertificates(in)) {
+                store.setCertificateEntry("authority" + store.size(), certificate);
+            }
+            store.store(out, STORE_PASSWORD.toCharArray());
+            return file;
+        } catch (IOException | GeneralSecurityException e) {
+            throw new EngineException("cannot use the certificates in " + pem + ": " + FailureText.of(e), e);
+        }
+    }
+
+    /** Returns the exception for a lost connection, and throws the one for any other failure. */
+    private static IOException translate(SQLException e) {
+        if (String.valueOf(e.getSQLState()).startsWith("08")
+                || EngineErrors.ENGINE_UNAVAILABLE.contains(e.getErrorCode())
+                || EngineErrors.CONCURRENT_DDL.contains(e.getErrorCode())) {
+            return new IOException(
+                    "the source failed: "
+                            + FailureText.of(e).lines().findFirst().orElse(""),
+                    e);
+        }
+        throw new EngineException("the source reports: " + e.getMessage(), e);
+    }
+
+    @Override
+    public List<List<@Nullable String>> rows(String sql) throws IOException {
+        try (Statement statement = connection.createStatement()) {
+            return statement.execute(sql) ? AdminSession.values(statement.getResultSet()) : List.of();
+        } catch (SQLException e) {
+            throw translate(e);
+        }
+    }
+
+    boolean isMariaDb() {
+        return version.contains("MariaDB");
+    }
+
+    /** Returns a value that differs if another server, with another binlog, has taken the source's address. */
+    String identity() throws IOException {
+        return value(isMariaDb() ? "SELECT @@server_id" : "SELECT @@server_uuid");
+    }
+
+    /** Returns the reasons why this server cannot be imported into {@code target}. */
+    List<String> findProblems(Server target) throws IOException {
+        List<String> problems = new ArrayList<>();
+        String targetVersion = target.value("SELECT VERSION()");
+        if (isMariaDb() != targetVersion.contains("MariaDB")
+                || EngineVersion.parse(version).isNewerSeriesThan(EngineVersion.parse(targetVersion))) {
+            problems.add("the source runs " + version + ", and the cluster " + targetVersion
+                    + " (expected: the same product, and no newer series on the source)");
+        }
+        if (!value("SELECT @@log_bin AND @@GLOBAL.binlog_format = 'ROW'").equals("1")) {
+            problems.add("the source needs a binlog with binlog_format=ROW");
+        }
+        if (!value("SELECT @@lower_case_table_names").equals(target.value("SELECT @@lower_case_table_names"))) {
+            problems.add("lower_case_table_names differs between the source and the cluster");
+        }
+        // Without these privileges, the dump and the comparison would both omit objects silently.
+        String global = String.join(
+                " ",
+                column("SHOW GRANTS").stream()
+                        .filter(grant -> grant.contains(" ON *.* "))
+                        .toList());
+        Stream.of("SELECT", "SHOW VIEW", "TRIGGER", "EVENT")
+                .filter(privilege -> !global.matches("(?s).* (ALL PRIVILEGES|" + privilege + ")(,| ON).*"))
+                .forEach(privilege -> problems.add("the source's account needs " + privilege + " ON *.*"));
+        if (databases().isEmpty()) {
+            problems.add("the source has no database");
+        }
+        target.databases().forEach(name -> problems.add("the cluster already has the database " + name));
+        column("SELECT CONCAT(table_schema, '.', table_name) FROM information_schema.tables WHERE table_schema NOT IN "
+                        + SYSTEM_SCHEMAS
+                        + " AND (table_type = 'SYSTEM VERSIONED' OR table_type = 'BASE TABLE' AND engine <> 'InnoDB')")
+                .forEach(table -> problems.add(table + " must be an InnoDB table without system versioning"));
+        return problems.isEmpty() && !options.roundFloats() ? findInexactFloats() : problems;
+    }
+
+    private List<String> findInexactFloats() throws IOException {
+        allowLongQueries();
+        List<String> problems = new ArrayList<>();
+        for (List<@Nullable String> row :
+                rows("SELECT table_schema, table_name, column_name FROM information_schema.columns"
+                        + " NATURAL JOIN (SELECT table_schema, table_name FROM information_schema.tables WHERE table_type = 'BASE TABLE') t"
+                        + " WHERE data_type = 'float' AND table_schema NOT IN " + SYSTEM_SCHEMAS)) {
+            String table = Quoting.qualified(String.valueOf(row.get(0)), String.valueOf(row.get(1)));
+            String column = Quoting.identifier(String.valueOf(row.get(2)));
+            if (!rows("SELECT 1 FROM " + table + " WHERE " + column + " <> CAST(CONCAT(" + column
+                            + ") AS FLOAT) LIMIT 1")
+                    .isEmpty()) {
+                problems.add("a dump would round the values of " + table + "." + column
+                        + " to six digits; change its type to DOUBLE, or pass --round-floats");
+            }
+        }
+        return problems;
+    }
+
+    private void allowLongQueries() throws IOException {
+        try {
+            connection.setNetworkTimeout(Runnable::run, 0);
+        } catch (SQLException e) {
+            throw translate(e);
+        }
+    }
+
+    Position end() throws IOException {
+        boolean renamed = !isMariaDb() && EngineVersion.parse(version).isNewerSeriesThan(new EngineVersion(8, 1, 0));
+        return Position.of(
+                rows(renamed ? "SHOW BINARY LOG STATUS" : "SHOW MASTER STATUS").get(0));
+    }
+
+    /** Returns the size of the binlog after {@code position}, and fails if the source has deleted a part of it. */
+    long bytesAfter(Position position) throws IOException {
+        List<Position> ends =
+                rows("SHOW BINARY LOGS").stream().map(Position::of).toList();
+        if (ends.stream().noneMatch(end -> end.file().equals(position.file()))) {
+            throw new EngineException(
+                    "the source no longer has " + position.file() + "; raise its binlog retention, and start over");
+        }
+        return Math.max(
+                0,
+                ends.stream()
+                                .filter(end -> end.number() >= position.number())
+                                .mapToLong(Position::offset)
+                                .sum()
+                        - position.offset());
+    }
+
+    /** Opens a snapshot, and returns its position. MySQL needs a global read lock for a moment. */
+    Position beginSnapshot() throws IOException {
+        allowLongQueries();
+        rows("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ");
+        if (isMariaDb()) {
+            rows("START TRANSACTION WITH CONSISTENT SNAPSHOT");
+            return Position.of(rows("SHOW STATUS LIKE 'binlog_snapshot_%'").stream()
+                    .<@Nullable String>map(row -> row.get(1))
+                    .toList());
+        }
+        rows("SET lock_wait_timeout=1");
+        rows("FLUSH NO_WRITE_TO_BINLOG TABLES WITH READ LOCK");
+        rows("START TRANSACTION WITH CONSISTENT SNAPSHOT");
+        Position position = end();
+        rows("UNLOCK TABLES");
+        return position;
+    }
+
+    /** Writes the output of the engine's dump program for all databases to {@code file}. */
+    void dump(Path file, String... arguments) throws IOException, InterruptedException {
+        List<String> all = new ArrayList<>(List.of(arguments));
+        all.addAll(List.of(
+                "--single-transaction",
+                "--hex-blob",
+                "--skip-add-locks",
+                "--skip-disable-keys",
+                "--no-tablespaces",
+                "--default-character-set=utf8mb4",
+                "--max-allowed-packet=1G",
+                "--result-file=" + file));
+        all.addAll(isMariaDb() ? List.of() : List.of("--set-gtid-purged=OFF"));
+        all.addAll(List.of("--databases", "--"));
+        all.addAll(databases());
+        Process process = run("dump", all);
+        try {
+            if (process.waitFor() != 0) {
+                throw failureOf("dump");
+            }
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    /** Starts the engine's binlog program, which prints the events after {@code position} as they arrive. */
+    Process readBinlog(Position position) throws IOException {
+        int serverId = ThreadLocalRandom.current().nextInt(1 << 30, Integer.MAX_VALUE);
+        return run(
+                "binlog",
+                List.of(
+                        "--read-from-remote-server",
+                        "--stop-never",
+                        "--start-position=" + position.offset(),
+                        (isMariaDb() ? "--stop-never-slave-server-id=" : "--connection-server-id=") + serverId,
+                        position.file()));
+    }
+
+    /** Returns the exception for a program that has exited, and throws it if another attempt would fail too. */
+    IOException failureOf(String tool) throws IOException {
+        String output =
+                Files.readString(logOf(tool), StandardCharsets.ISO_8859_1).strip();
+        String message = programOf(tool) + " has exited: " + output;
+        // A binlog program ends without an error when the source shuts down.
+        boolean failed = tool.equals("dump") || output.toLowerCase(Locale.ROOT).contains("error");
+        if (failed && !TRANSIENT.matcher(output).find()) {
+            throw new EngineException(message + " (the import needs the client programs of the source's version)");
+        }
+        return new IOException(message);
+    }
+
+    private String programOf(String tool) {
+        return (isMariaDb() ? "mariadb-" : "mysql") + tool;
+    }
+
+    private Path logOf(String tool) {
+        return options.directory().resolve(tool + ".log");
+    }
+
+    private Process run(String tool, List<String> arguments) {
+        List<String> command = new ArrayList<>(List.of(
+                programOf(tool),
+                "--no-defaults",
+                "--protocol=TCP",
+                "--host=" + options.source().getHostString(),
+                "--port=" + options.source().getPort(),
+                "--user=" + options.sourceAccount().user()));
+        if (options.sourceAuthority().isPresent()) {
+            command.add("--ssl-ca=" + options.sourceAuthority().get());
+            command.add(isMariaDb() ? "--ssl-verify-server-cert" : "--ssl-mode=VERIFY_IDENTITY");
+        } else {
+            command.add(isMariaDb() ? "--skip-ssl-verify-server-cert" : "--get-server-public-key");
+        }
+        command.addAll(arguments);
+        ProcessBuilder builder =
+                new ProcessBuilder(command).redirectError(logOf(tool).toFile());
+        builder.environment().put("MYSQL_PWD", options.sourceAccount().password());
+        try {
+            return builder.start();
+        } catch (IOException e) {
+            throw new EngineException(
+                    "cannot run " + command.get(0) + "; install the client programs of the source's version", e);
+        }
+    }
+
+    @Override
+    public void close() {
+        try {
+            connection.abort(Runnable::run);
+        } catch (SQLException e) {
+            throw new EngineException("cannot close the connection to the source", e);
+        }
+    }
+}

@@ -1,0 +1,201 @@
+package io.shareddb.engine.mysql.migration;
+
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.client.EngineErrors;
+import io.shareddb.engine.mysql.dump.Spool;
+import io.shareddb.engine.mysql.sql.Quoting;
+import io.shareddb.engine.spi.LiveImport;
+import io.shareddb.protocol.packet.SqlException;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A session on the cluster, and the row in which an import keeps its progress. That row changes in the same transaction
+ * as the data, so no change is lost or repeated. Not thread-safe.
+ */
+final class Target implements Server, AutoCloseable {
+    private static final String TABLE = "shareddb_import.state";
+    private static final int MAX_NAME_BYTES = 200;
+
+    /** The errors of a failover or a conflict, and that of a session which has moved and lost the format of its events. */
+    private static final Set<Integer> RETRIED = Set.of(1040, 1047, 1053, 1205, 1213, 1290, 1412, 1609, 1927, 2013);
+
+    /** The outcome of the first schema change after the stored position. Such a change commits by itself. */
+    enum Ddl {
+        NOT_SENT,
+        UNKNOWN,
+        APPLIED
+    }
+
+    /**
+     * The progress of an import.
+     *
+     * @param source the source's {@link Source#identity}
+     * @param position the position of the copy, or of the last change that has been applied
+     * @param loaded the number of the copy's statements that have been executed, or {@link #COPIED}
+     */
+    record State(String source, Position position, long loaded, Ddl ddl) {
+        static final long COPIED = -1;
+
+        State at(Position next, Ddl nextDdl) {
+            return new State(source, next, loaded, nextDdl);
+        }
+
+        State withLoaded(long count) {
+            return new State(source, position, count, ddl);
+        }
+    }
+
+    /** Reports that another process has taken the import over. */
+    static final class TakenOverException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+    }
+
+    private final BulkConnection connection;
+    private final String owner;
+    private boolean inTransaction;
+
+    /** Connects to the cluster. {@code owner} identifies this process. */
+    Target(LiveImport.Options options, String owner) throws IOException {
+        this.owner = owner;
+        InetSocketAddress address = new InetSocketAddress(
+                options.target().getHostString(), options.target().getPort());
+        this.connection = call(() -> BulkConnection.open(address, options.targetAccount(), Map.of()));
+        execute("SET time_zone='+00:00', sql_mode='', autocommit=0"); // The session then stays on the leader.
+    }
+
+    private interface Call<T> {
+        T run() throws IOException;
+    }
+
+    private static <T> T call(Call<T> call) throws IOException {
+        try {
+            return call.run();
+        } catch (EngineException e) {
+            int code = e.getCause() instanceof SqlException refusal
+                    ? refusal.error().number()
+                    : EngineErrors.code(e);
+            boolean lost = e.getCause() instanceof SQLException failure
+                    && String.valueOf(failure.getSQLState()).startsWith("08");
+            if (lost
+                    || (RETRIED.contains(code)
+                            && !String.valueOf(e.getMessage()).contains("Shared DB refuses"))) {
+                throw new IOException("the cluster reports: " + e.getMessage(), e);
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public List<List<@Nullable String>> rows(String sql) throws IOException {
+        return call(() -> connection.rows(sql));
+    }
+
+    void execute(String sql) throws IOException {
+        execute(sql.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Executes a statement. An error names it only up to any credentials. */
+    void execute(byte[] sql) throws IOException {
+        String name = new String(sql, 0, Math.min(sql.length, MAX_NAME_BYTES), StandardCharsets.UTF_8)
+                .replaceFirst("(?s) IDENTIFIED .*", "");
+        call(() -> connection.execute(new ByteArrayInputStream(sql), sql.length, name));
+    }
+
+    void execute(Spool sql) throws IOException {
+        call(() -> connection.execute(sql.read(0), sql.size(), sql.head(MAX_NAME_BYTES)));
+    }
+
+    /** Returns whether an import exists whose copy is complete. */
+    boolean hasCopy() throws IOException {
+        boolean copied = exists() && column("SELECT loaded FROM " + TABLE).contains(String.valueOf(State.COPIED));
+        execute("COMMIT");
+        return copied;
+    }
+
+    /** Makes this process the owner of any import. */
+    void takeOver() throws IOException {
+        if (exists()) {
+            execute("UPDATE " + TABLE + " SET owner = '" + owner + "'");
+            execute("COMMIT");
+        }
+    }
+
+    private boolean exists() throws IOException {
+        return !rows("SELECT 1 FROM information_schema.tables WHERE table_schema = 'shareddb_import'")
+                .isEmpty();
+    }
+
+    /** Reads the progress, after any earlier session's transaction has ended. */
+    Optional<State> read() throws IOException {
+        Optional<State> state = exists() ? lock() : Optional.empty();
+        execute("COMMIT");
+        inTransaction = false;
+        return state;
+    }
+
+    private Optional<State> lock() throws IOException {
+        List<List<@Nullable String>> rows =
+                rows("SELECT file, file_offset, source, loaded, ddl, owner FROM " + TABLE + " FOR UPDATE");
+        if (!rows.isEmpty() && !owner.equals(rows.get(0).get(5))) {
+            throw new TakenOverException();
+        }
+        return rows.stream()
+                .findFirst()
+                .map(row -> new State(
+                        String.valueOf(row.get(2)),
+                        Position.of(row),
+                        Long.parseLong(String.valueOf(row.get(3))),
+                        Ddl.valueOf(String.valueOf(row.get(4)))));
+    }
+
+    void create(State state) throws IOException {
+        execute("CREATE DATABASE IF NOT EXISTS shareddb_import");
+        execute("CREATE TABLE IF NOT EXISTS " + TABLE
+                + " (id INT PRIMARY KEY, file TEXT, file_offset BIGINT, source TEXT,"
+                + " loaded BIGINT, ddl TEXT, owner TEXT) ENGINE=InnoDB");
+        commit(state);
+    }
+
+    /** Opens a transaction unless one is open, and checks that this process still owns the import. */
+    void begin() throws IOException {
+        if (!inTransaction) {
+            lock();
+            inTransaction = true;
+        }
+    }
+
+    /** Commits the open transaction together with its progress. */
+    void commit(State state) throws IOException {
+        begin();
+        execute("REPLACE INTO " + TABLE + " VALUES (1, "
+                + Quoting.string(state.position().file()) + ", "
+                + state.position().offset() + ", " + Quoting.string(state.source()) + ", " + state.loaded() + ", '"
+                + state.ddl() + "', '" + owner + "')");
+        execute("COMMIT");
+        inTransaction = false;
+    }
+
+    void dropState() throws IOException {
+        execute("DROP DATABASE IF EXISTS shareddb_import");
+    }
+
+    /** Ends the session. May be called from any thread. */
+    void abort() {
+        connection.abort();
+    }
+
+    @Override
+    public void close() throws IOException {
+        connection.close();
+    }
+}

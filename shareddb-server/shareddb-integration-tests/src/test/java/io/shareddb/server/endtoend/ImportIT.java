@@ -1,0 +1,225 @@
+package io.shareddb.server.endtoend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.engine.mysql.managed.EngineBinaries;
+import io.shareddb.junit.NodeMode;
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Engines;
+import io.shareddb.junit.internal.FreePorts;
+import io.shareddb.junit.internal.Poll;
+import io.shareddb.node.config.Setting;
+import io.shareddb.testing.ExpectedLog;
+import io.shareddb.testing.Tags;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Imports a running server with the launcher's commands. {@code .ci/install-tools compat} installs the sources. */
+@Tag(Tags.COMPAT)
+@ExpectedLog(".") // The kill causes errors.
+class ImportIT {
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    private final List<Process> commands = new ArrayList<>();
+
+    private Path programs;
+
+    @TempDir
+    private Path directory;
+
+    @AfterEach
+    void stopCommands() {
+        commands.forEach(Process::destroy);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"mariadbd-10.11", "mysqld"})
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    void importSurvivesCrashesOfBothSidesAndFindsADifference(String program) throws Exception {
+        EngineBinaries binaries = EngineBinaries.find(program);
+        programs = binaries.base().resolve("bin");
+        String engine = binaries.product() == EngineBinaries.Product.MYSQL
+                ? binaries.server().toString()
+                : "";
+        Path template = ExternalServer.createTemplate(binaries, directory.resolve("template"));
+        try (ExternalServer source = new ExternalServer(
+                        binaries,
+                        template,
+                        directory.resolve("source"),
+                        FreePorts.allocate(1),
+                        List.of("--log-bin=binlog", "--binlog-format=ROW"));
+                TestCluster cluster = TestCluster.builder()
+                        .mode(NodeMode.PROCESS)
+                        .set(Setting.LEADER_TIMEOUT, "2s")
+                        .set(Setting.ENGINE_BINARY, engine)
+                        .start()) {
+            source.start();
+            execute(
+                    source,
+                    "CREATE DATABASE shop",
+                    "USE shop",
+                    "CREATE TABLE orders (id INT AUTO_INCREMENT PRIMARY KEY, item VARCHAR(20), photo BLOB, weight FLOAT)",
+                    "CREATE TABLE journal (entry TEXT) ENGINE=MyISAM",
+                    "CREATE TRIGGER audit AFTER INSERT ON orders FOR EACH ROW INSERT INTO journal VALUES (NEW.item)",
+                    "CREATE VIEW items AS SELECT item FROM orders",
+                    "INSERT INTO orders VALUES (NULL, 'th\u00e9', x'00ff27', 1.2345678)");
+            TestNode entry = cluster.follower();
+            assertThat(awaitExit(start("start", source, entry), 1)).contains("shop.journal must be an InnoDB table");
+            execute(source, "ALTER TABLE shop.journal ENGINE=InnoDB");
+            assertThat(awaitExit(start("start", source, entry), 1)).contains("would round");
+            execute(source, "UPDATE shop.orders SET weight = 1.5");
+
+            Path following = start("start", source, entry);
+            awaitOutput(following, "Lag: 0");
+            TestNode leader = cluster.leader();
+            leader.kill();
+            execute(
+                    source,
+                    "USE shop",
+                    "INSERT INTO orders (item) VALUES ('during the failover')",
+                    "FLUSH BINARY LOGS",
+                    "CREATE USER app IDENTIFIED BY 'secret'",
+                    "CREATE ROLE reader",
+                    "GRANT SELECT ON shop.* TO reader, app",
+                    "GRANT reader TO app",
+                    "CREATE EVENT daily ON SCHEDULE EVERY 1 DAY STARTS '2037-01-01' DO DELETE FROM journal");
+            leader.start();
+            cluster.awaitHealthy(TIMEOUT);
+            source.kill();
+            source.start();
+            execute(
+                    source,
+                    "USE shop",
+                    "ALTER TABLE orders ADD at TIMESTAMP(6) DEFAULT CURRENT_TIMESTAMP(6) COMMENT 'caf\u00e9'",
+                    "CREATE TABLE copy AS SELECT id FROM orders",
+                    "BEGIN",
+                    "DELETE FROM copy LIMIT 1",
+                    "SAVEPOINT s",
+                    "DELETE FROM copy",
+                    "ROLLBACK TO s",
+                    "INSERT INTO orders (item, photo) VALUES ('large', REPEAT('x', 60000))",
+                    "COMMIT",
+                    "CREATE TABLE big (value LONGBLOB)",
+                    (engine.isEmpty() ? "SET STATEMENT lock_wait_timeout=5 FOR " : "")
+                            + "ALTER TABLE orders ADD UNIQUE (item)",
+                    "REPAIR TABLE journal",
+                    "INSERT INTO big SELECT REPEAT('y', 3000000) FROM orders");
+            Poll.until(
+                    () -> "the import has all rows: " + read(following),
+                    TIMEOUT,
+                    () -> count(entry, "big") == 3 || !commands.get(2).isAlive());
+            assertThat(count(entry, "big")).as(read(following)).isEqualTo(3);
+
+            entry.execute("UPDATE shop.orders SET item = 'wrong' WHERE item = 'large'");
+            assertThat(awaitExit(start("finish", source, entry), 1)).contains("the data differs", "`shop`.`orders`");
+            awaitOutput(following, "Another command has taken the import over");
+            entry.execute("UPDATE shop.orders SET item = 'large' WHERE item = 'wrong'");
+            Path finishing = start("finish", source, entry);
+            awaitOutput(finishing, "Stop the application now");
+            execute(source, "INSERT INTO shop.orders (item) VALUES ('last')", "SET GLOBAL read_only=1");
+            assertThat(awaitExit(finishing, 0))
+                    .contains("The import is complete")
+                    .doesNotContain("Warning");
+
+            cluster.assertEnginesEqual();
+            try (Connection original = source.connect();
+                    Connection app = DriverManager.getConnection(
+                            "jdbc:mysql://127.0.0.1:" + entry.clientPort(), "app", "secret")) {
+                for (String query : List.of(
+                        "SELECT CONCAT_WS('/', id, item, HEX(photo), weight, UNIX_TIMESTAMP(at)) FROM shop.orders",
+                        "SELECT * FROM shop.journal",
+                        "SELECT index_name FROM information_schema.statistics WHERE table_name = 'orders' ORDER BY 1",
+                        "SELECT * FROM shop.copy",
+                        "SELECT column_comment FROM information_schema.columns WHERE column_name = 'at'")) {
+                    assertThat(Engines.column(app.createStatement(), query))
+                            .isEqualTo(Engines.column(original.createStatement(), query));
+                }
+            }
+            entry.execute("DROP EVENT shop.daily");
+        }
+    }
+
+    private static long count(TestNode node, String table) {
+        try (Connection connection = node.connect("shop")) {
+            return Engines.column(connection.createStatement(), "SELECT 1 FROM " + table)
+                    .size();
+        } catch (SQLException e) {
+            return 0;
+        }
+    }
+
+    private static void execute(ExternalServer source, String... statements) throws SQLException {
+        try (Connection connection = source.connect()) {
+            for (String sql : statements) {
+                connection.createStatement().execute(sql);
+            }
+        }
+    }
+
+    /** Starts a command, and returns the file of its output. */
+    private Path start(String command, ExternalServer source, TestNode node) throws IOException {
+        Path output = directory.resolve(String.valueOf(commands.size()));
+        commands.add(Launcher.start(
+                output,
+                Map.of(
+                        "PATH",
+                        programs + ":" + System.getenv("PATH"),
+                        "SOURCE_PASSWORD",
+                        TestCluster.DEFAULT_PASSWORD,
+                        "TARGET_PASSWORD",
+                        TestCluster.DEFAULT_PASSWORD),
+                List.of(
+                        "import",
+                        command,
+                        "--source",
+                        "root@127.0.0.1:" + source.port(),
+                        "--target",
+                        "root@127.0.0.1:" + node.clientPort(),
+                        "--dir",
+                        directory.resolve("work").toString())));
+        return output;
+    }
+
+    private String awaitExit(Path output, int code) throws InterruptedException {
+        Process process = commands.get(Integer.parseInt(output.getFileName().toString()));
+        assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                .as(() -> read(output))
+                .isTrue();
+        assertThat(process.exitValue()).as(() -> read(output)).isEqualTo(code);
+        return read(output);
+    }
+
+    private void awaitOutput(Path output, String text) {
+        Process process = commands.get(Integer.parseInt(output.getFileName().toString()));
+        Poll.until(
+                () -> text + " in: " + read(output),
+                TIMEOUT,
+                () -> !process.isAlive() || read(output).contains(text));
+        assertThat(read(output)).contains(text);
+    }
+
+    private static String read(Path output) {
+        try {
+            return Files.readString(output);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

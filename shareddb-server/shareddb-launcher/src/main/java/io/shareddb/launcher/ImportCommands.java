@@ -1,0 +1,169 @@
+package io.shareddb.launcher;
+
+import io.shareddb.engine.Credentials;
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.spi.EngineProvider;
+import io.shareddb.engine.spi.LiveImport;
+import io.shareddb.launcher.admin.CommandGroup;
+import io.shareddb.launcher.terminal.CommandException;
+import io.shareddb.launcher.terminal.ExitCodes;
+import io.shareddb.launcher.terminal.ExitCodes.Help;
+import io.shareddb.launcher.terminal.Terminal;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The {@code shareddb import} commands, which move a running MariaDB or MySQL into a cluster. */
+final class ImportCommands {
+    private ImportCommands() {}
+
+    static CommandLine group() {
+        return CommandGroup.of("import", "Move a running MariaDB or MySQL into a cluster.", new Start(), new Finish());
+    }
+
+    /** The options of both commands. */
+    abstract static class Base implements Callable<Integer> {
+        @Option(
+                names = "--source",
+                required = true,
+                paramLabel = "USER@HOST[:PORT]",
+                description = "The server to import. SOURCE_PASSWORD holds the password.")
+        private String source = "";
+
+        @Option(
+                names = "--source-ca",
+                paramLabel = "FILE",
+                description =
+                        "A PEM file with which to verify the source's certificate. Default: TLS if the source offers it, without verification.")
+        private Optional<Path> authority = Optional.empty();
+
+        @Option(
+                names = "--target",
+                paramLabel = "USER@HOST[:PORT]",
+                defaultValue = "root@127.0.0.1:3307",
+                description =
+                        "A node of the cluster, which is reached without TLS. TARGET_PASSWORD holds the password. Default: ${DEFAULT-VALUE}")
+        private String target = "";
+
+        @Option(
+                names = "--dir",
+                paramLabel = "DIR",
+                defaultValue = "shareddb-import",
+                description = "The directory for the dump of the source. Default: ${DEFAULT-VALUE}")
+        private Path directory = Path.of("");
+
+        @Option(
+                names = "--ddl-applied",
+                arity = "1",
+                paramLabel = "true|false",
+                description =
+                        "Whether the cluster has a schema change whose outcome the import has reported as unknown.")
+        private Optional<Boolean> ddlApplied = Optional.empty();
+
+        @Spec
+        private CommandSpec spec;
+
+        abstract void run(Function<Boolean, LiveImport> imports) throws InterruptedException;
+
+        @Override
+        public Integer call() throws InterruptedException {
+            LoggingSetup.suppressDebugMessages();
+            URI from = parse("--source", source);
+            URI to = parse("--target", target);
+            // The engine's programs would otherwise outlive a signal that reaches only this process.
+            Runtime.getRuntime()
+                    .addShutdownHook(
+                            new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroy)));
+            try {
+                run(roundFloats -> EngineProvider.find("mysql")
+                        .liveImport(new LiveImport.Options(
+                                address(from, 3306),
+                                account(from, "SOURCE_PASSWORD"),
+                                authority,
+                                address(to, 3307),
+                                account(to, "TARGET_PASSWORD"),
+                                directory.toAbsolutePath(),
+                                roundFloats,
+                                ddlApplied,
+                                Terminal.of(spec)::printTimestamped))
+                        .orElseThrow());
+                return ExitCodes.OK;
+            } catch (EngineException e) {
+                throw new CommandException(ExitCodes.FAILED, String.valueOf(e.getMessage()));
+            }
+        }
+
+        private static URI parse(String option, String text) {
+            try {
+                URI uri = new URI("mysql://" + text);
+                if (uri.getUserInfo() != null
+                        && uri.getHost() != null
+                        && !uri.getUserInfo().contains(":")) {
+                    return uri;
+                }
+            } catch (URISyntaxException e) {
+                // The message below covers this case.
+            }
+            throw new CommandException(
+                    ExitCodes.USAGE, option + ": invalid (expected: USER@HOST[:PORT], without a password)");
+        }
+
+        private static InetSocketAddress address(URI uri, int defaultPort) {
+            return InetSocketAddress.createUnresolved(uri.getHost(), uri.getPort() < 0 ? defaultPort : uri.getPort());
+        }
+
+        private static Credentials account(URI uri, String variable) {
+            String password = System.getenv(variable);
+            if (password == null) {
+                throw new CommandException(
+                        ExitCodes.USAGE, variable + ": not set (expected: the password of " + uri.getUserInfo() + ")");
+            }
+            return new Credentials(uri.getUserInfo(), password);
+        }
+    }
+
+    @Command(
+            name = "start",
+            description = {
+                "Check and copy the source, and then follow its binlog.",
+                "The command shows the lag until 'import finish' takes over. It resumes after a failure, and when you"
+                        + " run it again. It needs the dump and binlog programs of the source's engine."
+            },
+            exitCodeList = {Help.OK, Help.FAILED, Help.USAGE})
+    static final class Start extends Base {
+        @Option(names = "--round-floats", description = "Accept that the copy rounds FLOAT values to six digits.")
+        private boolean roundFloats;
+
+        @Override
+        void run(Function<Boolean, LiveImport> imports) throws InterruptedException {
+            imports.apply(roundFloats).start();
+        }
+    }
+
+    @Command(
+            name = "finish",
+            description = {
+                "Compare the data, and complete the import.",
+                "The source keeps writing during the comparison. The command then asks you to make the source read-only,"
+                        + " applies its last changes, and copies its accounts and scheduled events."
+            },
+            exitCodeList = {Help.OK, Help.FAILED, Help.USAGE})
+    static final class Finish extends Base {
+        @Option(names = "--writes-stopped", description = "Do not wait for read_only, because the writes have stopped.")
+        private boolean writesStopped;
+
+        @Override
+        void run(Function<Boolean, LiveImport> imports) throws InterruptedException {
+            imports.apply(false).finish(writesStopped);
+        }
+    }
+}
