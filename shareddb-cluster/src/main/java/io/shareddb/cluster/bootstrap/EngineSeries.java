@@ -6,9 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Checks that all engines of a cluster have the same product and series. Each engine must be able to follow and reseed
- * from any other, because the cluster does not elect its leader by engine version. Patch versions may differ, which
- * allows rolling updates. Stateless.
+ * Checks that the engines with which a cluster forms or grows have one product and series, because a copy works only
+ * within a series. Patch versions may differ, and so may the series of existing nodes during an upgrade. Stateless.
  */
 public final class EngineSeries {
     private EngineSeries() {}

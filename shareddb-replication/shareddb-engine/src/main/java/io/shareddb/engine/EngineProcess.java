@@ -22,6 +22,11 @@ public interface EngineProcess extends AutoCloseable {
         return "";
     }
 
+    /** Describes a problem of the leader's engine that needs an administrator, or returns an empty string. Cheap. */
+    default String warning() {
+        return "";
+    }
+
     /**
      * Returns the engine's files, or empty for an external engine. The result is either always present or always empty.
      */

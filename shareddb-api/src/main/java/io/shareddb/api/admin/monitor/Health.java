@@ -4,9 +4,14 @@ import io.shareddb.api.admin.monitor.ClusterView.Quorum;
 import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.peer.NodeStatus.Condition;
 import io.shareddb.cluster.peer.NodeStatus.DiskLevel;
+import io.shareddb.engine.EngineKind;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +37,7 @@ public record Health(String level, String sentence, String advice) {
         for (NodeView node : nodes) {
             addRemarks(node, remarks);
         }
+        describeUpgrade(nodes).ifPresent(remarks::add);
         if (dataDiverged) {
             remarks.add("the self-check found differences (see shareddb cluster check --last)");
         }
@@ -40,6 +46,9 @@ public record Health(String level, String sentence, String advice) {
         }
         if (leaderConditions.contains(Condition.INITIALIZING)) {
             remarks.add(Condition.INITIALIZING.text());
+        }
+        if (leaderConditions.contains(Condition.ENGINE_WARNING)) {
+            nodes.stream().filter(NodeView::leads).forEach(node -> remarks.add(node.reason()));
         }
         long healthy = nodes.stream().filter(NodeView::healthy).count();
         boolean writable = nodes.stream().anyMatch(NodeView::leads);
@@ -63,6 +72,27 @@ public record Health(String level, String sentence, String advice) {
         }
         String level = writable ? remarks.isEmpty() ? "ok" : "warn" : "error";
         return new Health(level, sentence, advice(writable, quorum));
+    }
+
+    /** Describes a rolling upgrade of the engines, if one is in progress. The leader is upgraded last. */
+    private static Optional<String> describeUpgrade(List<NodeView> nodes) {
+        Map<NodeView, EngineKind> kinds = new LinkedHashMap<>();
+        nodes.forEach(node -> Optional.ofNullable(node.engine()).ifPresent(engine -> kinds.put(node, engine.kind())));
+        return kinds.values().stream()
+                .max(Comparator.comparing(EngineKind::version))
+                .flatMap(newest -> {
+                    List<String> older = kinds.entrySet().stream()
+                            .filter(entry -> newest.version()
+                                    .isNewerSeriesThan(entry.getValue().version()))
+                            .map(Map.Entry::getKey)
+                            .sorted(Comparator.comparing(NodeView::leads))
+                            .map(NodeView::id)
+                            .toList();
+                    return older.isEmpty()
+                            ? Optional.empty()
+                            : Optional.of((kinds.size() - older.size()) + " of " + kinds.size() + " engines run "
+                                    + newest.series() + ": upgrade " + String.join(", then ", older));
+                });
     }
 
     private static void addRemarks(NodeView node, List<String> remarks) {

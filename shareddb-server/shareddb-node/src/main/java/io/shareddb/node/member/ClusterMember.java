@@ -19,6 +19,7 @@ import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.cluster.peer.PeerStatusPoller;
 import io.shareddb.cluster.repair.LogReplacement;
 import io.shareddb.cluster.repair.SnapshotInstaller;
+import io.shareddb.cluster.role.LeaderPreference;
 import io.shareddb.cluster.role.NodeRole;
 import io.shareddb.cluster.role.ReplicaSetRole;
 import io.shareddb.cluster.role.Role;
@@ -141,6 +142,8 @@ public final class ClusterMember implements AutoCloseable {
     private final Supplier<NodeStatus> status;
     private final LogReplacement replacement;
     private long lastStepDownNanos = System.nanoTime() - STEP_DOWN_INTERVAL.toNanos(); // Confined to the poll thread.
+    private final int leaderPriority;
+    private final LeaderPreference preference; // Confined to the poll thread.
     private final NodeId localId;
     private final Membership membership;
     private final RetiredLog retiredLog;
@@ -185,6 +188,9 @@ public final class ClusterMember implements AutoCloseable {
         engine.ifPresent(process -> opened.register("engine", process));
         NodeId id = self.id();
         this.localId = id;
+        this.leaderPriority = config.cluster().leaderPriority();
+        this.preference =
+                new LeaderPreference(id, leaderPriority, config.cluster().leaderReturnDelay());
         this.idleDetector = idleDetector;
         this.engine = engine;
         this.membership = membership;
@@ -513,6 +519,7 @@ public final class ClusterMember implements AutoCloseable {
         if (storage.shouldStepDown() || (storage.wasRecentlyFull() && retention.isEngineStuck())) {
             stepDown();
         }
+        returnToPreferredLeader();
         deleteRetiredLog();
         if (mesh.isPresent()) {
             mesh.get().update(members().stream().map(Member::id).toList());
@@ -544,6 +551,18 @@ public final class ClusterMember implements AutoCloseable {
         boolean serving = role.view().readable() && state.members().contains(localId);
         boolean recorded = serving && engine().orElseThrow().recordVoters(ids);
         return node -> recorded && state.committedMembers().contains(node);
+    }
+
+    /** Starts a switchover if one is due. It does not interrupt running statements, and is tried again later. */
+    private void returnToPreferredLeader() {
+        Optional<LogState> leading = role.view().writable() ? Optional.of(log.state()) : Optional.empty();
+        preference.poll(System.nanoTime(), leading, peers()).ifPresent(node -> {
+            logger.info("{} switches over to {}, which has a higher LEADER_PRIORITY", localId, node);
+            role.transferLeadership(Optional.of(node), false);
+        });
+        if (preference.isWaiting()) {
+            idleDetector.recordActivity();
+        }
     }
 
     /** Deletes the log that the node used before it rejoined under a new ID, once the node serves again. */
@@ -591,7 +610,16 @@ public final class ClusterMember implements AutoCloseable {
         return poller.statuses().stream()
                 .filter(peer ->
                         allowed.isEmpty() || allowed.contains(peer.member().id().value()))
+                .filter(this::hasSameSeries)
                 .toList();
+    }
+
+    /** Returns false for a peer whose copy this engine would refuse, after it has deleted its own data. */
+    private boolean hasSameSeries(PeerStatus peer) {
+        return Optional.ofNullable(peer.lastKnown())
+                .map(NodeStatus::engine)
+                .flatMap(other -> engineKind().map(other.kind()::isCompatibleWith))
+                .orElse(true);
     }
 
     /** Returns the self-check's view of the engine, or empty on a witness or if the family has no self-check. */
@@ -659,9 +687,13 @@ public final class ClusterMember implements AutoCloseable {
 
     /** Returns the node's status, including its disk. Does not block. */
     public NodeStatus status() {
-        NodeStatus current = roleStatus().withDisk(storage.status());
+        NodeStatus current = roleStatus().withDisk(storage.status()).withLeaderPriority(leaderPriority);
         if (!logStarted) {
             current = current.withCondition(NodeStatus.Condition.NOT_VOTING, "");
+        }
+        String warning = current.writable() ? engine.map(EngineProcess::warning).orElse("") : "";
+        if (!warning.isEmpty()) {
+            current = current.withCondition(NodeStatus.Condition.ENGINE_WARNING, warning);
         }
         NodeStatus withReason = storage.problem().map(current::withAddedReason).orElse(current);
         return replacement.status().map(withReason::withAddedReason).orElse(withReason);

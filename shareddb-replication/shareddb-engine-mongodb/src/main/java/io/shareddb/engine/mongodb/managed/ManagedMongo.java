@@ -58,6 +58,7 @@ public final class ManagedMongo implements ReplicaSetProcess, DataDirectory {
     private final Mongod.Home home;
     private final Path sockets;
     private final LastGoodOptions lastGoodOptions;
+    private final FeatureVersion featureVersion;
     private volatile @Nullable Mongod server; // Written while holding this.
     private volatile @Nullable FileIdentity lockFile;
     private boolean closed; // Guarded by this.
@@ -71,6 +72,7 @@ public final class ManagedMongo implements ReplicaSetProcess, DataDirectory {
                 program, directory, resources.port(), KeyFile.derive(resources.peerKeys()), config.memoryMegabytes());
         this.sockets = SocketDirectory.choose(directory, MAX_SOCKET_NAME_BYTES);
         this.lastGoodOptions = new LastGoodOptions(directory, config.memoryMegabytes(), config.options());
+        this.featureVersion = new FeatureVersion(home.data(), program.version());
         EngineFiles.run("cannot create " + sockets, () -> SocketDirectory.create(sockets));
     }
 
@@ -119,6 +121,7 @@ public final class ManagedMongo implements ReplicaSetProcess, DataDirectory {
         kill();
         Mongod.killOrphans(home.data());
         boolean empty = isEmpty();
+        EngineFiles.run("cannot read " + home.data(), featureVersion::check);
         try {
             EngineFiles.call("cannot start the engine", this::launch).awaitReady();
         } catch (BrokenEngineException e) {
@@ -209,7 +212,12 @@ public final class ManagedMongo implements ReplicaSetProcess, DataDirectory {
 
     @Override
     public ReplicaSetEngine administer() {
-        return new MongoEngine(server(), resources.owner().cluster(), resources.account());
+        return new MongoEngine(server(), resources.owner().cluster(), resources.account(), featureVersion);
+    }
+
+    @Override
+    public String warning() {
+        return featureVersion.warning();
     }
 
     @Override

@@ -44,8 +44,10 @@ final class MongoEngine implements ReplicaSetEngine {
     private final Mongod server;
     private final String cluster;
     private final Credentials account;
+    private final FeatureVersion featureVersion;
 
-    MongoEngine(Mongod server, String cluster, Credentials account) {
+    MongoEngine(Mongod server, String cluster, Credentials account, FeatureVersion featureVersion) {
+        this.featureVersion = featureVersion;
         this.server = server;
         this.cluster = cluster;
         this.account = account;
@@ -80,6 +82,9 @@ final class MongoEngine implements ReplicaSetEngine {
                 state.equals("STARTUP2") && status.get("initialSyncStatus") instanceof BsonDocument sync
                         ? describeSync(sync)
                         : "");
+        if (HEALTHY_STATES.contains(state)) {
+            featureVersion.refresh(server);
+        }
         return switch (state) {
             case "PRIMARY" -> MemberState.PRIMARY;
             case "SECONDARY" -> MemberState.SECONDARY;

@@ -3,6 +3,7 @@ package io.shareddb.engine.mysql.managed;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.EngineVersion;
 import io.shareddb.engine.mysql.client.AdminSession;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.log.position.EnginePosition;
 import java.io.IOException;
@@ -34,11 +35,20 @@ interface EngineProgram {
     /** Returns whether {@code data} appears to be a data directory of this product. */
     boolean isDataDirectory(Path data);
 
-    /**
-     * Returns the version that wrote {@code data}. The result is empty if the version is not recorded, or if the
-     * product does not require data of its own series.
-     */
+    /** Returns the version that has last used {@code data}, or empty if it is not recorded. */
     Optional<EngineVersion> dataVersion(Path data) throws IOException;
+
+    /** Records that {@code version} uses {@code data}. */
+    void recordVersion(Path data, EngineVersion version) throws IOException;
+
+    /** Returns the series to which {@code data} must be upgraded before a newer {@code engine} can use it, if any. */
+    Optional<String> intermediateSeries(EngineVersion data, EngineVersion engine);
+
+    /** Returns whether the engine upgrades older data while it starts, and leaves it unchanged if that is impossible. */
+    boolean upgradesItself();
+
+    /** Upgrades the older data of a running engine, unless the engine {@link #upgradesItself}. It must then restart. */
+    void upgrade(EngineBinaries binaries, EngineAccess access, Path directory) throws IOException;
 
     /**
      * Returns the statements of the {@code --init-file}, one per line. None of them are written to the binlog.

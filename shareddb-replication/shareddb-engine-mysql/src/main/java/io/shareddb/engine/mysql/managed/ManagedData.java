@@ -21,6 +21,8 @@ final class ManagedData {
     /** The marker file that exists once the first start has created the accounts. */
     private static final String ACCOUNTS_MARKER = "shareddb-accounts-made";
 
+    private static final String UPGRADE_MARKER = "shareddb-upgrading";
+
     private final Path path;
     private final Path cache;
     private final EngineBinaries binaries;
@@ -126,21 +128,52 @@ final class ManagedData {
         if (!Files.isWritable(path)) {
             throw new EngineException(path + " is not writable");
         }
-        Optional<EngineVersion> dataVersion = program.dataVersion(path);
-        if (dataVersion.isEmpty()) {
-            return;
+        Optional<EngineVersion> data = otherSeries();
+        Optional<String> problem = data.flatMap(this::findUpgradeProblem);
+        if (problem.isPresent()) {
+            throw new EngineException("data of " + binaries.product().displayName() + " " + data.orElseThrow() + " in "
+                    + path + " cannot be used by " + binaries.describe() + ": " + problem.get());
         }
-        EngineVersion data = dataVersion.get();
-        if (!data.isSameSeries(binaries.version())) {
-            throw new EngineException(
-                    "data of " + binaries.product().displayName() + " " + data + " in " + path + " cannot be used by "
-                            + binaries.product().displayName() + " "
-                            + binaries.version()
-                            + (data.compareTo(binaries.version()) > 0
-                                    ? " (expected: the same series; an engine cannot be downgraded)"
-                                    : " (expected: the same series; move the directory away to reseed the node from"
-                                            + " another node)"));
+    }
+
+    private Optional<EngineVersion> otherSeries() throws IOException {
+        return program.dataVersion(path).filter(version -> !version.isSameSeries(binaries.version()));
+    }
+
+    private Optional<String> findUpgradeProblem(EngineVersion data) {
+        if (data.isNewerSeriesThan(binaries.version())) {
+            return Optional.of("an engine cannot be downgraded");
         }
+        Optional<String> skipped = program.intermediateSeries(data, binaries.version());
+        if (skipped.isPresent()) {
+            return Optional.of("upgrade all nodes to " + skipped.get() + " first");
+        }
+        // An engine deletes this file when it shuts down cleanly.
+        return Files.exists(path.resolve("engine.pid")) && !Files.exists(path.resolve(UPGRADE_MARKER))
+                ? Optional.of(
+                        "the former engine did not shut down cleanly. Start the node with it, and stop the node again")
+                : Optional.empty();
+    }
+
+    /** Returns whether the next start must upgrade the data, or complete an interrupted upgrade. */
+    boolean beginUpgrade() throws IOException {
+        if (otherSeries().isPresent()) {
+            DurableFiles.write(path.resolve(UPGRADE_MARKER), "");
+            if (!program.upgradesItself()) {
+                program.recordVersion(path, binaries.version());
+            }
+        } else if (program.upgradesItself()) { // The former engine may have returned after a refused upgrade.
+            Files.deleteIfExists(path.resolve(UPGRADE_MARKER));
+        }
+        return Files.exists(path.resolve(UPGRADE_MARKER));
+    }
+
+    /** Records that the engine has started, and has completed any upgrade. */
+    void markStarted() throws IOException {
+        if (!program.dataVersion(path).equals(Optional.of(binaries.version()))) {
+            program.recordVersion(path, binaries.version());
+        }
+        Files.deleteIfExists(path.resolve(UPGRADE_MARKER));
     }
 
     /** Creates {@code folder} for the engine's files, without access for users outside the owner's group. */

@@ -85,6 +85,7 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
 
     private volatile @Nullable ChildProcess process;
     private volatile @Nullable StartWatch starting;
+    private volatile String upgradeProgress = "";
     private volatile @Nullable EngineAccess access;
     private DataSourceFactory.@Nullable Connections connections; // guarded by this
     private volatile @Nullable OperatorAccountGuard guard; // written under this
@@ -134,9 +135,14 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
                 program.truncateUncommitted(data.path(), committedPosition);
             });
         }
+        boolean upgrades = EngineFiles.call("cannot write to " + data.path(), data::beginUpgrade);
         launch(needsAccounts);
         try {
+            if (upgrades) {
+                upgrade(needsAccounts);
+            }
             awaitReady();
+            EngineFiles.run("cannot write to " + data.path(), data::markStarted);
             if (needsAccounts) {
                 EngineFiles.run("cannot write to " + data.path(), () -> {
                     data.markAccountsCreated();
@@ -161,6 +167,25 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
                 initialized,
                 (System.nanoTime() - startNanos) / 1_000_000);
         return initialized;
+    }
+
+    /** Upgrades the data of the launched engine. A failure is no sign of damage, and must not lead to a reseed. */
+    private void upgrade(boolean needsAccounts) throws InterruptedException {
+        upgradeProgress = "upgrading the data to " + config.binaries().describe();
+        log.info("{}", upgradeProgress);
+        try {
+            awaitReady();
+            if (!program.upgradesItself()) {
+                program.upgrade(config.binaries(), access(), config.directory());
+                stopCleanly();
+                distrustReason = powerLoss.beforeStart();
+                launch(needsAccounts);
+            }
+        } catch (IOException | EngineException e) {
+            throw new EngineException("failed while " + upgradeProgress + ": " + FailureText.of(e), e);
+        } finally {
+            upgradeProgress = "";
+        }
     }
 
     @Override
@@ -237,7 +262,10 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
 
     @Override
     public String startProgress() {
-        return Optional.ofNullable(starting).map(StartWatch::progress).orElse("");
+        String upgrade = upgradeProgress;
+        return upgrade.isEmpty()
+                ? Optional.ofNullable(starting).map(StartWatch::progress).orElse("")
+                : upgrade;
     }
 
     /** Returns false if the login timed out, which indicates a busy machine and says nothing about the data. */

@@ -3,9 +3,11 @@ package io.shareddb.engine.mysql.managed;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.EngineVersion;
 import io.shareddb.engine.mysql.client.AdminSession;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.mysql.flavor.mariadb.MariaDbExternalDialect;
 import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFlavor;
+import io.shareddb.log.io.DurableFiles;
 import io.shareddb.log.position.EnginePosition;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -59,7 +61,7 @@ final class MariaDbProgram implements EngineProgram {
     @Override
     public void initialize(EngineBinaries binaries, Path data, Path workDirectory) throws IOException {
         SystemTables.create(binaries, data, workDirectory);
-        Files.writeString(data.resolve(VERSION_FILES.get(0)), binaries.version() + "-MariaDB");
+        recordVersion(data, binaries.version());
     }
 
     @Override
@@ -82,6 +84,26 @@ final class MariaDbProgram implements EngineProgram {
             }
         }
         return Optional.empty();
+    }
+
+    @Override
+    public void recordVersion(Path data, EngineVersion version) throws IOException {
+        DurableFiles.write(data.resolve(VERSION_FILES.get(0)), version + "-MariaDB");
+    }
+
+    @Override
+    public Optional<String> intermediateSeries(EngineVersion data, EngineVersion engine) {
+        return Optional.empty();
+    }
+
+    @Override
+    public boolean upgradesItself() {
+        return false;
+    }
+
+    @Override
+    public void upgrade(EngineBinaries binaries, EngineAccess access, Path directory) throws IOException {
+        new MariaDbUpgrade(binaries, access, directory).run();
     }
 
     @Override

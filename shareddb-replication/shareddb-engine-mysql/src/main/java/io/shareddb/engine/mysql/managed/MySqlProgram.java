@@ -4,10 +4,12 @@ import io.shareddb.engine.Credentials;
 import io.shareddb.engine.EngineVersion;
 import io.shareddb.engine.managed.ChildProcess;
 import io.shareddb.engine.mysql.client.AdminSession;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.mysql.flavor.mysql.BinlogTail;
 import io.shareddb.engine.mysql.flavor.mysql.MySqlExternalDialect;
 import io.shareddb.engine.mysql.flavor.mysql.OracleMySqlFlavor;
+import io.shareddb.log.io.DurableFiles;
 import io.shareddb.log.io.Folders;
 import io.shareddb.log.position.EnginePosition;
 import java.io.IOException;
@@ -27,6 +29,10 @@ import java.util.function.Supplier;
 final class MySqlProgram implements EngineProgram {
     /** The file with the engine's {@code server_uuid}. The engine generates a new one if the file is missing. */
     private static final String SERVER_UUID_FILE = "auto.cnf";
+
+    private static final String VERSION_FILE = "shareddb-version";
+    private static final List<EngineVersion> LONG_TERM_SERIES =
+            List.of(new EngineVersion(8, 4, 0), new EngineVersion(9, 7, 0));
 
     @Override
     public MySqlFlavor flavor() {
@@ -87,13 +93,37 @@ final class MySqlProgram implements EngineProgram {
         return Files.isRegularFile(data.resolve("mysql.ibd")) && Files.isRegularFile(data.resolve("ibdata1"));
     }
 
+    @Override
+    public Optional<EngineVersion> dataVersion(Path data) throws IOException {
+        Path file = data.resolve(VERSION_FILE);
+        return Files.exists(file) ? Optional.of(EngineVersion.parse(Files.readString(file))) : Optional.empty();
+    }
+
+    @Override
+    public void recordVersion(Path data, EngineVersion version) throws IOException {
+        DurableFiles.write(data.resolve(VERSION_FILE), version.toString());
+    }
+
     /**
-     * Returns empty, because a newer server upgrades older data automatically and an older server rejects newer data.
+     * Returns the next long-term series, which no upgrade may skip.
+     *
+     * @see <a href="https://dev.mysql.com/doc/refman/8.4/en/upgrade-paths.html">Upgrade paths</a>
      */
     @Override
-    public Optional<EngineVersion> dataVersion(Path data) {
-        return Optional.empty();
+    public Optional<String> intermediateSeries(EngineVersion data, EngineVersion engine) {
+        return LONG_TERM_SERIES.stream()
+                .filter(series -> series.isNewerSeriesThan(data) && engine.isNewerSeriesThan(series))
+                .map(EngineVersion::series)
+                .findFirst();
     }
+
+    @Override
+    public boolean upgradesItself() {
+        return true;
+    }
+
+    @Override
+    public void upgrade(EngineBinaries binaries, EngineAccess access, Path directory) {}
 
     @Override
     public String initFileSql(Credentials operator, Credentials clients, boolean firstStart) {

@@ -1,0 +1,133 @@
+package io.shareddb.server.endtoend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.engine.mysql.managed.EngineBinaries;
+import io.shareddb.junit.NodeMode;
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Engines;
+import io.shareddb.junit.internal.Poll;
+import io.shareddb.log.io.Folders;
+import io.shareddb.node.config.Setting;
+import io.shareddb.testing.ExpectedLog;
+import io.shareddb.testing.Tags;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Upgrades the engines of a running cluster to a new series. {@code .ci/install-tools compat} installs them. */
+@Tag(Tags.COMPAT)
+@ExpectedLog(".") // The kill and the refused starts cause errors.
+class EngineUpgradeIT {
+    private static final Logger log = LoggerFactory.getLogger(EngineUpgradeIT.class);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+
+    @ParameterizedTest
+    @CsvSource({"mariadbd-10.11, '', MariaDB 11.4", "mysqld-8.0, mysqld-8.4, MySQL 8.4"})
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    void rollingUpgradeLosesNoWrite(String older, String newer, String series) throws Exception {
+        try (TestCluster cluster = TestCluster.builder()
+                .mode(NodeMode.PROCESS)
+                .set(Setting.LEADER_TIMEOUT, "2s")
+                .set(Setting.LEADER_RETURN_DELAY, "1s")
+                .set(Setting.ENGINE_BINARY, path(older))
+                .start()) {
+            try (RowWriters writers = RowWriters.start(cluster, "upgraded", 3)) {
+                cluster.leader()
+                        .execute(
+                                "CREATE USER app IDENTIFIED BY 'secret'",
+                                "GRANT SELECT, EXECUTE ON load_test.* TO app",
+                                "CREATE FUNCTION load_test.answer() RETURNS INT DETERMINISTIC RETURN 42",
+                                "CREATE EVENT load_test.daily ON SCHEDULE EVERY 1 DAY DO DO 0");
+                writers.awaitAcknowledged(20, TIMEOUT);
+                long startNanos = System.nanoTime();
+                TestNode first = cluster.follower();
+                upgrade(cluster, first, newer);
+                assertThat(first.send("GET", "/v1/cluster", "").body())
+                        .contains("1 of 3 engines run " + series + ": upgrade");
+
+                TestNode killed = cluster.leader();
+                killed.kill();
+                killed.set(Setting.ENGINE_BINARY, path(newer)).start();
+                awaitReason(killed, "did not shut down cleanly");
+                upgrade(cluster, killed, older);
+                upgrade(cluster, killed, newer);
+                cluster.leader().execute("GRANT INSERT ON load_test.* TO app", "ANALYZE TABLE load_test.upgraded");
+                upgrade(
+                        cluster,
+                        cluster.nodes().stream()
+                                .filter(node -> !node.equals(first) && !node.equals(killed))
+                                .findAny()
+                                .orElseThrow(),
+                        newer);
+                writers.awaitAcknowledged(20, TIMEOUT);
+                log.info("longest write during the upgrade to {}: {}", series, writers.maxLatencySince(startNanos));
+
+                TestNode follower = cluster.follower();
+                follower.stop();
+                follower.set(Setting.ENGINE_BINARY, path(older)).start();
+                awaitReason(follower, "cannot be downgraded");
+                follower.stop();
+                Folders.delete(follower.directory().resolve("data"));
+                follower.set(Setting.LEADER_PRIORITY, "1")
+                        .set(Setting.ENGINE_BINARY, path(newer))
+                        .start();
+                Poll.until("the leadership returns to " + follower, TIMEOUT, follower::isLeader);
+                cluster.awaitHealthy(TIMEOUT);
+                cluster.leader().execute("GRANT UPDATE ON load_test.* TO app", "ALTER EVENT load_test.daily DISABLE");
+                writers.stopAndVerify();
+            }
+            for (TestNode node : cluster.nodes()) {
+                try (Connection app = DriverManager.getConnection(
+                        "jdbc:mysql://" + node.host() + ":" + node.clientPort(), "app", "secret")) {
+                    assertThat(Engines.column(app.createStatement(), "SELECT load_test.answer()"))
+                            .containsExactly("42");
+                }
+            }
+        }
+    }
+
+    @Test
+    void installedMariaDbRunsItsOwnUpgradeProgram() throws Exception {
+        try (TestCluster cluster = TestCluster.builder()
+                .nodes(1)
+                .set(Setting.ENGINE_BINARY, path("mariadbd-10.11"))
+                .start()) {
+            TestNode node = cluster.leader();
+            try (Connection engine = node.connectEngine()) {
+                engine.createStatement().execute("SET STATEMENT sql_log_bin=0 FOR DROP TABLE mysql.servers");
+            }
+            node.stop();
+            Files.writeString(node.directory().resolve("data/mariadb_upgrade_info"), "10.6.1-MariaDB");
+            node.start();
+            cluster.awaitHealthy(TIMEOUT);
+            node.execute("SELECT * FROM mysql.servers", "CREATE DATABASE shop");
+        }
+    }
+
+    private static String path(String program) {
+        return program.isEmpty() ? "" : EngineBinaries.find(program).server().toString();
+    }
+
+    private static void upgrade(TestCluster cluster, TestNode node, String program) throws IOException {
+        node.stop();
+        node.set(Setting.ENGINE_BINARY, path(program)).start();
+        cluster.awaitHealthy(TIMEOUT);
+    }
+
+    private static void awaitReason(TestNode node, String text) {
+        Poll.until(() -> node + " reports: " + text + ", not: " + node.reason(), TIMEOUT, () -> node.reason()
+                .contains(text));
+    }
+}
