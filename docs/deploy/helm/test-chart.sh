@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # Installs, scales, restarts and upgrades the chart under writes, and checks that no acknowledged row is lost.
 #
-#   [ENGINE=postgresql] docs/deploy/helm/test-chart.sh IMAGE:TAG [IMAGE:NEW_TAG]
+#   [ENGINE=postgresql|mongodb] docs/deploy/helm/test-chart.sh IMAGE:TAG [IMAGE:NEW_TAG]
 #
-# The test needs helm, kubectl and mariadb or psql, and a machine that can reach the addresses of pods and Services.
+# The test needs helm, kubectl and mariadb, psql or pymongo. The machine must reach pods and Services.
 # It works in a new namespace of the current kubectl context, and deletes that namespace after a success.
 set -euo pipefail
 
@@ -14,6 +14,7 @@ chart=$(dirname "$0")/shareddb
 namespace=shareddb-test-$$
 work=$(mktemp -d)
 writer=
+initial=(--set auth.database=shop --set-file 'initSql.schema\.sql'="$work/schema.sql")
 
 k() { kubectl --namespace "$namespace" "$@"; }
 step() { echo "[${SECONDS}s] $*"; }
@@ -32,7 +33,18 @@ case $engine in
     sql() { PGCONNECT_TIMEOUT=3 timeout 30 psql -XAtq -h "$1" -p 5433 -U postgres -c "$2" shop; }
     stored_ids() { PGOPTIONS="-c shareddb.consistency=eventual" sql "$1" "SELECT id FROM writes"; }
     ;;
-  *) fail "ENGINE is '$engine' (expected: mysql or postgresql)" ;;
+  mongodb)
+    mongo() {
+      /usr/bin/python3 -c "import os, pymongo
+db = pymongo.MongoClient('$1', 27018, username='root', password=os.environ['MYSQL_PWD'], serverSelectionTimeoutMS=3000,
+                         socketTimeoutMS=30000, readPreference='nearest').shop
+$2"
+    }
+    sql() { mongo "$1" "db.writes.insert_one({'_id': ${2//[!0-9]/}}) if '$2' != 'SELECT 1' else db.command('ping')"; }
+    stored_ids() { mongo "$1" "for row in db.writes.find(): print(row['_id'])"; }
+    initial=()
+    ;;
+  *) fail "ENGINE is '$engine' (expected: mysql, postgresql or mongodb)" ;;
 esac
 
 finish() {
@@ -107,8 +119,7 @@ k create service clusterip db --tcp 3306
 echo "CREATE TABLE writes (id INT PRIMARY KEY);" >"$work/schema.sql"
 helm install shareddb "$chart" --namespace "$namespace" --wait --timeout 10m --set "engine=$engine,voters=1" \
   --set "image.repository=${image%:*}" --set-string "image.tag=${image##*:}" \
-  --set auth.database=shop --set-file 'initSql.schema\.sql'="$work/schema.sql" --set networkPolicy.enabled=true \
-  --set settings.LEADER_TIMEOUT=3s >/dev/null
+  "${initial[@]}" --set networkPolicy.enabled=true --set settings.LEADER_TIMEOUT=3s >/dev/null
 expect "the number of service variables" "$(k exec shareddb-0 -- env | grep -Ec '^(SHARED)?DB_PORT=tcp:')" 2
 MYSQL_PWD=$(k get secret shareddb -o jsonpath='{.data.password}' | base64 -d)
 export MYSQL_PWD PGPASSWORD=$MYSQL_PWD
@@ -148,7 +159,7 @@ expect "the ID of the first pod" "$(k get pod shareddb-0 -o jsonpath='{.metadata
 
 step "Upgrade the image and a setting"
 upgrade --set "image.repository=${new_image%:*}" --set-string "image.tag=${new_image##*:}" \
-  --set settings.ENGINE_MEMORY=96MiB
+  --set settings.ENGINE_MEMORY=320MiB
 verify 3 0
 expect "the checksum of the secrets" "$(secrets)" "$first_secrets"
 

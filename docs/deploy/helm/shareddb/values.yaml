@@ -1,6 +1,6 @@
 # The guide for this chart is docs/how-to/kubernetes.md.
 
-# The engine family, mysql or postgresql. It cannot change after the installation.
+# The engine family, mysql, postgresql or mongodb. It cannot change after the installation.
 engine: mysql
 
 # The number of voters, 1 to 9. Three voters tolerate one failure, and five tolerate two.
@@ -12,7 +12,7 @@ replicas: 0
 
 image:
   repository: shareddb
-  # The default is the chart's appVersion, with the suffix "-postgresql" for that family.
+  # The default is the chart's appVersion, with the suffix "-postgresql" or "-mongodb" for those families.
   tag: ""
   pullPolicy: IfNotPresent
   pullSecrets: []
@@ -32,6 +32,7 @@ tls:
   existingSecret: ""
 
 # SQL files for the first start of the cluster, as file name and content. They run in the order of their names.
+# MongoDB has no such files.
 initSql: {}
 
 backup:
@@ -68,7 +69,7 @@ resources:
 
 service:
   type: ClusterIP
-  # With 0, the port is 3307 for mysql and 5433 for postgresql.
+  # With 0, the port is 3307 for mysql, 5433 for postgresql and 27018 for mongodb.
   port: 0
   annotations: {}
 

@@ -11,7 +11,7 @@
 
 {{/* The values whose defaults depend on the engine family. */}}
 {{- define "shareddb.clientPort" -}}
-{{ get (dict "mysql" 3307 "postgresql" 5433) .Values.engine }}
+{{ get (dict "mysql" 3307 "postgresql" 5433 "mongodb" 27018) .Values.engine }}
 {{- end }}
 
 {{- define "shareddb.servicePort" -}}
@@ -19,7 +19,12 @@
 {{- end }}
 
 {{- define "shareddb.user" -}}
-{{ .Values.auth.user | default (get (dict "mysql" "root" "postgresql" "postgres") .Values.engine) }}
+{{ .Values.auth.user | default (get (dict "mysql" "root" "postgresql" "postgres" "mongodb" "root") .Values.engine) }}
+{{- end }}
+
+{{/* MongoDB's image declares its own volumes below /data. */}}
+{{- define "shareddb.dataDir" -}}
+{{ ternary "/var/lib/shareddb" "/data" (eq .Values.engine "mongodb") }}
 {{- end }}
 
 {{- define "shareddb.tag" -}}

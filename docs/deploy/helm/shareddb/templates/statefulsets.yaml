@@ -1,6 +1,9 @@
 {{- $name := include "shareddb.name" . }}
 {{- $secrets := include "shareddb.secrets" . | fromYaml }}
 {{- $settings := include "shareddb.settings" . | fromYaml }}
+{{- if and (eq .Values.engine "mongodb") (or .Values.initSql .Values.auth.database) }}
+{{- fail "initSql and auth.database do not apply to mongodb, which creates a database at its first write" }}
+{{- end }}
 {{- range $key, $value := .Values.settings }}
 {{- if or (hasKey $settings $key) (has $key (list "NODE_NAME" "NODE_KIND" "CLUSTER_SIZE" "DATA_DIR")) }}
 {{- fail (printf "settings.%s is not allowed, because the chart derives this setting from its other values" $key) }}
@@ -129,7 +132,7 @@ spec:
                 command: [sleep, "3"]
           resources: {{- toYaml .Values.resources | nindent 12 }}
           volumeMounts:
-            - {name: data, mountPath: /data}
+            - {name: data, mountPath: {{ include "shareddb.dataDir" . }}}
             - {name: tmp, mountPath: /tmp}
             - {name: shm, mountPath: /dev/shm}
             - {name: init-sql, mountPath: /docker-entrypoint-initdb.d, readOnly: true}
