@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Runs the start script {@code ./shareddb}, as a user does. Stateless. */
 public final class Launcher {
-    static final Path REPOSITORY = Path.of("..", "..").toAbsolutePath().normalize();
+    public static final Path REPOSITORY = Path.of("..", "..").toAbsolutePath().normalize();
 
     private Launcher() {}
 
