@@ -22,9 +22,9 @@ RESULTS = CHECKOUT / "target" / "regress"
 # The tests whose output may differ, and the differences in docs/reference/postgresql.md that cause this.
 DIFFERENCES = {
     "create_role": "the roles that can access a node's files are refused",
-    "object_address": "CREATE SUBSCRIPTION is refused",
+    "object_address": "the node adds an option to CREATE SUBSCRIPTION",
     "sequence": "an error differs, because an internal role owns the catalog",
-    "subscription": "CREATE SUBSCRIPTION is refused",
+    "subscription": "subscriptions are synchronous",
     "tablespace": "CREATE TABLESPACE is refused",
 }
 

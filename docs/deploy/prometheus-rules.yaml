@@ -63,6 +63,19 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} takes {{ $value | humanizeDuration }} to make the log durable"
           description: Each commit waits for this sync on a majority of the nodes.
+      - alert: SharedDbSlotRetainsWal
+        expr: shareddb_engine_slot_wal_bytes > 4 * 1024 ^ 3
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A replication slot retains {{ $value | humanize1024 }}B of WAL on {{ $labels.instance }}"
+          description: The slot loses changes at max_slot_wal_keep_size. See docs/how-to/logical-replication.md.
+      - alert: SharedDbSlotLost
+        expr: shareddb_engine_slots_lost > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "A replication slot on {{ $labels.instance }} has lost changes"
       - alert: SharedDbArchiveBehind
         expr: time() - max by (job) (shareddb_archive_to_seconds > 0) > 120
         for: 1m

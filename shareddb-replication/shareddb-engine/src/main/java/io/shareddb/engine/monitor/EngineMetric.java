@@ -15,7 +15,9 @@ public enum EngineMetric {
     BUFFER_POOL_REQUESTS("engine.buffer.pool.requests", "", true, "Page reads from the buffer pool"),
     BUFFER_POOL_MISSES("engine.buffer.pool.misses", "", true, "Page reads that missed the buffer pool"),
     ROWS_READ("engine.rows.read", "", true, "Rows that the engine read"),
-    FSYNCS("engine.fsyncs", "", true, "Calls of fsync by the engine");
+    FSYNCS("engine.fsyncs", "", true, "Calls of fsync by the engine"),
+    SLOT_WAL("engine.slot.wal", "bytes", false, "WAL that the oldest logical replication slot retains"),
+    LOST_SLOTS("engine.slots.lost", "", false, "Logical replication slots that have lost changes");
 
     public final String metricName;
     public final String unit;

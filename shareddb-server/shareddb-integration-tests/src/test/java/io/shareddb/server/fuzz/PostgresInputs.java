@@ -50,7 +50,8 @@ final class PostgresInputs {
 
     private static void parseSession(StartupPacket.StartupMessage startup, ByteBuf in) {
         Login login = Login.of(startup.parameters());
-        assertThat(login.forEngine()).containsEntry("user", login.user()).doesNotContainKeys("replication", "options");
+        assertThat(login.forEngine()).containsEntry("user", login.user()).doesNotContainKey("options");
+        assertThat(login.forEngine().get("replication")).isEqualTo(login.isReplication() ? "database" : null);
         Challenge challenge =
                 switch (startup.minorVersion()) {
                     case 0 -> new ScramChallenge(VERIFIER, Optional.empty(), RANDOM);

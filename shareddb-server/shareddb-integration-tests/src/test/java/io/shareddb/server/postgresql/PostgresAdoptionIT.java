@@ -8,6 +8,7 @@ import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.postgresql.server.Sql;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Poll;
 import io.shareddb.node.config.Setting;
 import io.shareddb.server.endtoend.Launcher;
 import io.shareddb.server.endtoend.Layout;
@@ -15,6 +16,7 @@ import io.shareddb.testing.Tags;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -84,7 +86,7 @@ class PostgresAdoptionIT {
     }
 
     @Test
-    void adoptedSubscriptionDoesNotContactItsPublisher() throws Exception {
+    void adoptedSubscriptionWaitsForTheQuorum() throws Exception {
         try (ServerSocketChannel publisher = ServerSocketChannel.open();
                 TestCluster cluster = builder().nodes(1).build()) {
             publisher
@@ -100,18 +102,20 @@ class PostgresAdoptionIT {
             }
             cluster.startNodes();
             cluster.awaitHealthy();
-            assertEverywhere(cluster, "SHOW max_logical_replication_workers", "0");
-            assertThat(publisher.accept()).isNull();
+            assertEverywhere(cluster, "SELECT subsynccommit FROM pg_subscription", "on");
+            Poll.until("the subscription connects", Notes.TIMEOUT, () -> {
+                try (SocketChannel subscriber = publisher.accept()) {
+                    return subscriber != null;
+                }
+            });
         }
     }
 
     @Test
     void scratchServerRunsNoSubscriptionsEvenIfTheNodeDoes() throws Exception {
         String query = "SELECT 'workers=' || current_setting('max_logical_replication_workers')";
-        try (TestCluster cluster = builder()
-                .nodes(1)
-                .set(Setting.ENGINE_OPTIONS, "--max_logical_replication_workers=4")
-                .start()) {
+        try (TestCluster cluster = builder().nodes(1).start()) {
+
             assertEverywhere(cluster, query, "workers=4");
             TestNode node = cluster.leader();
             assertThat(Launcher.run(node, "backup", "create", "--wait").exitCode())

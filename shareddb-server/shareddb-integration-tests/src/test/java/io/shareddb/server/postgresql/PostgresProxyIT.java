@@ -360,7 +360,7 @@ class PostgresProxyIT {
                 .endsWith("FATAL 28P01");
         assertThat(logInWith("database", "shareddb")).endsWith("FATAL 42501");
         assertThat(logInWith("database", "missing")).endsWith("FATAL 3D000");
-        assertThat(logInWith("replication", "database")).endsWith("FATAL 42501");
+        assertThat(logInWith("replication", "true")).endsWith("FATAL 42501");
         assertThat(logInWith("options", "--Synchronous-Commit=OFF")).endsWith("ready I");
         assertThat(logInWith("options", "-c user=shareddb_operator")).endsWith("FATAL 42601");
         assertThat(logInWith("shareddb_role", "shareddb_operator")).contains("is_superuser=off");

@@ -39,7 +39,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection to the client port. After its {@link Handshake}, it carries a session, a cancel request or a peer's
+ * One connection to the client port. After its {@link Handshake}, it carries a session, logical replication, a cancel request or a peer's
  * requests for the read index. Event loop only, except as noted in {@link ManagedSession}.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A failure to close the channel is harmless.
@@ -59,6 +59,7 @@ final class ClientConnection implements ManagedSession, Handshake.Listener {
     private final Future<?> loginTimer;
     private Runnable work;
     private volatile @Nullable ProxySession session;
+    private Optional<ReplicationSession> replication = Optional.empty();
 
     private ClientConnection(ProxyNode node, SessionTable<ClientConnection> connections, Channel channel) {
         this.node = node;
@@ -128,6 +129,7 @@ final class ClientConnection implements ManagedSession, Handshake.Listener {
         loginTimer.cancel(false);
         pump.abandonWait();
         session().ifPresent(ProxySession::close);
+        replication.ifPresent(ReplicationSession::close);
         session = null;
         work = () -> {};
         connections.remove(this);
@@ -141,6 +143,12 @@ final class ClientConnection implements ManagedSession, Handshake.Listener {
                     case API, READ_ONLY_API -> Origin.API;
                     case PEER -> Origin.PEER;
                 });
+        if (principal.login().isReplication()) {
+            ReplicationSession relay = new ReplicationSession(node, principal, link, pump);
+            replication = Optional.of(relay);
+            start(relay::advance);
+            return;
+        }
         ProxySession started = new ProxySession(node, principal, id, link, pump);
         session = started;
         start(started::advance);

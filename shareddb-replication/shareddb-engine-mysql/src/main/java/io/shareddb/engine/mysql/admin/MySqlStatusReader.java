@@ -84,6 +84,7 @@ public record MySqlStatusReader(MySqlProcess process) implements StatusReader {
             case BUFFER_POOL_MISSES -> "Innodb_buffer_pool_reads";
             case ROWS_READ -> "Innodb_rows_read";
             case FSYNCS -> "Innodb_data_fsyncs";
+            case SLOT_WAL, LOST_SLOTS -> "";
         };
     }
 

@@ -1,6 +1,7 @@
 package io.shareddb.engine.postgresql.managed;
 
 import io.shareddb.engine.DivergedException;
+import io.shareddb.engine.postgresql.wal.TimelineHistory;
 import io.shareddb.engine.postgresql.wal.WalDirectory;
 import io.shareddb.engine.postgresql.wal.WalParser;
 import io.shareddb.engine.postgresql.wal.WalPiece;
@@ -44,6 +45,33 @@ record CommittedWal(LogArchive archive) {
         }
         try (TransactionCursor cursor = archive.read(seq)) {
             return Optional.of(next(cursor));
+        }
+    }
+
+    /** Returns whether the log still has all WAL after {@code position}. */
+    boolean reachesBackTo(WalPosition position) {
+        return position.contains(WalPosition.of(archive.positionAt(archive.firstSeq() - 1)));
+    }
+
+    /** Passes on the log's WAL of {@code history} from {@code fromLsn} to at least {@code toLsn}. */
+    void copy(TimelineHistory history, long fromLsn, long toLsn, WalPiece.Sink sink) throws IOException {
+        long first = archive.firstSeq();
+        for (long last = archive.committed().seq(); first < last; ) {
+            long middle = (first + last) >>> 1;
+            if (WalPosition.of(archive.positionAt(middle)).contains(history.positionAt(fromLsn))) {
+                last = middle;
+            } else {
+                first = middle + 1;
+            }
+        }
+        try (TransactionCursor cursor = archive.read(first)) {
+            for (long lsn = fromLsn; lsn < toLsn; ) {
+                WalPiece piece = WalPiece.open(next(cursor)).orElse(null);
+                if (piece != null && history.passesThrough(piece.end())) {
+                    piece.copyTo(fromLsn, sink);
+                    lsn = piece.end().lsn();
+                }
+            }
         }
     }
 

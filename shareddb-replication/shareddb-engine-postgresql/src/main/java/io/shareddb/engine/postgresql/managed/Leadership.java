@@ -62,6 +62,7 @@ final class Leadership implements CaptureSession {
         DaemonThreads.start(context.nodeName() + "-promotion", () -> {
             try {
                 lead();
+                engine.recordSlots(capture);
                 opened.complete(null);
                 DaemonThreads.start(
                         context.nodeName() + "-throttle",

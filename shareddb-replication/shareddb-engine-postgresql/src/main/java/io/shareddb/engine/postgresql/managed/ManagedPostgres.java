@@ -244,6 +244,18 @@ public final class ManagedPostgres implements EngineProcess, DataDirectory, Post
     }
 
     @Override
+    public CompletionStage<Boolean> confirmFlushed() {
+        return Optional.ofNullable(engine)
+                .map(PostgresEngine::whenFlushedConfirmed)
+                .orElseGet(() -> CompletableFuture.completedFuture(false));
+    }
+
+    @Override
+    public String warning() {
+        return Optional.ofNullable(engine).map(PostgresEngine::warning).orElse("");
+    }
+
+    @Override
     public Optional<DataDirectory> data() {
         return Optional.of(this);
     }

@@ -5,6 +5,7 @@ import io.shareddb.engine.EngineInfo;
 import io.shareddb.engine.EngineState;
 import io.shareddb.engine.RelayAddress;
 import io.shareddb.engine.RelayEngine;
+import io.shareddb.engine.managed.ChildProcess;
 import io.shareddb.engine.managed.EngineFiles;
 import io.shareddb.engine.managed.EngineResources;
 import io.shareddb.engine.managed.LastGoodOptions;
@@ -13,6 +14,7 @@ import io.shareddb.engine.postgresql.process.Programs;
 import io.shareddb.engine.postgresql.process.ServerHome;
 import io.shareddb.engine.postgresql.process.ServerSettings;
 import io.shareddb.engine.postgresql.replication.WalCapture;
+import io.shareddb.engine.postgresql.replication.WalRelay;
 import io.shareddb.engine.postgresql.server.Sql;
 import io.shareddb.engine.postgresql.wal.Timeline;
 import io.shareddb.engine.postgresql.wal.TimelineHistory;
@@ -27,6 +29,8 @@ import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -34,7 +38,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,6 +54,12 @@ final class PostgresEngine implements RelayEngine {
 
     /** The time for the final checkpoint of a switchover. A slower engine is killed, and then needs a rewind. */
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final Duration RESTART_POLL_INTERVAL = Duration.ofMillis(10);
+    private static final Duration SLOT_COPY_INTERVAL = Duration.ofSeconds(1);
+
+    /** The time after which a flushed part of a record no longer waits for the engine to flush the rest by itself. */
+    private static final Duration FLUSH_PATIENCE = Duration.ofMillis(100);
 
     private enum Phase {
         STANDBY,
@@ -69,11 +81,20 @@ final class PostgresEngine implements RelayEngine {
     private volatile Phase phase = Phase.STANDBY;
     private volatile @Nullable RunningServer server;
     private volatile Timeline ownTimeline = Timeline.NONE;
+    private volatile boolean restarting; // The standby restarts to load slots, which the role does not notice.
+    private boolean following; // Guarded by this.
 
-    /** Runs one confirmation at a time. Its thread ends when it is idle. */
-    private final Executor confirmer = new ThreadPoolExecutor(
-            0, 1, 5, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), DaemonThreads.factory("shareddb-confirm"));
+    private final SlotCopies slotCopies;
+    private final AtomicBoolean slotsQueued = new AtomicBoolean();
+    private final Executor slotThread = newExecutor("shareddb-slots");
+    private final Object slotLock = new Object(); // Excludes a promotion and the work on the copies.
+    private WalPosition copiedPosition = WalPosition.EMPTY; // Guarded by slotLock.
+    private long copyDueNanos = System.nanoTime(); // Guarded by slotLock.
+    private volatile @Nullable Primary primary;
 
+    private record Primary(WalCapture capture, SlotRecorder slots) {}
+
+    private final Executor confirmer = newExecutor("shareddb-confirm");
     private final AtomicReference<@Nullable CompletableFuture<Boolean>> nextConfirmation = new AtomicReference<>();
 
     PostgresEngine(ServerHome home, ServerSettings settings, EngineReplication.Context context) {
@@ -82,6 +103,13 @@ final class PostgresEngine implements RelayEngine {
         this.context = context;
         this.committed = new CommittedWal(context.archive());
         this.wal = new WalDirectory(home.data());
+        this.slotCopies = new SlotCopies(home.data(), committed);
+    }
+
+    /** Returns an executor that runs one task at a time. Its thread ends when it is idle. */
+    private static Executor newExecutor(String name) {
+        return new ThreadPoolExecutor(
+                0, 1, 5, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), DaemonThreads.factory(name));
     }
 
     /** Starts the server as a standby, and blocks until it has replayed its own WAL up to {@code position}. */
@@ -94,7 +122,7 @@ final class PostgresEngine implements RelayEngine {
             server = started;
         }
         started.postmaster().whenExited().thenAccept(code -> {
-            if (!hasHandedOver()) {
+            if (!hasHandedOver() && !restarting && started.equals(server)) {
                 exited.complete(code);
             }
         });
@@ -117,6 +145,7 @@ final class PostgresEngine implements RelayEngine {
 
     /** Promotes the server, and returns the history of its new timeline. Blocks. */
     TimelineHistory promote() throws IOException {
+        prepareSlots();
         RunningServer running = running();
         synchronized (this) {
             requireNotKilled();
@@ -136,6 +165,123 @@ final class PostgresEngine implements RelayEngine {
             }
             ownTimeline = history.timeline();
             return history;
+        }
+    }
+
+    /** Loads the missing slots before a promotion, as far as the standby can read their table. */
+    private void prepareSlots() {
+        synchronized (slotLock) {
+            try {
+                for (int attempt = 0; attempt < 3 && running().postmaster().isReady(); attempt++) {
+                    SlotCopies.Plan plan = slotCopies.update(running(), true);
+                    if (plan.missing().isEmpty()) {
+                        return;
+                    }
+                    restartWith(plan);
+                }
+            } catch (IOException | EngineException e) {
+                log.info("cannot check the replication slots before the promotion: {}", FailureText.of(e));
+            }
+        }
+    }
+
+    /**
+     * Starts to record the slots of the promoted server, whose WAL {@code capture} streams.
+     *
+     * @throws IOException if the server lacks a slot, so that another node should lead. This node's next start then has
+     *     the slot as a lost one.
+     */
+    void recordSlots(WalCapture capture) throws IOException {
+        List<String> absent = new ArrayList<>();
+        for (SlotImage image : running().call(SlotTable::read)) {
+            if (!SlotImage.localId(home.data(), image.name()).equals(image.id())) {
+                image.asLost().write(home.data());
+                absent.add(image.name());
+            }
+        }
+        if (!absent.isEmpty()) {
+            throw new IOException("the engine lacks the replication slots " + absent);
+        }
+        primary = new Primary(capture, new SlotRecorder(running(), capture, home, ownTimeline, this::checkpoint));
+    }
+
+    /** Describes a slot that needs attention, or returns an empty string. Does not block. */
+    String warning() {
+        return primary().map(current -> current.slots().warning()).orElse("");
+    }
+
+    private Optional<Primary> primary() {
+        return Optional.ofNullable(primary).filter(current -> phase == Phase.PRIMARY);
+    }
+
+    private void syncSlots() {
+        try {
+            primary().ifPresent(current -> current.slots().update(false));
+            synchronized (slotLock) {
+                if (phase == Phase.STANDBY && System.nanoTime() - copyDueNanos >= 0) {
+                    copySlots();
+                }
+            }
+        } catch (IOException | RuntimeException e) {
+            log.debug("cannot copy the replication slots yet: {}", FailureText.of(e));
+        } finally {
+            slotsQueued.set(false);
+        }
+    }
+
+    private void copySlots() throws IOException {
+        RunningServer running = running();
+        WalPosition position = replayed();
+        if (position.equals(copiedPosition)
+                || !running.relay().progress().isFollowing()
+                || !running.postmaster().isReady()) {
+            return;
+        }
+        copyDueNanos = System.nanoTime() + SLOT_COPY_INTERVAL.toNanos();
+        SlotCopies.Plan plan = slotCopies.update(running, false);
+        copiedPosition = plan.settled() ? position : WalPosition.EMPTY;
+        // A standby that is far behind could lose the slots again before it has caught up.
+        if (!plan.missing().isEmpty() && awaitReplay(running, committed.end(), SLOT_COPY_INTERVAL)) {
+            restartWith(slotCopies.update(running, false));
+        }
+    }
+
+    /** Restarts the standby with the missing slots. A failure ends the engine, which its supervisor starts again. */
+    private void restartWith(SlotCopies.Plan plan) throws IOException {
+        synchronized (this) {
+            requireNotKilled();
+            restarting = true;
+        }
+        try {
+            if (!running().stop(ChildProcess.UNLIMITED)) {
+                throw new IOException("the engine did not shut down cleanly");
+            }
+            running().kill();
+            WalPosition end;
+            synchronized (this) { // A successor may be using the files as soon as this engine is killed.
+                requireNotKilled();
+                end = wal.findEnd();
+                wal.eraseIncompleteRecord(end);
+            }
+            EngineFiles.IoRunnable install = slotCopies.stage(plan, end);
+            synchronized (this) {
+                requireNotKilled();
+                install.run();
+            }
+            launch(end);
+            synchronized (this) {
+                restarting = false;
+                if (following) {
+                    running().relay().follow();
+                }
+            }
+            if (!running().postmaster().isAlive()) {
+                throw new IOException("the engine exited");
+            }
+        } catch (IOException | RuntimeException e) {
+            log.warn("cannot restart the engine to copy its replication slots: {}", FailureText.of(e));
+            kill();
+            throw e;
         }
     }
 
@@ -192,6 +338,7 @@ final class PostgresEngine implements RelayEngine {
 
     /** Blocks until a quorum has all of this primary's WAL so far. Returns false if that is unknown. */
     private boolean confirmCommits() {
+        primary().ifPresent(current -> current.slots().update(false));
         try {
             long lsn = running().call(Sql::commitBarrier);
             WalPosition end = committed.end();
@@ -200,6 +347,16 @@ final class PostgresEngine implements RelayEngine {
             log.debug("cannot confirm the engine's commits: {}", FailureText.of(e));
             return false;
         }
+    }
+
+    /** Implements {@link io.shareddb.engine.postgresql.server.PostgresServer#confirmFlushed}. */
+    CompletionStage<Boolean> whenFlushedConfirmed() {
+        return CompletableFuture.supplyAsync(
+                        () -> WalPosition.parseLsn(running().value("SELECT pg_current_wal_flush_lsn()")), confirmer)
+                .thenCompose(lsn -> primary().orElseThrow().capture().whenAcknowledged(lsn))
+                .completeOnTimeout(false, FLUSH_PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+                .thenCompose(confirmed -> confirmed ? CompletableFuture.completedFuture(true) : whenCommitsConfirmed())
+                .exceptionally(failure -> false);
     }
 
     /** Blocks until the history contains a position of this engine. A standby has only committed WAL. */
@@ -216,6 +373,22 @@ final class PostgresEngine implements RelayEngine {
 
     @Override
     public EngineState state() {
+        try {
+            if (!restarting) {
+                EngineState state = pollState();
+                if (!restarting) {
+                    return state;
+                }
+            }
+        } catch (EngineException e) {
+            if (!restarting) {
+                throw e;
+            }
+        }
+        return new EngineState(replayed(), Optional.empty(), true, Optional.empty(), true);
+    }
+
+    private EngineState pollState() {
         maintain();
         // The query also shows that the server responds.
         String recovery = server().filter(
@@ -255,12 +428,22 @@ final class PostgresEngine implements RelayEngine {
             EngineFiles.run(
                     "cannot compare the engine's WAL with the Raft log",
                     () -> committed.compare(wal, WalPosition.of(from)));
-            running.relay().follow();
+            setFollowing(true);
         });
+    }
+
+    private synchronized void setFollowing(boolean value) {
+        following = value;
+        if (!restarting) {
+            server().map(RunningServer::relay).ifPresent(value ? WalRelay::follow : WalRelay::stop);
+        }
     }
 
     /** Bounds the delay of the replay and the engine's use of the disk. Runs whenever the role polls the engine. */
     private void maintain() {
+        if (server != null && slotsQueued.compareAndSet(false, true)) {
+            slotThread.execute(this::syncSlots);
+        }
         try {
             server().ifPresent(running -> running.unblockReplay(committed.end()));
             dropUnusedSlot();
@@ -292,17 +475,25 @@ final class PostgresEngine implements RelayEngine {
 
     @Override
     public void stopFollowing() {
-        server().ifPresent(running -> running.relay().stop());
+        setFollowing(false);
     }
 
     @Override
     public boolean awaitApplied(EnginePosition position, Duration timeout) {
+        if (restarting) {
+            LockSupport.parkNanos(Math.min(timeout.toNanos(), RESTART_POLL_INTERVAL.toNanos()));
+            return false;
+        }
+        boolean applied = awaitReplay(running(), WalPosition.of(position), timeout);
+        if (!applied) {
+            maintain(); // A promotion does not poll the state.
+        }
+        return applied;
+    }
+
+    private static boolean awaitReplay(RunningServer running, WalPosition position, Duration timeout) {
         try {
-            boolean applied = running().relay().progress().await(WalPosition.of(position), timeout);
-            if (!applied) {
-                maintain(); // A promotion does not poll the state.
-            }
-            return applied;
+            return running.relay().progress().await(position, timeout);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new EngineException("interrupted while waiting for the engine", e);
@@ -326,6 +517,7 @@ final class PostgresEngine implements RelayEngine {
 
     @Override
     public void prepareToClose() {
+        primary().ifPresent(current -> slotThread.execute(() -> current.slots().update(true)));
         checkpoint();
     }
 

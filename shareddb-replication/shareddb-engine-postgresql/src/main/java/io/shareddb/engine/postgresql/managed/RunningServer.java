@@ -8,7 +8,6 @@ import io.shareddb.engine.managed.StartWatch;
 import io.shareddb.engine.postgresql.process.Postmaster;
 import io.shareddb.engine.postgresql.process.ServerHome;
 import io.shareddb.engine.postgresql.process.ServerSettings;
-import io.shareddb.engine.postgresql.replication.WalCapture;
 import io.shareddb.engine.postgresql.replication.WalRelay;
 import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.postgresql.server.Sql;
@@ -88,7 +87,7 @@ final class RunningServer {
             postmaster = new Postmaster(
                     home,
                     home.data(),
-                    settings.with("synchronous_standby_names", WalCapture.NAME)
+                    settings.with("synchronous_standby_names", PostgresServer.QUORUM_APPLICATION)
                             .with("primary_conninfo", "host=" + home.sockets() + " port=" + RELAY_PORT + " user=relay")
                             .with("hot_standby", "on")
                             .with("wal_receiver_timeout", "0")

@@ -36,7 +36,12 @@ public record PostgresStatusReader(PostgresServer server) implements StatusReade
                 (SELECT sum(temp_files) AS "TEMPORARY_DISK_TABLES", sum(tup_returned) AS "ROWS_READ",
                         sum(blks_hit + blks_read) AS "BUFFER_POOL_REQUESTS", sum(blks_read) AS "BUFFER_POOL_MISSES"
                  FROM pg_stat_database) totals,
-                jsonb_each_text(to_jsonb(activity) || to_jsonb(totals))""";
+                (SELECT coalesce(CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn()
+                            ELSE pg_current_wal_lsn() END - min(restart_lsn) FILTER (WHERE wal_status <> 'lost'), 0)
+                            AS "SLOT_WAL",
+                        count(*) FILTER (WHERE wal_status = 'lost') AS "LOST_SLOTS"
+                 FROM pg_replication_slots WHERE slot_type = 'logical') slots,
+                jsonb_each_text(to_jsonb(activity) || to_jsonb(totals) || to_jsonb(slots))""";
 
     private static final String VARIABLES = """
             SELECT name, current_setting(name) FROM unnest(ARRAY['checkpoint_timeout', 'data_checksums',

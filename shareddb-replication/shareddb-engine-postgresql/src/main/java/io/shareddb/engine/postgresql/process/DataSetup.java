@@ -19,8 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.postgresql.PGConnection;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Turns a new or an adopted data directory into one that the operator can manage. Each step can be repeated after a
@@ -30,7 +28,6 @@ import org.slf4j.LoggerFactory;
  * @param account the clients' account
  */
 public record DataSetup(ServerHome home, ServerSettings settings, Credentials account) {
-    private static final Logger log = LoggerFactory.getLogger(DataSetup.class);
     private static final String MARKER_FILE = "shareddb.managed";
 
     /**
@@ -54,6 +51,10 @@ public record DataSetup(ServerHome home, ServerSettings settings, Credentials ac
             UPDATE pg_authid SET rolsuper = true
             WHERE rolname IN ('pg_execute_server_program', 'pg_read_server_files', 'pg_write_server_files', '%s')
             """.formatted(PostgresServer.METADATA_ROLE);
+
+    private static final String ORDINARY_ROLES = """
+            SELECT rolname FROM pg_roles WHERE NOT rolsuper AND rolname !~ '^(pg|shareddb)_'
+                AND NOT pg_has_role(oid, ?::name, 'MEMBER') AND NOT pg_has_role(?::name, oid, 'MEMBER')""";
 
     /** Returns whether a data directory has been set up. */
     public static boolean isDone(Path data) {
@@ -164,14 +165,11 @@ public record DataSetup(ServerHome home, ServerSettings settings, Credentials ac
             try (Connection connection = server.connect("template1")) {
                 // A slot of a former standby would retain the WAL forever.
                 Sql.execute(connection, "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots");
-                for (String name : Sql.column(connection, "SELECT subname FROM pg_subscription WHERE subenabled")) {
-                    log.warn(
-                            "the subscription {} runs only if ENGINE_OPTIONS sets max_logical_replication_workers;"
-                                    + " otherwise drop it, because its publisher retains WAL for it",
-                            name);
-                }
+                // A subscription must not confirm changes to its publisher before a quorum has them.
+                Sql.execute(connection, "UPDATE pg_subscription SET subsynccommit = 'on'");
                 reportClientAddresses(server, connection);
                 createAccount(connection);
+                upgradeRoles(connection);
                 createInternalObjects(connection);
                 if (home.programs().version().major() == 15) {
                     Sql.execute(connection, PROTECT_ROLES);
@@ -224,6 +222,24 @@ public record DataSetup(ServerHome home, ServerSettings settings, Credentials ac
         Sql.execute(connection, "GRANT SET ON PARAMETER session_replication_role TO " + user + " WITH GRANT OPTION");
         // A custom setting can be the default of a role or a database only with this privilege.
         Sql.execute(connection, "GRANT SET ON PARAMETER shareddb.consistency TO PUBLIC");
+    }
+
+    /** Adapts the roles of a database that {@code pg_upgrade} has brought from a cluster with version 15. */
+    private void upgradeRoles(Connection connection) throws SQLException {
+        String marked = "SELECT 1 FROM pg_roles WHERE rolname = ? AND rolsuper";
+        if (home.programs().version().major() == 15
+                || Sql.column(connection, marked, PostgresServer.METADATA_ROLE).isEmpty()) {
+            return;
+        }
+        Accounts.grantNewerPrivileges(connection, account.user());
+        // CREATEROLE alone no longer lets an account manage the other roles.
+        for (String role : Sql.column(connection, ORDINARY_ROLES, account.user(), account.user())) {
+            Sql.execute(
+                    connection,
+                    "GRANT " + Sql.quote(role) + " TO " + Sql.quote(account.user())
+                            + " WITH ADMIN TRUE, INHERIT FALSE, SET FALSE");
+        }
+        Sql.execute(connection, "ALTER ROLE " + PostgresServer.METADATA_ROLE + " NOSUPERUSER");
     }
 
     private static void createInternalObjects(Connection connection) throws SQLException {

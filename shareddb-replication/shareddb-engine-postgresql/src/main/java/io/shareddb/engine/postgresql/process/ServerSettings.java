@@ -25,7 +25,7 @@ public record ServerSettings(Map<String, String> values) {
             + "|(config|hba|ident|external-pid)-file|shared-buffers|fsync|full-page-writes|synchronous-.*"
             + "|wal-level|wal-log-hints|wal-(sender|receiver|retrieve)-.*|primary-.*|hot-standby.*"
             + "|recovery-(?!prefetch|init).*|restore-command|archive-.*|restart-after-crash|max-wal-senders"
-            + "|max-replication-slots|max-slot-wal-keep-size|superuser-reserved-connections" + "|password-encryption");
+            + "|max-replication-slots|superuser-reserved-connections|password-encryption");
 
     private static final Map<String, String> DEFAULTS = Map.ofEntries(
             Map.entry("max_connections", "300"),
@@ -40,10 +40,10 @@ public record ServerSettings(Map<String, String> values) {
             Map.entry("max_standby_streaming_delay", "2s"), // One long read must not delay all other readers.
             Map.entry("max_standby_archive_delay", "2s"),
             Map.entry("wal_keep_size", "64MB"),
-            Map.entry("wal_level", "replica"),
-            // By default, a subscription confirms changes to its publisher before a quorum has them.
-            Map.entry("max_logical_replication_workers", "0"),
-            Map.entry("max_wal_senders", "10"),
+            Map.entry("wal_level", "logical"),
+            Map.entry("max_wal_senders", "32"),
+            Map.entry("max_replication_slots", "32"),
+            Map.entry("max_slot_wal_keep_size", "8GB"),
             Map.entry("wal_log_hints", "on"), // A rewind needs this if the data has no checksums.
             Map.entry("fsync", "on"),
             Map.entry("full_page_writes", "on"),

@@ -14,7 +14,7 @@ import java.util.Map;
  * 'w' | i64 start LSN | i64 end of the server's WAL | i64 clock | WAL
  * 'k' | i64 end of the server's WAL | i64 clock | u8 1 if the standby must reply
  * 'r' | i64 written LSN | i64 flushed LSN | i64 replayed LSN | i64 clock | u8 1 if the server must reply
- * 'h' | i64 clock | i32 oldest transaction ID | i32 its epoch | i64 the same for catalogs, or 0
+ * 'h' | i64 clock | i32 oldest transaction ID | i32 its epoch | the same two for catalogs
  * </pre>
  *
  * @see <a href="https://www.postgresql.org/docs/current/protocol-replication.html">Streaming replication protocol</a>
@@ -67,13 +67,14 @@ final class StreamMessages {
                 .end();
     }
 
-    /** Asks the server to retain the rows that {@code xid}, which includes its epoch, can see; 0 retains none. */
-    static ByteBuf standbyFeedback(ByteBuf out, long xid) {
+    /** Asks the server to retain the rows that each ID, which includes its epoch, can see; 0 retains none. */
+    static ByteBuf standbyFeedback(ByteBuf out, long xid, long catalogXid) {
         return begin(out, STANDBY_FEEDBACK)
                 .int64(clock())
                 .int32((int) xid)
                 .int32((int) (xid >>> Integer.SIZE))
-                .int64(0)
+                .int32((int) catalogXid)
+                .int32((int) (catalogXid >>> Integer.SIZE))
                 .end();
     }
 

@@ -6,6 +6,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.postgresql.wal.DataImage;
 import io.shareddb.engine.postgresql.wal.PieceAssembler;
 import io.shareddb.engine.postgresql.wal.TimelineHistory;
@@ -29,8 +30,11 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentNavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
@@ -46,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel, which ends the capture.
 public final class WalCapture implements AutoCloseable {
-    /** The name of the standby and of its slot, which retains the WAL that the log lacks. */
+    /** The name of the slot that retains the WAL that the log lacks. */
     public static final String NAME = "shareddb";
 
     /** The amount of unreplicated WAL above which long writers are slowed. */
@@ -63,7 +67,9 @@ public final class WalCapture implements AutoCloseable {
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final Semaphore changes = new Semaphore(0); // Wakes the one thread that may be waiting.
     private final Semaphore backlog = new Semaphore(0);
+    private final ConcurrentNavigableMap<Long, CompletableFuture<Boolean>> waiters = new ConcurrentSkipListMap<>();
     private volatile long acknowledgedLsn;
+    private volatile long catalogXid;
     private volatile @Nullable Receiver receiver; // Written only on the event loop.
 
     private record Ticket(long endLsn, long receivedNanos) {}
@@ -122,6 +128,26 @@ public final class WalCapture implements AutoCloseable {
         Receiver current = receiver;
         if (current != null) {
             loop.execute(() -> current.retain(reader, new Horizon(xid, System.nanoTime())));
+        }
+    }
+
+    /** Keeps the engine from removing the catalog rows that {@code xid}, with its epoch, can see; 0 retains none. */
+    public void retainCatalogRows(long xid) {
+        catalogXid = xid;
+        loop.execute(() -> Optional.ofNullable(receiver).ifPresent(Receiver::sendFeedback));
+    }
+
+    /** Returns a future that completes with true once a quorum has the WAL up to {@code lsn}, or with false at the end. */
+    public CompletableFuture<Boolean> whenAcknowledged(long lsn) {
+        CompletableFuture<Boolean> waiter = waiters.computeIfAbsent(lsn, key -> new CompletableFuture<>());
+        notifyWaiters();
+        return waiter;
+    }
+
+    private void notifyWaiters() {
+        long acknowledged = acknowledgedLsn;
+        for (long lsn : (ended.isDone() ? waiters : waiters.headMap(acknowledged, true)).keySet()) {
+            Optional.ofNullable(waiters.remove(lsn)).ifPresent(waiter -> waiter.complete(lsn <= acknowledged));
         }
     }
 
@@ -186,6 +212,7 @@ public final class WalCapture implements AutoCloseable {
         writer.close();
         wakeWaiter();
         backlog.release();
+        notifyWaiters();
         try {
             loop.execute(this::disconnect);
         } catch (RejectedExecutionException e) {
@@ -243,6 +270,7 @@ public final class WalCapture implements AutoCloseable {
         private final Channel channel;
         private final Map<Long, Horizon> horizons = new HashMap<>();
         private long retainedXid = Long.MAX_VALUE; // The slot may have a value from before a restart.
+        private long retainedCatalogXid = Long.MAX_VALUE;
         private long timelineStartLsn;
         private @Nullable PieceAssembler assembler; // Null between two timelines.
         private boolean flushScheduled;
@@ -261,7 +289,7 @@ public final class WalCapture implements AutoCloseable {
 
         @Override
         public void channelActive(ChannelHandlerContext context) {
-            context.writeAndFlush(StreamMessages.startup(context.alloc().buffer(), NAME));
+            context.writeAndFlush(StreamMessages.startup(context.alloc().buffer(), PostgresServer.QUORUM_APPLICATION));
         }
 
         @Override
@@ -338,6 +366,9 @@ public final class WalCapture implements AutoCloseable {
                 channel.writeAndFlush(
                         StreamMessages.standbyStatus(channel.alloc().buffer(), lsn));
             }
+            if (!waiters.isEmpty()) {
+                notifyWaiters();
+            }
         }
 
         void retain(long reader, Horizon horizon) {
@@ -359,13 +390,17 @@ public final class WalCapture implements AutoCloseable {
         private void sendFeedback() {
             long oldest =
                     horizons.values().stream().mapToLong(Horizon::xid).min().orElse(0);
-            if (assembler != null && oldest != retainedXid) {
+            long catalog = catalogXid;
+            if (assembler != null && (oldest != retainedXid || catalog != retainedCatalogXid)) {
                 ByteBuf out = channel.alloc().buffer();
-                if (oldest < retainedXid) {
-                    StreamMessages.standbyFeedback(out, 0); // The engine moves a slot only forward, unless it is empty.
+                // The engine moves a slot only forward, unless it is empty.
+                if (oldest < retainedXid || catalog < retainedCatalogXid) {
+                    StreamMessages.standbyFeedback(
+                            out, oldest < retainedXid ? 0 : oldest, catalog < retainedCatalogXid ? 0 : catalog);
                 }
-                channel.writeAndFlush(StreamMessages.standbyFeedback(out, oldest));
+                channel.writeAndFlush(StreamMessages.standbyFeedback(out, oldest, catalog));
                 retainedXid = oldest;
+                retainedCatalogXid = catalog;
             }
         }
 

@@ -23,12 +23,21 @@ public final class Accounts {
             return false;
         }
         Sql.execute(superuser, CREATE.formatted(Sql.quote(name)));
-        int major = superuser.getMetaData().getDatabaseMajorVersion();
-        if (major >= 16) {
-            Sql.execute(superuser, DELEGATE.formatted(major >= 17 ? ", pg_maintain" : "", Sql.quote(name)));
+        if (superuser.getMetaData().getDatabaseMajorVersion() >= 16) {
+            grantNewerPrivileges(superuser, name);
         }
-        inheritCreatedRoles(superuser, name);
         return true;
+    }
+
+    /** Gives an administrator the privileges that need version 16. Before, a replication role cannot alter itself. */
+    public static void grantNewerPrivileges(Connection superuser, String name) throws SQLException {
+        int major = superuser.getMetaData().getDatabaseMajorVersion();
+        Sql.execute(
+                superuser,
+                DELEGATE.formatted(major >= 17 ? ", pg_maintain" : "", Sql.quote(name)),
+                "GRANT pg_create_subscription TO " + Sql.quote(name) + " WITH ADMIN OPTION",
+                "ALTER ROLE " + Sql.quote(name) + " REPLICATION");
+        inheritCreatedRoles(superuser, name);
     }
 
     /** Lets a role act for the roles that it creates, as a superuser can. Loading a dump with owners requires this. */

@@ -24,6 +24,9 @@ public interface PostgresServer {
     /** The database with the cluster's tokens, secrets and audit log. Clients cannot connect to it or drop it. */
     String METADATA_DATABASE = "shareddb";
 
+    /** The {@code application_name} with which a replication connection can acknowledge commits. */
+    String QUORUM_APPLICATION = "shareddb_quorum";
+
     /** Returns the server of a process that the PostgreSQL family has created. */
     static PostgresServer of(EngineProcess process) {
         return (PostgresServer) process;
@@ -65,11 +68,16 @@ public interface PostgresServer {
     CompletionStage<Void> whenReplayed(WalPosition position);
 
     /**
-     * Confirms the commits that may not have waited for a quorum, for example because of a cancel request. Does not
-     * block.
+     * Confirms the commits that may not have waited for a quorum, for example because of a cancel request. Also records new and dropped logical slots. Does not block.
      *
      * @return a stage that completes, on any thread, with true once a quorum has every commit that this leader's engine
      *     made before the call, and with false if the outcome is unknown because the leadership has ended
      */
     CompletionStage<Boolean> confirmCommits();
+
+    /**
+     * Confirms the WAL that logical decoding can have read so far. Unlike {@link #confirmCommits}, this method usually
+     * writes no WAL, which a consumer would receive in turn. The result has the same meaning. Does not block.
+     */
+    CompletionStage<Boolean> confirmFlushed();
 }

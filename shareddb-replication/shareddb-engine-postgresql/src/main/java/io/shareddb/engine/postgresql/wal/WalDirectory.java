@@ -13,7 +13,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -199,6 +201,21 @@ public final class WalDirectory {
             copySegmentPrefix(end, sink);
         }
         piece.copyTo(end.lsn(), sink);
+    }
+
+    /** Returns the absent files among the complete segments from {@code fromLsn} to {@code end}, by their first LSN. */
+    public NavigableMap<Long, Path> missingSegments(long fromLsn, WalPosition end) throws IOException {
+        TimelineHistory history = history(end.timeline().number());
+        NavigableMap<Long, Path> missing = new TreeMap<>();
+        long lastStart = WalParser.segmentStart(end.lsn() - 1);
+        for (long lsn = WalParser.segmentStart(fromLsn); lsn < lastStart; lsn += WalParser.SEGMENT_BYTES) {
+            Path file = segmentFile(
+                    history.positionAt(lsn + WalParser.SEGMENT_BYTES).timeline().number(), lsn);
+            if (!Files.exists(file)) {
+                missing.put(lsn, file);
+            }
+        }
+        return missing;
     }
 
     /** Deletes the files of newer timelines, and the segments that start at or after {@code lsn}. */

@@ -1,6 +1,7 @@
 package io.shareddb.proxy.postgresql.auth;
 
 import io.netty.util.NetUtil;
+import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.postgresql.wire.ErrorResponse;
 import io.shareddb.proxy.WireProtocol;
 import io.shareddb.proxy.postgresql.link.FatalException;
@@ -35,6 +36,8 @@ public record Login(String user, String database, Map<String, String> settings, 
     private static final String PEER_ROLE = ATTRIBUTE_PREFIX + "role";
     private static final String PEER_LOOKUP = ATTRIBUTE_PREFIX + "lookup";
     private static final String PEER_API = ATTRIBUTE_PREFIX + "for_api";
+    private static final String REPLICATION = ATTRIBUTE_PREFIX + "replication";
+    private static final String LOGICAL = "database";
     private static final int MAX_NAME_LENGTH = 63;
     private static final int MAX_PARAMETERS = 100;
     private static final Set<String> NOT_SETTINGS = Set.of("", "user", "database", "options", "replication");
@@ -52,11 +55,15 @@ public record Login(String user, String database, Map<String, String> settings, 
         if (user.isEmpty()) {
             throw new FatalException(ProxyErrors.loginRefused("the startup message names no user"));
         }
-        if (!FALSE.contains(parameters.getOrDefault("replication", "false"))) {
+        String replication = parameters.getOrDefault("replication", "false");
+        if (!FALSE.contains(replication) && !replication.equals(LOGICAL)) {
             throw new FatalException(Refusals.refuse(
-                    "replication connections", "they could receive or acknowledge WAL that no quorum has"));
+                    "physical replication connections", "they could receive or acknowledge WAL that no quorum has"));
         }
         Login login = new Login(user, database.isEmpty() ? user : database, new LinkedHashMap<>(), new HashMap<>());
+        if (replication.equals(LOGICAL)) {
+            login.attributes.put(REPLICATION, "");
+        }
         login.addOptions(parameters.getOrDefault("options", ""));
         parameters.forEach((name, value) -> {
             if (!NOT_SETTINGS.contains(name) && !name.startsWith(EXTENSION_PREFIX)) {
@@ -135,6 +142,11 @@ public record Login(String user, String database, Map<String, String> settings, 
         return TRUE.matcher(settings.getOrDefault(READ_ONLY, "")).matches();
     }
 
+    /** Returns whether the client wants a connection for logical replication. */
+    public boolean isReplication() {
+        return attributes.containsKey(REPLICATION);
+    }
+
     /** Returns the parameters with which the proxy logs in to its engine. */
     public Map<String, String> forEngine() {
         Map<String, String> parameters = new LinkedHashMap<>(settings);
@@ -143,6 +155,15 @@ public record Login(String user, String database, Map<String, String> settings, 
         parameters.putIfAbsent(Refusals.CONSISTENCY, "default");
         parameters.put("user", user);
         parameters.put("database", database);
+        if (isReplication()) {
+            parameters.put("replication", LOGICAL);
+            parameters.putIfAbsent("wal_sender_timeout", "60s");
+            // Neither the client nor the default of its role may make the connection a synchronous standby.
+            parameters.merge(
+                    "application_name",
+                    "",
+                    (name, none) -> name.equalsIgnoreCase(PostgresServer.QUORUM_APPLICATION) ? none : name);
+        }
         return parameters;
     }
 
@@ -179,7 +200,7 @@ public record Login(String user, String database, Map<String, String> settings, 
     /** Returns the login on whose behalf a peer connects; empty for a control connection. */
     public Optional<Login> forwarded() {
         return Optional.ofNullable(attributes.get(PEER_ROLE))
-                .map(role -> new Login(role, database, settings, isForPeerApi() ? Map.of(PEER_API, "") : Map.of()));
+                .map(role -> new Login(role, database, settings, attributes));
     }
 
     @Override

@@ -32,6 +32,12 @@ public final class ProxyErrors {
                     + " engine; connect again");
     public static final ErrorResponse LOCAL_LOCK = ErrorResponse.error(
             "25006", "a read-only session cannot take advisory locks, because other nodes would not respect them");
+    public static final ErrorResponse LOCAL_SLOT = ErrorResponse.error(
+            "25006", "a read-only session cannot use replication slots, because a follower has only copies of them");
+    public static final ErrorResponse REPLICATION_ENDED = ErrorResponse.fatal(
+            "57P01", "the replication connection has lost the leader's engine; connect again to resume");
+    public static final ErrorResponse TOO_MANY_SENDERS =
+            ErrorResponse.fatal("53300", "the leader has reached its limit of replication connections");
     public static final ErrorResponse STAYS_READ_ONLY = ErrorResponse.error(
             "25006",
             "a session that starts read-only cannot switch to read-write; connect with"

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -26,12 +27,14 @@ public final class LocalEngine implements AutoCloseable {
     private static final int THREADS = 4;
     private static final int MAX_QUEUED = 2_000;
     private static final int API_RESERVE = 8;
+    private static final int MAX_SENDERS = 24;
 
     // Canceling a commit's wait would make the commit visible before a quorum has it.
     private static final String CANCEL =
             "SELECT pg_cancel_backend(pid) FROM pg_stat_get_activity(?) WHERE wait_event IS DISTINCT FROM 'SyncRep'";
 
     private final ProxyHost host;
+    private final Semaphore senders = new Semaphore(MAX_SENDERS);
     private final AtomicInteger clientSessions = new AtomicInteger();
     private final ThreadPoolExecutor workers = newWorkers(THREADS, "proxy-engine");
     private volatile @Nullable PostgresServer cached; // The host's check of the process is too slow for each read.
@@ -88,6 +91,11 @@ public final class LocalEngine implements AutoCloseable {
     /** Ends a connection that {@link #admitClient} has counted. */
     public void releaseClient() {
         clientSessions.decrementAndGet();
+    }
+
+    /** Returns the permits for replication connections. The engine has more, for the capture and for backups. */
+    public Semaphore senders() {
+        return senders;
     }
 
     synchronized @Nullable PostgresServer refresh() {

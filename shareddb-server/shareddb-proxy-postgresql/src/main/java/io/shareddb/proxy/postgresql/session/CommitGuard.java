@@ -43,6 +43,7 @@ final class CommitGuard {
     private boolean readOutsideBlock;
     private boolean interrupted;
     private boolean exposes;
+    private boolean usesSlot; // Decoding shows commits as soon as the engine has flushed them.
     private long waitNanos;
 
     CommitGuard(Session session, Backend backend) {
@@ -71,6 +72,7 @@ final class CommitGuard {
                 effects.has(Effect.COMMITS) || (!inBlock && (effects.has(Effect.WRITES) || effects.has(Effect.CALLS)));
         mayCommit |= commits && backend.kind() != Backend.Kind.STANDBY;
         readOutsideBlock |= !inBlock && effects.has(Effect.READS) && backend.kind() != Backend.Kind.STANDBY;
+        usesSlot |= effects.has(Effect.USES_SLOT);
         if (effects.has(Effect.EVADES_QUORUM)) {
             backend.commits(Backend.Commits.UNCHECKED);
         }
@@ -126,7 +128,7 @@ final class CommitGuard {
     boolean admits(byte type) {
         boolean suspect = (mayCommit && backend.commits() != Backend.Commits.RELIABLE)
                 || (readOutsideBlock && atStart == Backend.Commits.ASYNCHRONOUS);
-        return admits(session, backend, suspect && revealsOutcome(type), nanos -> waitNanos += nanos);
+        return admits(session, backend, usesSlot || (suspect && revealsOutcome(type)), nanos -> waitNanos += nanos);
     }
 
     /** Returns whether a notification may go to an idle client. Otherwise the session's pump waits. */

@@ -253,6 +253,9 @@ final class RequestSender {
         if (backend.kind() == Backend.Kind.STANDBY && resolved.has(Effect.LOCKS)) {
             return Optional.of(ProxyErrors.LOCAL_LOCK);
         }
+        if (backend.kind() == Backend.Kind.STANDBY && resolved.has(Effect.USES_SLOT)) {
+            return Optional.of(ProxyErrors.LOCAL_SLOT);
+        }
         if (backend.kind() == Backend.Kind.PRIMARY && statement.has(Effect.WRITES)) {
             if (node.host().restoreFence().filter(RestoreFence::isClosed).isPresent()
                     && !session.login().user().equals(PostgresServer.METADATA_ROLE)) {

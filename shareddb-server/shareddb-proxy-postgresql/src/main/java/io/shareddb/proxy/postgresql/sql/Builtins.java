@@ -24,6 +24,11 @@ final class Builtins {
                 pg_logical_emit_message pg_notify
                 """);
         put.accept(Effects.of(Effect.CALLS, Effect.ESCAPES), "setval");
+        put.accept(Effects.of(Effect.CALLS, Effect.ESCAPES, Effect.USES_SLOT), """
+                pg_copy_logical_replication_slot pg_create_logical_replication_slot pg_drop_replication_slot
+                pg_logical_slot_get_binary_changes pg_logical_slot_get_changes pg_logical_slot_peek_binary_changes
+                pg_logical_slot_peek_changes pg_replication_slot_advance
+                """);
         put.accept(Effects.of(Effect.ESCAPES), "lo_export pg_export_snapshot");
         put.accept(Effects.of(Effect.LOCKS), """
                 pg_advisory_xact_lock pg_advisory_xact_lock_shared pg_try_advisory_xact_lock

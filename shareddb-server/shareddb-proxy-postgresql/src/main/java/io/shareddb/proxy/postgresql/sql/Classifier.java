@@ -259,6 +259,12 @@ public final class Classifier {
                         ? Effects.of(Effect.WRITES, Effect.RELEASES_STATE)
                         : WRITE.with(Effects.of(Effect.DEFINES)));
         findings.refuse(Refusals.ofDefinition(verb, object, name));
+        if (object.is("subscription")) {
+            findings.add(Effect.SUBSCRIBES, Effect.ESCAPES);
+            if (verb.is("create") && nesting > 0) {
+                findings.refuse(Refusals.refuse("CREATE SUBSCRIPTION within code", "send it as a statement"));
+            }
+        }
     }
 
     private void onName(Token name) {
@@ -331,6 +337,7 @@ public final class Classifier {
             }
             case "view", "rule", "policy", "extension", "rename", "database" -> findings.add(Effect.CHANGES_CATALOG);
             case "set" -> SettingRules.clause(lexer.fork(), findings);
+            case Refusals.SYNCHRONOUS_COMMIT -> SettingRules.subscriptionOption(lexer.fork(), findings);
             default -> {}
         }
     }

@@ -53,5 +53,9 @@ public enum Effect {
     /** The statement may turn off the warnings that the engine sends. */
     HIDES_WARNINGS,
     /** The statement has an effect that a rollback does not undo, and that must not be repeated. */
-    ESCAPES
+    ESCAPES,
+    /** The statement reads or changes a replication slot. */
+    USES_SLOT,
+    /** The statement creates or alters a subscription. */
+    SUBSCRIBES
 }

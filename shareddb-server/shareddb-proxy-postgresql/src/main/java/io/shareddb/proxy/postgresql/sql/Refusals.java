@@ -19,7 +19,7 @@ public final class Refusals {
             Builtins.words("pg_execute_server_program pg_read_server_files pg_write_server_files");
     private static final Set<String> REPLICATION_FUNCTIONS = Builtins.words("""
             pg_promote pg_switch_wal pg_wal_replay_pause pg_create_physical_replication_slot
-            pg_create_logical_replication_slot pg_drop_replication_slot
+            pg_copy_physical_replication_slot
             """);
 
     private Refusals() {}
@@ -44,7 +44,6 @@ public final class Refusals {
     static @Nullable ErrorResponse ofDefinition(Token verb, Token object, Token name) {
         return switch (verb.text() + " " + object.text()) {
             case "alter system" -> refuse("ALTER SYSTEM", "it would change only one node; use ENGINE_OPTIONS");
-            case "create subscription" -> refuse("CREATE SUBSCRIPTION", "its commits would not wait for a quorum");
             case "create tablespace" -> refuse("CREATE TABLESPACE", "its directory would exist on only one node");
             case "alter database", "drop database" ->
                 name.text().equals(PostgresServer.METADATA_DATABASE)

@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The only changes that the proxy makes to SQL text. None of them touches data or a stored definition. Stateless. */
+/** The only changes that the proxy makes to SQL text. None of them touches data. Stateless. */
 public final class Rewrites {
     private static final Pattern ASYNCHRONOUS = Pattern.compile("(?i)(?:(?<set>set\\s+(?:local\\s+|session\\s+)?"
             + "\"?synchronous_commit\"?\\s*(?:=|to\\b)\\s*'?)|set_config\\s*\\(\\s*'synchronous_commit'\\s*,\\s*')"
@@ -19,7 +19,7 @@ public final class Rewrites {
 
     /** A role in the output of {@code pg_dumpall}. Only a superuser may mention three of these attributes. */
     private static final Pattern DUMPED_ROLE = Pattern.compile("\\A(ALTER ROLE (?:\\w+|\"[^\"]+\") WITH) NOSUPERUSER"
-            + "( \\w*INHERIT \\w*CREATEROLE \\w*CREATEDB \\w*LOGIN) NOREPLICATION NOBYPASSRLS");
+            + "( \\w*INHERIT \\w*CREATEROLE \\w*CREATEDB \\w*LOGIN)(?: NOREPLICATION|( REPLICATION)) NOBYPASSRLS");
 
     private Rewrites() {}
 
@@ -28,14 +28,19 @@ public final class Rewrites {
         boolean dumpedRole =
                 !syntax.superuser() && DUMPED_ROLE.matcher(sql.text()).lookingAt();
         boolean mayBeAsynchronous = sql.has(Effect.EXPOSES_COMMITS) && !sql.has(Effect.DEFINES) && syntax.asciiSafe();
-        if (!dumpedRole && !mayBeAsynchronous && !DATABASES.matcher(sql.text()).lookingAt()) {
+        if (!dumpedRole
+                && !mayBeAsynchronous
+                && !sql.has(Effect.SUBSCRIBES)
+                && !DATABASES.matcher(sql.text()).lookingAt()) {
             return body;
         }
         String all = new String(body, ISO_8859_1);
         int end = all.indexOf(0, start);
         String text = all.substring(start, end);
-        if (dumpedRole) {
-            text = DUMPED_ROLE.matcher(text).replaceFirst("$1$2");
+        if (sql.has(Effect.SUBSCRIBES)) {
+            text = subscribeSynchronously(text, syntax);
+        } else if (dumpedRole) {
+            text = DUMPED_ROLE.matcher(text).replaceFirst("$1$2$3");
         } else if (mayBeAsynchronous) {
             text = keepSynchronous(text, syntax);
         } else {
@@ -43,6 +48,30 @@ public final class Rewrites {
         }
         byte[] changed = (all.substring(0, start) + text + all.substring(end)).getBytes(ISO_8859_1);
         return Arrays.equals(changed, body) ? body : changed;
+    }
+
+    /** Adds {@code synchronous_commit = on} to each {@code CREATE SUBSCRIPTION} that lacks the option. */
+    private static String subscribeSynchronously(String text, Classifier.Syntax syntax) {
+        Lexer lexer = new Lexer(text.getBytes(ISO_8859_1), 0, text.length(), syntax.backslashEscapes());
+        StringBuilder changed = new StringBuilder(text);
+        for (Token first = lexer.next(); !first.isEnd(); first = lexer.next()) {
+            boolean lacksOption = first.is("create") && lexer.fork().next().is("subscription");
+            int options = -1;
+            Token token = first;
+            while (!token.is(";") && !token.isEnd()) {
+                options = options < 0 && token.is("(") ? token.end() : options;
+                lacksOption &= options < 0 || !token.text().equals(Refusals.SYNCHRONOUS_COMMIT);
+                token = lexer.next();
+            }
+            int shift = changed.length() - text.length();
+            if (lacksOption && options >= 0) {
+                changed.insert(shift + options, "synchronous_commit = on, ");
+            } else if (lacksOption) {
+                changed.insert(
+                        shift + (token.isEnd() ? text.length() : token.start()), "\nWITH (synchronous_commit = on)");
+            }
+        }
+        return changed.toString();
     }
 
     /** Makes each plain assignment to {@code synchronous_commit} assign {@code on}, which is cheaper than a hazard. */

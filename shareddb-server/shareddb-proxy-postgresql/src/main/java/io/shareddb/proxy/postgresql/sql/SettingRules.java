@@ -51,6 +51,16 @@ final class SettingRules {
         findings.refuse(Refusals.ofSetting(name, rest.next().text()));
     }
 
+    /** Checks the rest of the option {@code synchronous_commit}, if the text defines a subscription. */
+    static void subscriptionOption(Lexer rest, Findings findings) {
+        if (findings.has(Effect.SUBSCRIBES)
+                && rest.next().is("=")
+                && !SYNCHRONOUS.contains(rest.next().text())) {
+            findings.refuse(Refusals.refuse(
+                    "an asynchronous subscription", "it would confirm changes before a quorum has them"));
+        }
+    }
+
     /** Classifies the arguments of {@code set_config}, which follow its opening parenthesis. */
     static void setConfig(Lexer rest, Findings findings) {
         List<Token> arguments = simpleArguments(rest);
