@@ -56,7 +56,7 @@ def main():
             "converter.schemas.enable": "false"}
         testbed.spawn("debezium", ["java", "-XX:TieredStopAtLevel=1", "-cp", classpath.read_text(),
                                    BENCH / "debezium/Consume.java", *(f"{k}={v}" for k, v in properties.items())])
-        testbed.wait_for("the consumers", lambda: len(query("SELECT FROM pg_replication_slots WHERE active")) == 3)
+        testbed.wait_for("the consumers", lambda: len(query("SELECT 1 FROM pg_replication_slots WHERE active")) == 3)
 
         stop = threading.Event()
 

@@ -117,7 +117,7 @@ class MongoUpgradeIT {
     private static void restart(TestCluster cluster, TestNode node, String program) throws IOException {
         node.stop();
         node.set(Setting.ENGINE_BINARY, path(program)).start();
-        cluster.awaitHealthy(ReplicaSet.TIMEOUT);
+        cluster.awaitReady();
     }
 
     private static void expectRefusal(TestNode node, String program, String text) throws IOException {

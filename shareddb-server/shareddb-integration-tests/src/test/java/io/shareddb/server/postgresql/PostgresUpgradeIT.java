@@ -141,9 +141,8 @@ class PostgresUpgradeIT {
     private static void crashLeader(TestCluster cluster) throws IOException {
         TestNode leader = cluster.leader();
         leader.kill();
-        cluster.awaitReady();
         leader.start();
-        cluster.awaitHealthy(Notes.TIMEOUT);
+ cluster.awaitReady();
     }
 
     private static void restart(TestCluster cluster, Path server) throws IOException {
