@@ -132,6 +132,16 @@ final class BinlogApplier implements BinlogScript.Listener, AutoCloseable {
         commitNanos = System.nanoTime();
     }
 
+        /** Sends the format description, which MySQL accepts only outside a transaction. */
+    private void sendFormat() throws IOException {
+        rows.write("'");
+        target.execute(rows);
+        rows.clear();
+        if (!source.isMariaDb()) {
+            target.execute("SET gtid_next = 'AUTOMATIC'"); // The engine would otherwise expect the source's GTID.
+        }
+    }
+
     private void sendRows() throws IOException {
         if (rows.size() > 0) {
             rows.write("'");
@@ -186,7 +196,9 @@ final class BinlogApplier implements BinlogScript.Listener, AutoCloseable {
         if (!mapsSystemTable) {
             rows.write((rows.size() == 0 ? StatementPolicy.IMPORTED_ROWS : "") + base64 + "\n");
         }
-        if (last && (expectsFormat || rows.size() > MAX_BATCH_BYTES)) {
+        if (last && expectsFormat) {
+            sendFormat();
+        } else if (last && rows.size() > MAX_BATCH_BYTES) {
             sendRows();
         }
         mapsSystemTable &= !last;
