@@ -21,7 +21,8 @@ CARRYING_INSERT = {"mysql": f"BEGIN; {INSERT}; SAVEPOINT answer_{'0' * 50}; COMM
 
 def sysbench(family, port, workload, *arguments):
     driver, database = ("mysql", "sbtest") if family == "mysql" else ("pgsql", "postgres")
-    return run("sysbench", workload if "/" in workload else f"oltp_{workload}", "--tables=4", f"--table-size={TABLE_ROWS}", "--rand-type=uniform",
+    script = workload if "/" in workload else f"oltp_{workload}"
+    return run("sysbench", script, "--tables=4", f"--table-size={TABLE_ROWS}", "--rand-type=uniform",
                f"--db-driver={driver}", f"--{driver}-host={HOST}", f"--{driver}-port={port}", f"--{driver}-user={USER}",
                f"--{driver}-password={PASSWORD}", f"--{driver}-db={database}", "--db-ps-mode=disable", *arguments)
 

@@ -48,8 +48,9 @@ def main():
         testbed.spawn("recvlogical", [*receiver, "--start", "--status-interval=1", "--fsync-interval=1",
                                       "--file", testbed.directory / "plain.txt"])
         properties = {
-            "name": "bench", "topic.prefix": "bench", "connector.class": "io.debezium.connector.postgresql.PostgresConnector",
-            "database.hostname": HOST, "database.port": entry.port, "database.user": USER, "database.password": PASSWORD,
+            "name": "bench", "topic.prefix": "bench",
+            "connector.class": "io.debezium.connector.postgresql.PostgresConnector", "database.hostname": HOST,
+            "database.port": entry.port, "database.user": USER, "database.password": PASSWORD,
             "database.dbname": "postgres", "plugin.name": "pgoutput", "publication.autocreate.mode": "filtered",
             "table.include.list": "public.events", "offset.storage.file.filename": testbed.directory / "offsets",
             "offset.flush.interval.ms": 1000, "retriable.restart.connector.wait.ms": 1000,

@@ -23,7 +23,8 @@ final class SuccessorSelector {
 
     /**
      * Returns the voters that can take over, best first. Voters whose engine follows come first, then voters with no
-     * known problem. Within each group, voters with a lagging applier come last. A higher priority wins, and then a higher match index.
+     * known problem. Within each group, voters with a lagging applier come last. A higher priority wins, and then a
+     * higher match index.
      *
      * <p>If a following voter has an engine of an older series, voters with a newer series are excluded.
      */

@@ -17,7 +17,7 @@ final class HelpLayout {
             new Section("Manage the cluster", List.of("status", "cluster", "node", "setting", "operation", "event")),
             new Section(
                     "Work with data",
-                    List.of("query", "session", "statement", "transaction", "change", "branch", "backup")),
+                    List.of("query", "session", "statement", "transaction", "change", "branch", "backup", "import")),
             new Section("Control access", List.of("account", "token", "secret", "audit")),
             new Section("Other commands", List.of("support-bundle", "completion", "version")));
 

@@ -42,16 +42,16 @@ final class ImportCommands {
         @Option(
                 names = "--source-ca",
                 paramLabel = "FILE",
-                description =
-                        "A PEM file with which to verify the source's certificate. Default: TLS if the source offers it, without verification.")
+                description = "A PEM file with which to verify the source's certificate."
+                        + " Default: TLS if the source offers it, without verification.")
         private Optional<Path> authority = Optional.empty();
 
         @Option(
                 names = "--target",
                 paramLabel = "USER@HOST[:PORT]",
                 defaultValue = "root@127.0.0.1:3307",
-                description =
-                        "A node of the cluster, which is reached without TLS. TARGET_PASSWORD holds the password. Default: ${DEFAULT-VALUE}")
+                description = "A node of the cluster, which is reached without TLS."
+                        + " TARGET_PASSWORD holds the password. Default: ${DEFAULT-VALUE}")
         private String target = "";
 
         @Option(
@@ -153,7 +153,8 @@ final class ImportCommands {
             name = "finish",
             description = {
                 "Compare the data, and complete the import.",
-                "The source keeps writing during the comparison. The command then asks you to make the source read-only,"
+                "The source keeps writing during the comparison. The command then asks you to make the"
+                        + " source read-only,"
                         + " applies its last changes, and copies its accounts and scheduled events."
             },
             exitCodeList = {Help.OK, Help.FAILED, Help.USAGE})

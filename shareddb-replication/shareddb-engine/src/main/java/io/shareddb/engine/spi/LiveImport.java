@@ -15,7 +15,8 @@ public interface LiveImport {
     /**
      * The parameters of an import.
      *
-     * @param sourceAuthority a PEM file with which to verify the source; without it, TLS is used if the source offers it
+     * @param sourceAuthority a PEM file with which to verify the source; without it, TLS is used if the source offers
+     * it
      * @param directory holds the copy while it is loaded
      * @param roundFloats whether values of the type {@code FLOAT} may lose digits in the copy
      * @param ddlApplied the administrator's finding about a schema change whose outcome was reported as unknown

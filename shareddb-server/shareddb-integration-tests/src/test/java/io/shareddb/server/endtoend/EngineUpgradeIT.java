@@ -54,7 +54,8 @@ class EngineUpgradeIT {
                 long startNanos = System.nanoTime();
                 TestNode first = cluster.follower();
                 upgrade(cluster, first, newer);
-                Poll.until("the status names the next step", TIMEOUT, () -> first.send("GET", "/v1/cluster", "").body()
+                Poll.until("the status names the next step", TIMEOUT, () -> first.send("GET", "/v1/cluster", "")
+                        .body()
                         .contains("1 of 3 engines run " + series + ": upgrade"));
 
                 TestNode killed = cluster.leader();
@@ -84,7 +85,7 @@ class EngineUpgradeIT {
                         .set(Setting.ENGINE_BINARY, path(newer))
                         .start();
                 Poll.until("the leadership returns to " + follower, TIMEOUT, follower::isLeader);
- cluster.awaitReady();
+                cluster.awaitReady();
                 cluster.leader().execute("GRANT UPDATE ON load_test.* TO app", "ALTER EVENT load_test.daily DISABLE");
                 writers.stopAndVerify();
             }
@@ -123,8 +124,8 @@ class EngineUpgradeIT {
     private static void upgrade(TestCluster cluster, TestNode node, String program) throws IOException {
         node.stop();
         node.set(Setting.ENGINE_BINARY, path(program)).start();
- cluster.awaitReady();
- }
+        cluster.awaitReady();
+    }
 
     private static void awaitReason(TestNode node, String text) {
         Poll.until(() -> node + " reports: " + text + ", not: " + node.reason(), TIMEOUT, () -> node.reason()

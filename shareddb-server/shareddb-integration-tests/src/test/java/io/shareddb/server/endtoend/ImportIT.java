@@ -75,11 +75,13 @@ class ImportIT {
                     source,
                     "CREATE DATABASE shop",
                     "USE shop",
-                    "CREATE TABLE orders (id INT AUTO_INCREMENT PRIMARY KEY, item VARCHAR(20), photo BLOB, weight FLOAT)",
+                    "CREATE TABLE orders (id INT AUTO_INCREMENT PRIMARY KEY, item VARCHAR(20),"
+                            + " photo BLOB, weight FLOAT)",
                     "CREATE TABLE journal (entry TEXT)",
                     "CREATE TRIGGER audit AFTER INSERT ON orders FOR EACH ROW INSERT INTO journal VALUES (NEW.item)",
                     "CREATE VIEW items AS SELECT item FROM orders",
-                    "INSERT INTO orders VALUES (NULL, 'th\u00e9', x'00ff27', 1.2345678)", "ALTER TABLE journal ENGINE=MyISAM");
+                    "INSERT INTO orders VALUES (NULL, 'th\u00e9', x'00ff27', 1.2345678)",
+                    "ALTER TABLE journal ENGINE=MyISAM");
             TestNode entry = cluster.follower();
             assertThat(awaitExit(start("start", source, entry), 1)).contains("shop.journal must be an InnoDB table");
             execute(source, "ALTER TABLE shop.journal ENGINE=InnoDB");

@@ -33,6 +33,7 @@ import org.postgresql.replication.PGReplicationStream;
             "ENGINE_OPTIONS=--wal_keep_size=0 --max_slot_wal_keep_size=256MB"
         })
 class PostgresLogicalIT {
+    private static final String REPLICATION = "&replication=database&preferQueryMode=simple&assumeMinServerVersion=17";
     private static final String NOTES =
             "SELECT substring(data FROM '''(.*)''') FROM pg_logical_slot_get_changes('%s', NULL, NULL)"
                     + " WHERE data LIKE 'table%%'";
@@ -79,9 +80,7 @@ class PostgresLogicalIT {
         TestNode leader = cluster.leader();
         List<TestNode> followers =
                 cluster.nodes().stream().filter(node -> !node.equals(leader)).toList();
-        try (Connection consumer = leader.connect(
-                        notes.database(),
-                        "&replication=database&preferQueryMode=simple&assumeMinServerVersion=17&ApplicationName=shareddb_quorum");
+        try (Connection consumer = leader.connect(notes.database(), REPLICATION + "&ApplicationName=shareddb_quorum");
                 Connection writer = leader.connect(notes.database())) {
             consumer.createStatement().execute("CREATE_REPLICATION_SLOT live TEMPORARY LOGICAL test_decoding");
             PGReplicationStream stream = consumer.unwrap(PGConnection.class)
@@ -128,14 +127,14 @@ class PostgresLogicalIT {
                 Notes.insert("copied"),
                 "SELECT pg_create_logical_replication_slot('s', 'pgoutput')");
         Notes copy = Notes.create(cluster, "subscriber");
-        String subscribe =
-                "CREATE SUBSCRIPTION s CONNECTION 'host=%s port=%d dbname=%s user=%s password=%s' PUBLICATION p WITH (create_slot = false"
+        String subscribe = "CREATE SUBSCRIPTION s CONNECTION 'host=%s port=%d dbname=%s user=%s password=%s'"
                         .formatted(
                                 follower.host(),
                                 follower.clientPort(),
                                 notes.database(),
                                 cluster.user(),
-                                cluster.password());
+                                cluster.password())
+                + " PUBLICATION p WITH (create_slot = false";
         assertThatThrownBy(() -> copy.execute(follower, subscribe + ", synchronous_commit = off)"))
                 .hasMessageContaining("asynchronous");
         copy.execute(follower, subscribe + ")");
@@ -163,10 +162,7 @@ class PostgresLogicalIT {
                 "START_REPLICATION 0/0",
                 "CREATE_REPLICATION_SLOT logical PHYSICAL",
                 "SET application_name = shareddb_quorum")) {
-            try (Connection connection = cluster.follower()
-                    .connect(
-                            notes.database(),
-                            "&replication=database&preferQueryMode=simple&assumeMinServerVersion=17")) {
+            try (Connection connection = cluster.follower().connect(notes.database(), REPLICATION)) {
                 assertThatThrownBy(() -> connection.createStatement().execute(command))
                         .hasMessageContaining("Shared DB refuses");
             }

@@ -142,7 +142,7 @@ class PostgresUpgradeIT {
         TestNode leader = cluster.leader();
         leader.kill();
         leader.start();
- cluster.awaitReady();
+        cluster.awaitReady();
     }
 
     private static void restart(TestCluster cluster, Path server) throws IOException {

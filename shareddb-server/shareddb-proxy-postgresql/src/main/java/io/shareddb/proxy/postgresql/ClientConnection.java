@@ -39,8 +39,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection to the client port. After its {@link Handshake}, it carries a session, logical replication, a cancel request or a peer's
- * requests for the read index. Event loop only, except as noted in {@link ManagedSession}.
+ * One connection to the client port. After its {@link Handshake}, it carries a session, logical replication, a cancel
+ * request or a peer's requests for the read index. Event loop only, except as noted in {@link ManagedSession}.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A failure to close the channel is harmless.
 final class ClientConnection implements ManagedSession, Handshake.Listener {

@@ -44,7 +44,9 @@ interface EngineProgram {
     /** Returns the series to which {@code data} must be upgraded before a newer {@code engine} can use it, if any. */
     Optional<String> intermediateSeries(EngineVersion data, EngineVersion engine);
 
-    /** Returns whether the engine upgrades older data while it starts, and leaves it unchanged if that is impossible. */
+    /**
+     * Returns whether the engine upgrades older data while it starts, and leaves it unchanged if that is impossible.
+     */
     boolean upgradesItself();
 
     /** Upgrades the older data of a running engine, unless the engine {@link #upgradesItself}. It must then restart. */

@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
  * Adapts the data of an older series to a running MariaDB, without writing to the binlog. Each step can be repeated
  * after a crash. Methods block.
  *
- * <p>An installed engine has {@code mariadb-upgrade}. The packaged one lacks it, so this class then rebuilds each system
- * table whose definition differs from the engine's script, and each table that {@code CHECK TABLE} reports.
+ * <p>An installed engine has {@code mariadb-upgrade}. The packaged one lacks it, so this class then rebuilds each
+ * system table whose definition differs from the engine's script, and each table that {@code CHECK TABLE} reports.
  *
  * @see <a href="https://mariadb.com/kb/en/mariadb-upgrade/">mariadb-upgrade</a>
  */

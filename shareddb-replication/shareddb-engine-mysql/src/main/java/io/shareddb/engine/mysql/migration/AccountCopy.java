@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 /** Copies the accounts and roles of the source, with their passwords and privileges. Stateless. */
 final class AccountCopy {
     /** The accounts of the engine, of its packages and of hosting providers. */
-    private static final String SYSTEM =
-            "^(mysql|mysql[.].*|mariadb[.]sys|debian-sys-maint|rds.*|azure_.*|cloudsql.*|shareddb_.*|healthcheck|root|PUBLIC)?$";
+    private static final String SYSTEM = "^(mysql|mysql[.].*|mariadb[.]sys|debian-sys-maint|rds.*|azure_.*|cloudsql.*"
+            + "|shareddb_.*|healthcheck|root|PUBLIC)?$";
 
     private AccountCopy() {}
 
@@ -29,9 +29,8 @@ final class AccountCopy {
             }
             List<String> accounts =
                     new ArrayList<>(source.column(query + " FROM mysql.user WHERE user NOT REGEXP '" + SYSTEM + "'"));
-            accounts.remove(
-                    target.value(
-                            "SELECT CONCAT(QUOTE(SUBSTRING_INDEX(CURRENT_USER(), '@', 1)), '@', QUOTE(SUBSTRING_INDEX(CURRENT_USER(), '@', -1)))"));
+            accounts.remove(target.value("SELECT CONCAT(QUOTE(SUBSTRING_INDEX(CURRENT_USER(), '@', 1)), '@',"
+                    + " QUOTE(SUBSTRING_INDEX(CURRENT_USER(), '@', -1)))"));
             Map<String, List<String>> grants = new LinkedHashMap<>();
             for (String account : accounts) { // A role must exist before its grants, and before its members' defaults.
                 boolean role = !account.contains("'@'");

@@ -132,7 +132,7 @@ final class BinlogApplier implements BinlogScript.Listener, AutoCloseable {
         commitNanos = System.nanoTime();
     }
 
-        /** Sends the format description, which MySQL accepts only outside a transaction. */
+    /** Sends the format description, which MySQL accepts only outside a transaction. */
     private void sendFormat() throws IOException {
         rows.write("'");
         target.execute(rows);
@@ -221,7 +221,8 @@ final class BinlogApplier implements BinlogScript.Listener, AutoCloseable {
         if (reached.ddl() == Target.Ddl.UNKNOWN) {
             throw new EngineException(
                     "a connection was lost during this schema change, so its outcome is unknown: " + abbreviate(sql)
-                            + ". Look at the cluster's schema, and repeat the command with --ddl-applied=true or --ddl-applied=false");
+                            + ". Look at the cluster's schema, and repeat the command"
+                            + " with --ddl-applied=true or --ddl-applied=false");
         }
         if (reached.ddl() == Target.Ddl.NOT_SENT) {
             reached = reached.at(reached.position(), Target.Ddl.UNKNOWN);

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /** Describes the objects and the rows that a session sees, for a comparison between two servers. Stateless. */
 final class Contents {
     private static final String OBJECTS = """
-            SELECT CONCAT('the view ', table_schema, '.', table_name) FROM information_schema.views WHERE table_schema NOT IN %1$s
+            SELECT CONCAT('the view ', table_schema, '.', table_name) FROM information_schema.views
+                WHERE table_schema NOT IN %1$s
             UNION ALL SELECT CONCAT('the trigger ', trigger_schema, '.', trigger_name) FROM information_schema.triggers
                 WHERE trigger_schema NOT IN %1$s
             UNION ALL SELECT CONCAT('the routine ', routine_schema, '.', routine_name) FROM information_schema.routines

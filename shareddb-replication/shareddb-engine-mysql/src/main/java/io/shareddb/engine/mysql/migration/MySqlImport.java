@@ -158,7 +158,10 @@ public final class MySqlImport implements LiveImport {
         }
     }
 
-    /** Executes a dump after its last committed {@code INSERT}. Its definitions can be repeated, as each drops its object. */
+    /**
+     * Executes a dump after its last committed {@code INSERT}. Its definitions can be repeated, as each drops its
+     * object.
+     */
     private void load(Path dump, Target target, State state) throws IOException {
         try (SeekableByteChannel file = Files.newByteChannel(dump);
                 Spool statement = new Spool(options.directory())) {

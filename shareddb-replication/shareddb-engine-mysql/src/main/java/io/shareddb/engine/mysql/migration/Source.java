@@ -34,8 +34,9 @@ import org.jspecify.annotations.Nullable;
 final class Source implements Server, AutoCloseable {
     private static final int TIMEOUT_MILLIS = 30_000;
     private static final String STORE_PASSWORD = "public"; // The store holds only certificates.
-    private static final Pattern TRANSIENT = Pattern.compile(
-            "(?i)lost connection|can't connect|gone away|shutdown|was killed|too many conn|TLS/SSL error: (unexpected eof|conn)|\\b1412\\b|definition has changed");
+    private static final Pattern TRANSIENT =
+            Pattern.compile("(?i)lost connection|can't connect|gone away|shutdown|was killed|too many conn"
+                    + "|TLS/SSL error: (unexpected eof|conn)|\\b1412\\b|definition has changed");
 
     private final LiveImport.Options options;
     private final Connection connection;
@@ -154,7 +155,8 @@ final class Source implements Server, AutoCloseable {
         List<String> problems = new ArrayList<>();
         for (List<@Nullable String> row :
                 rows("SELECT table_schema, table_name, column_name FROM information_schema.columns"
-                        + " NATURAL JOIN (SELECT table_schema, table_name FROM information_schema.tables WHERE table_type = 'BASE TABLE') t"
+                        + " NATURAL JOIN (SELECT table_schema, table_name FROM information_schema.tables"
+                        + " WHERE table_type = 'BASE TABLE') t"
                         + " WHERE data_type = 'float' AND table_schema NOT IN " + SYSTEM_SCHEMAS)) {
             String table = Quoting.qualified(String.valueOf(row.get(0)), String.valueOf(row.get(1)));
             String column = Quoting.identifier(String.valueOf(row.get(2)));

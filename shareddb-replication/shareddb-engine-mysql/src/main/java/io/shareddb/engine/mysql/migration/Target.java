@@ -26,7 +26,9 @@ final class Target implements Server, AutoCloseable {
     private static final String TABLE = "shareddb_import.state";
     private static final int MAX_NAME_BYTES = 200;
 
-    /** The errors of a failover or a conflict, and that of a session which has moved and lost the format of its events. */
+    /**
+     * The errors of a failover or a conflict, and that of a session which has moved and lost the format of its events.
+     */
     private static final Set<Integer> RETRIED = Set.of(1040, 1047, 1053, 1205, 1213, 1290, 1412, 1609, 1927, 2013);
 
     /** The outcome of the first schema change after the stored position. Such a change commits by itself. */

@@ -137,7 +137,9 @@ public final class WalCapture implements AutoCloseable {
         loop.execute(() -> Optional.ofNullable(receiver).ifPresent(Receiver::sendFeedback));
     }
 
-    /** Returns a future that completes with true once a quorum has the WAL up to {@code lsn}, or with false at the end. */
+    /**
+     * Returns a future that completes with true once a quorum has the WAL up to {@code lsn}, or with false at the end.
+     */
     public CompletableFuture<Boolean> whenAcknowledged(long lsn) {
         CompletableFuture<Boolean> waiter = waiters.computeIfAbsent(lsn, key -> new CompletableFuture<>());
         notifyWaiters();

@@ -68,7 +68,8 @@ public interface PostgresServer {
     CompletionStage<Void> whenReplayed(WalPosition position);
 
     /**
-     * Confirms the commits that may not have waited for a quorum, for example because of a cancel request. Also records new and dropped logical slots. Does not block.
+     * Confirms the commits that may not have waited for a quorum, for example because of a cancel request. Also records
+     * new and dropped logical slots. Does not block.
      *
      * @return a stage that completes, on any thread, with true once a quorum has every commit that this leader's engine
      *     made before the call, and with false if the outcome is unknown because the leadership has ended

@@ -78,7 +78,9 @@ public final class WalBackfill {
         return file;
     }
 
-    /** Syncs the segments. The log may start within the first one, so this method adds the headers that a reader checks. */
+    /**
+     * Syncs the segments. The log may start within the first one, so this method adds the headers that a reader checks.
+     */
     public void finish() throws IOException {
         if (WalParser.segmentStart(fromLsn) == startLsn()) {
             addHeader(startLsn());
@@ -87,7 +89,7 @@ public final class WalBackfill {
         Folders.forceRecursively(staging);
     }
 
-    /** Writes {@code u16 magic | u16 flags | u32 timeline | u64 address | u32 continued bytes | …} to a blank page. */
+    /** Starts a blank page with {@code u16 magic | u16 flags | u32 timeline | u64 address | u32 continued | …}. */
     private void addHeader(long pageLsn) throws IOException {
         boolean first = pageLsn == startLsn();
         byte[] header = wal.read(end.timeline().number(), WalParser.segmentStart(end.lsn() - 1), LONG_HEADER_BYTES);
