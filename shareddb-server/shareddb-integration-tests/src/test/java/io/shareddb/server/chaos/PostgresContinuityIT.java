@@ -75,16 +75,36 @@ class PostgresContinuityIT extends ContinuityContract {
                 + " 'INSERT INTO entries VALUES (''added'')'))");
         plain.setAutoCommit(false);
         statement.execute("SELECT add()");
+
+        assertThat(commitAndLoseTheAnswer(plain, 1)).containsExactly("added");
+    }
+
+    @Test
+    void writeOfAFunctionThatARunningBlockHasCommittedIsTraced() throws Exception {
+        Statement blocker = connect(leader, false).createStatement();
+        blocker.execute("SELECT pg_advisory_lock(1) FROM gate");
+        Statement migration = connect(leader, false).createStatement();
+        var unused = clients.submit(() -> migration.execute("DO $$ BEGIN CREATE FUNCTION migrated() RETURNS void"
+                + " LANGUAGE sql AS 'INSERT INTO entries VALUES (1)'; COMMIT; PERFORM pg_advisory_lock(1); END $$"));
+        awaitWaiting(1);
+        Connection plain = connect(entry, false);
+        plain.setAutoCommit(false);
+        plain.createStatement().execute("SELECT migrated()");
+
+        assertThat(commitAndLoseTheAnswer(plain, 2)).containsExactly("1");
+    }
+
+    /** Returns the entries after the commit. {@code waiting} is the number of sessions that then wait for a lock. */
+    private List<String> commitAndLoseTheAnswer(Connection plain, int waiting) throws Exception {
         Connection gate = closeGate();
         Future<?> commit = commit(plain);
-        awaitWaiting(1);
+        awaitWaiting(waiting);
         machines.network().cut(leader.index(), entry.index());
         gate.close();
         Poll.until("a quorum has the commit", TIMEOUT, () -> !stored(third, "name FROM entries")
                 .isEmpty());
         killLeaderAndItsAnswers();
-
-        assertThat(read(plain, "name FROM entries", commit)).containsExactly("added");
+        return read(plain, "name FROM entries", commit);
     }
 
     @Override

@@ -37,6 +37,7 @@ public final class CatalogCache implements AutoCloseable {
     private final ExecutorService loader = LocalEngine.newWorkers(1, "proxy-catalog");
     private final AtomicLong generation = new AtomicLong();
     private final AtomicLong opaqueCommits = new AtomicLong();
+    private final AtomicLong opaqueRuns = new AtomicLong();
     private final Map<String, CompletableFuture<CatalogEffects>> queued = new ConcurrentHashMap<>();
     private final Cache<String, Snapshot> snapshots = Caffeine.newBuilder()
             .executor(Runnable::run)
@@ -71,10 +72,20 @@ public final class CatalogCache implements AutoCloseable {
         opaqueCommits.incrementAndGet();
     }
 
+        /** Records dynamic SQL that runs until {@code ended}, and that may commit meanwhile. */
+    public void recordOpaqueRun(CompletionStage<?> ended) {
+        opaqueRuns.incrementAndGet();
+        ended.thenRun(() -> {
+            recordOpaqueCommit();
+            opaqueRuns.decrementAndGet();
+        });
+    }
+
     /** Returns whether {@code effects} are the latest entry, and were read after the last opaque commit. */
     public boolean isCertain(String database, @Nullable CatalogEffects effects) {
         Snapshot snapshot = snapshots.getIfPresent(database);
-        return snapshot != null
+        return opaqueRuns.get() == 0
+                && snapshot != null
                 && snapshot.effects().equals(effects)
                 && snapshot.opaqueCommits() == opaqueCommits.get();
     }

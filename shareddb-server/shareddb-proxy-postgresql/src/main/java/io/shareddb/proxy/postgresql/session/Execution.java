@@ -327,7 +327,7 @@ final class Execution {
 
     private void onCommit(CommitGuard guard) {
         ProxyNode node = session.node();
-        if (state.transactionEffects().within(Effects.OPAQUE).equals(Effects.OPAQUE)) {
+        if (state.transactionEffects().hasAll(Effects.OPAQUE)) {
             node.catalogs().recordOpaqueCommit();
         }
         if (state.transactionEffects().has(Effect.CHANGES_CATALOG)) {
