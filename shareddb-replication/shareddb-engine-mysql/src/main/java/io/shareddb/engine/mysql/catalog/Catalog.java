@@ -112,6 +112,15 @@ public final class Catalog<E extends Exception> {
         return new Catalog<>((sql, parameters) -> connection.rows(bind(sql, parameters)), SYSTEM_DATABASES);
     }
 
+    /** Runs a query whose failures are those of a connection. */
+    public interface TextQueries {
+        List<List<@Nullable String>> rows(String sql) throws IOException;
+    }
+
+    public static Catalog<IOException> of(TextQueries server) {
+        return new Catalog<>((sql, parameters) -> server.rows(bind(sql, parameters)), SYSTEM_DATABASES);
+    }
+
     /** Returns a catalog for any JDBC connection, such as a user's. The driver quotes the names. */
     public static Catalog<SQLException> of(Connection connection) {
         return new Catalog<>((sql, parameters) -> prepareAndRead(connection, sql, parameters), SYSTEM_DATABASES);

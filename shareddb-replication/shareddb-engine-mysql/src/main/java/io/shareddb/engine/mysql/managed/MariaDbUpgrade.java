@@ -2,6 +2,8 @@ package io.shareddb.engine.mysql.managed;
 
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.managed.ChildProcess;
+import io.shareddb.engine.mysql.catalog.Catalog;
+import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.sql.Quoting;
@@ -91,12 +93,10 @@ record MariaDbUpgrade(EngineBinaries binaries, EngineAccess access, Path directo
     }
 
     private static void rebuildTables(AdminSession session) {
-        for (Map<String, @Nullable String> row :
-                session.rows("SELECT table_schema, table_name FROM information_schema.tables"
-                        + " WHERE table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') AND table_schema "
-                        + " NOT IN ('information_schema', 'performance_schema')")) {
-            String table = Quoting.identifier(AdminSession.text(row, "table_schema")) + "."
-                    + Quoting.identifier(AdminSession.text(row, "table_name"));
+        for (String table : Catalog.of(session).tables().stream()
+                .filter(TableName::isBaseTable)
+                .map(TableName::quoted)
+                .toList()) {
             if (session.rows("CHECK TABLE " + table + " FOR UPGRADE").stream()
                     .anyMatch(message -> AdminSession.text(message, "msg_type").equalsIgnoreCase("error"))) {
                 log.info("rebuilding the table {}", table);

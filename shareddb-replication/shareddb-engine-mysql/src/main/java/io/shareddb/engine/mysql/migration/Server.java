@@ -1,17 +1,14 @@
 package io.shareddb.engine.mysql.migration;
 
+import io.shareddb.engine.mysql.catalog.Catalog;
 import java.io.IOException;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** A session on the source or on the cluster. Failures that a new session may overcome are {@link IOException}s. */
-interface Server {
-    /** The condition for the schemas that an import leaves alone. */
-    String SYSTEM_SCHEMAS =
-            "('mysql', 'sys', 'information_schema', 'performance_schema', 'shareddb', 'shareddb_import')";
-
-    /** Runs a query with a small result. */
-    List<List<@Nullable String>> rows(String sql) throws IOException;
+interface Server extends Catalog.TextQueries {
+    /** The databases that an import leaves alone. */
+    List<String> SYSTEM_DATABASES =
+            List.of("mysql", "sys", "information_schema", "performance_schema", "shareddb", "shareddb_import");
 
     default List<String> column(String sql) throws IOException {
         return rows(sql).stream().map(row -> String.valueOf(row.get(0))).toList();
@@ -21,7 +18,11 @@ interface Server {
         return column(sql).get(0);
     }
 
+    default Catalog<IOException> catalog() {
+        return Catalog.of(this).hiding(SYSTEM_DATABASES);
+    }
+
     default List<String> databases() throws IOException {
-        return column("SELECT schema_name FROM information_schema.schemata WHERE schema_name NOT IN " + SYSTEM_SCHEMAS);
+        return catalog().databases();
     }
 }

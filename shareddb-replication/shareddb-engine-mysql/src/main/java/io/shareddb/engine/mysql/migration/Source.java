@@ -3,6 +3,8 @@ package io.shareddb.engine.mysql.migration;
 import com.mysql.cj.jdbc.MysqlDataSource;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineVersion;
+import io.shareddb.engine.mysql.catalog.Column;
+import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.flavor.InternalSessions;
@@ -143,28 +145,28 @@ final class Source implements Server, AutoCloseable {
             problems.add("the source has no database");
         }
         target.databases().forEach(name -> problems.add("the cluster already has the database " + name));
-        column("SELECT CONCAT(table_schema, '.', table_name) FROM information_schema.tables WHERE table_schema NOT IN "
-                        + SYSTEM_SCHEMAS
-                        + " AND (table_type = 'SYSTEM VERSIONED' OR table_type = 'BASE TABLE' AND engine <> 'InnoDB')")
-                .forEach(table -> problems.add(table + " must be an InnoDB table without system versioning"));
+        catalog().tables().stream()
+                .filter(table -> table.isVersioned() || (table.isBaseTable() && !table.isTransactional()))
+                .forEach(table -> problems.add(
+                        table.database() + "." + table.name() + " must be an InnoDB table without system versioning"));
         return problems.isEmpty() && !options.roundFloats() ? findInexactFloats() : problems;
     }
 
     private List<String> findInexactFloats() throws IOException {
         allowLongQueries();
         List<String> problems = new ArrayList<>();
-        for (List<@Nullable String> row :
-                rows("SELECT table_schema, table_name, column_name FROM information_schema.columns"
-                        + " NATURAL JOIN (SELECT table_schema, table_name FROM information_schema.tables"
-                        + " WHERE table_type = 'BASE TABLE') t"
-                        + " WHERE data_type = 'float' AND table_schema NOT IN " + SYSTEM_SCHEMAS)) {
-            String table = Quoting.qualified(String.valueOf(row.get(0)), String.valueOf(row.get(1)));
-            String column = Quoting.identifier(String.valueOf(row.get(2)));
-            if (!rows("SELECT 1 FROM " + table + " WHERE " + column + " <> CAST(CONCAT(" + column
-                            + ") AS FLOAT) LIMIT 1")
-                    .isEmpty()) {
-                problems.add("a dump would round the values of " + table + "." + column
-                        + " to six digits; change its type to DOUBLE, or pass --round-floats");
+        for (TableName table :
+                catalog().tables().stream().filter(TableName::isBaseTable).toList()) {
+            for (Column column : catalog().columns(table.database(), table.name())) {
+                String name = Quoting.identifier(column.name());
+                if (column.dataType().equals("float")
+                        && !column.isGenerated()
+                        && !rows("SELECT 1 FROM " + table.quoted() + " WHERE " + name + " <> CAST(CONCAT(" + name
+                                        + ") AS FLOAT) LIMIT 1")
+                                .isEmpty()) {
+                    problems.add("a dump would round the values of " + table.quoted() + "." + name
+                            + " to six digits; change its type to DOUBLE, or pass --round-floats");
+                }
             }
         }
         return problems;

@@ -133,8 +133,7 @@ final class Target implements Server, AutoCloseable {
     }
 
     private boolean exists() throws IOException {
-        return !rows("SELECT 1 FROM information_schema.tables WHERE table_schema = 'shareddb_import'")
-                .isEmpty();
+        return catalog().hasTable("shareddb_import", "state");
     }
 
     /** Reads the progress, after any earlier session's transaction has ended. */

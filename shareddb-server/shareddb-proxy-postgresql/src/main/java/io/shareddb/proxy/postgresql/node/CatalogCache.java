@@ -72,7 +72,7 @@ public final class CatalogCache implements AutoCloseable {
         opaqueCommits.incrementAndGet();
     }
 
-        /** Records dynamic SQL that runs until {@code ended}, and that may commit meanwhile. */
+    /** Records dynamic SQL that runs until {@code ended}, and that may commit meanwhile. */
     public void recordOpaqueRun(CompletionStage<?> ended) {
         opaqueRuns.incrementAndGet();
         ended.thenRun(() -> {
