@@ -104,7 +104,7 @@ record SlotImage(String name, String id, ByteBuffer state, ByteBuffer snapshot, 
 
     /** Returns an image whose consumer gets an error. A missing slot would not do, because consumers recreate it. */
     SlotImage asLost() {
-        ByteBuffer lost = ByteBuffer.wrap(state.array().clone()).order(ByteOrder.LITTLE_ENDIAN);
+        ByteBuffer lost = ByteBuffer.wrap(copyOf(state)).order(ByteOrder.LITTLE_ENDIAN);
         lost.putInt(INVALIDATION, WAL_REMOVED).putLong(RESTART_LSN, 0);
         CRC32C checksum = new CRC32C();
         checksum.update(lost.array(), CHECKED, lost.capacity() - CHECKED);
@@ -115,7 +115,7 @@ record SlotImage(String name, String id, ByteBuffer state, ByteBuffer snapshot, 
     /** Creates or replaces the slot in the files of a stopped engine. */
     void write(Path data) throws IOException {
         if (snapshot.hasRemaining()) {
-            DurableFiles.write(snapshotFile(data, restartLsn()), snapshot.array(), file -> {});
+            DurableFiles.write(snapshotFile(data, restartLsn()), copyOf(snapshot), file -> {});
         }
         Path incoming = directory(data, name + ".tmp"); // The engine deletes such leftovers.
         Folders.delete(incoming);
@@ -123,8 +123,14 @@ record SlotImage(String name, String id, ByteBuffer state, ByteBuffer snapshot, 
             Folders.delete(Files.move(directory(data, name), incoming));
         }
         Files.createDirectory(incoming);
-        DurableFiles.write(incoming.resolve("state"), state.array(), file -> {});
+        DurableFiles.write(incoming.resolve("state"), copyOf(state), file -> {});
         DurableFiles.write(incoming.resolve(ID_FILE), id);
         DurableFiles.move(incoming, directory(data, name));
+    }
+
+    private static byte[] copyOf(ByteBuffer file) {
+        byte[] bytes = new byte[file.limit()];
+        file.get(0, bytes);
+        return bytes;
     }
 }
