@@ -39,7 +39,7 @@ class ImportIT {
 
     private final List<Process> commands = new ArrayList<>();
 
-    private Path programs;
+    private String programs = "";
 
     @TempDir
     private Path directory;
@@ -54,7 +54,7 @@ class ImportIT {
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void importSurvivesCrashesOfBothSidesAndFindsADifference(String program) throws Exception {
         EngineBinaries binaries = EngineBinaries.find(program);
-        programs = binaries.base().resolve("bin");
+        programs = binaries.base().resolve("bin").toString();
         String engine = binaries.product() == EngineBinaries.Product.MYSQL
                 ? binaries.server().toString()
                 : "";
