@@ -37,6 +37,8 @@ class PostgresLogicalIT {
     private static final String NOTES =
             "SELECT substring(data FROM '''(.*)''') FROM pg_logical_slot_get_changes('%s', NULL, NULL)"
                     + " WHERE data LIKE 'table%%'";
+    private static final String LAGGING = "SELECT slot_name FROM pg_replication_slots WHERE slot_type = 'physical'"
+            + " AND pg_current_wal_lsn() - restart_lsn > pg_size_bytes('48MB')";
 
     private final TestCluster cluster;
     private final Notes notes;
@@ -181,6 +183,9 @@ class PostgresLogicalIT {
             for (int i = 0; i < count; i++) {
                 Sql.execute(engine, "SELECT pg_current_xact_id()", "SELECT pg_switch_wal()");
             }
+            // The bound also applies to the capture's slot, which a checkpoint would invalidate if it lagged too far.
+            Poll.until("the capture has caught up", Notes.TIMEOUT, () -> Sql.column(engine, LAGGING)
+                    .isEmpty());
             Sql.execute(engine, "CHECKPOINT");
         }
     }

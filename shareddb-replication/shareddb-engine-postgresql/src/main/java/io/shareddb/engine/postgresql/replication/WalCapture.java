@@ -274,12 +274,14 @@ public final class WalCapture implements AutoCloseable {
         private long retainedXid = Long.MAX_VALUE; // The slot may have a value from before a restart.
         private long retainedCatalogXid = Long.MAX_VALUE;
         private long timelineStartLsn;
+        private long receivedLsn;
         private @Nullable PieceAssembler assembler; // Null between two timelines.
         private boolean flushScheduled;
 
         Receiver(Path socket, Iterator<TimelineHistory> timelines, long startLsn) {
             this.timelines = timelines;
             this.timelineStartLsn = startLsn;
+            this.receivedLsn = startLsn;
             this.channel = DomainSockets.connect(loop, socket, this)
                     .addListener(connected -> {
                         if (!connected.isSuccess()) {
@@ -330,8 +332,12 @@ public final class WalCapture implements AutoCloseable {
                 if (serverEndLsn - acknowledgedLsn > MAX_BACKLOG_BYTES && backlog.availablePermits() == 0) {
                     backlog.release();
                 }
-                Objects.requireNonNull(assembler)
-                        .add(lsn, body.skipBytes(Long.BYTES).nioBuffer());
+                boolean wasBehind = receivedLsn < acknowledgedLsn;
+                receivedLsn = lsn + body.skipBytes(Long.BYTES).readableBytes();
+                Objects.requireNonNull(assembler).add(lsn, body.nioBuffer());
+                if (wasBehind) {
+                    sendStatus();
+                }
             }
         }
 
@@ -364,12 +370,21 @@ public final class WalCapture implements AutoCloseable {
 
         void acknowledge(long lsn) {
             acknowledgedLsn = lsn;
-            if (assembler != null) {
-                channel.writeAndFlush(
-                        StreamMessages.standbyStatus(channel.alloc().buffer(), lsn));
-            }
+            sendStatus();
             if (!waiters.isEmpty()) {
                 notifyWaiters();
+            }
+        }
+
+        /**
+         * Reports no more than has arrived. A switch record ends at the next segment, and a checkpoint would otherwise
+         * remove the old segment while the engine still sends its padding.
+         */
+        private void sendStatus() {
+            if (assembler != null) {
+                long lsn = Math.min(acknowledgedLsn, receivedLsn);
+                channel.writeAndFlush(
+                        StreamMessages.standbyStatus(channel.alloc().buffer(), lsn));
             }
         }
 
