@@ -212,12 +212,15 @@ abstract class ContinuityContract {
         gate.close();
         leader.await(
                 "the loss of the quorum", status -> !status.path("writable").asBoolean());
-        killLeaderAndItsAnswers();
+                killLeaderAndItsAnswers();
         machines.network().heal();
+        assertThat(stored(entry, "name FROM entries")).isEmpty();
+        assertThat(commit).isNotDone();
+        // Only the longer log can win the election. Its node then leads, or hands over if its engine is still starting.
         leader.start();
 
         await(commit);
-        assertThat(cluster.leader()).isEqualTo(leader);
+
         assertThat(read(plain, "name FROM entries", commit)).containsExactly("plain");
     }
 
