@@ -12,8 +12,6 @@ import io.shareddb.log.archive.OpenEpochRequest;
 import io.shareddb.log.io.DaemonThreads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -93,20 +91,19 @@ final class Leadership implements CaptureSession {
                 engine.info().version(),
                 base,
                 ByteBuffer.allocate(0)));
-        WalPosition start = base.isEmpty() ? createDatabase() : base;
-        TimelineHistory promoted = engine.promote();
-        List<TimelineHistory> timelines = new ArrayList<>();
-        for (int number = promoted.positionAt(start.lsn() + 1).timeline().number();
-                number <= promoted.timeline().number();
-                number++) {
-            timelines.add(wal.history(number));
+        if (base.isEmpty()) {
+            createDatabase();
+        } else {
+            // A primary starts its subscriptions at once, and they confirm all changes that the engine has.
+            capture.appendFiles(wal, base.lsn(), own);
         }
-        capture.stream(engine.running().postmaster().socket(), timelines, start.lsn());
+        TimelineHistory promoted = engine.promote();
+        capture.stream(engine.running().postmaster().socket(), promoted);
         capture.await(() -> committed.end().timeline().equals(promoted.timeline()));
     }
 
     /** Creates the cluster's database. The files go through the log, so they survive the loss of this node. */
-    private WalPosition createDatabase() throws IOException {
+    private void createDatabase() throws IOException {
         synchronized (dataLock) {
             capture.requireOpen();
             Staging staging = new Staging(setup.home());
@@ -115,7 +112,6 @@ final class Leadership implements CaptureSession {
             capture.appendImage(staging.path(), position, fragment -> {});
             staging.install();
             engine.launch(position);
-            return position;
         }
     }
 

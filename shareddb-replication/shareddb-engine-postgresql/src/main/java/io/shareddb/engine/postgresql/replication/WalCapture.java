@@ -10,6 +10,7 @@ import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.postgresql.wal.DataImage;
 import io.shareddb.engine.postgresql.wal.PieceAssembler;
 import io.shareddb.engine.postgresql.wal.TimelineHistory;
+import io.shareddb.engine.postgresql.wal.WalDirectory;
 import io.shareddb.engine.postgresql.wal.WalPosition;
 import io.shareddb.engine.postgresql.wire.BackendMessages;
 import io.shareddb.engine.postgresql.wire.ErrorResponse;
@@ -19,14 +20,15 @@ import io.shareddb.engine.postgresql.wire.Message;
 import io.shareddb.engine.role.StageTimings;
 import io.shareddb.engine.spi.EngineReplication;
 import io.shareddb.log.archive.EpochWriter;
+import io.shareddb.log.archive.Fragment;
 import io.shareddb.log.archive.OpenEpochRequest;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.transport.DomainSockets;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -94,18 +96,15 @@ public final class WalCapture implements AutoCloseable {
         await(() -> opened.isDone() && !opened.isCompletedExceptionally());
     }
 
-    /**
-     * Starts to capture the WAL after {@code startLsn}, without waiting.
-     *
-     * @param timelines the timelines that have WAL after {@code startLsn}, oldest first
-     */
-    public void stream(Path socket, List<TimelineHistory> timelines, long startLsn) {
+    /** Starts to capture the WAL of the engine's current timeline from its fork, without waiting. */
+    public void stream(Path socket, TimelineHistory history) {
+
         loop.execute(() -> {
             if (ended.isDone()) {
                 return;
             }
-            acknowledgedLsn = startLsn;
-            receiver = new Receiver(socket, timelines.iterator(), startLsn);
+            acknowledgedLsn = history.fork().lsn();
+            receiver = new Receiver(socket, history);
         });
     }
 
@@ -167,10 +166,39 @@ public final class WalCapture implements AutoCloseable {
         DataImage.write(data, end, fragment -> {
             progress.accept(fragment);
             await(writer::isWritable);
-            writer.add(fragment, fragment.last() ? new Ticket(end.lsn(), System.nanoTime()) : null);
+            add(fragment, end.lsn());
         });
         writer.flush();
         await(writer::isIdle);
+    }
+
+    /**
+     * Appends the WAL that a standby has beyond the log, and blocks until a quorum has it. No stream may be running.
+     *
+     * @param startLsn the end of the log's WAL
+     * @param end the end of the standby's WAL
+     */
+    public void appendFiles(WalDirectory wal, long startLsn, WalPosition end) throws IOException {
+        TimelineHistory history = wal.history(end.timeline().number());
+        for (long lsn = startLsn; lsn < end.lsn(); ) {
+            int timeline = history.positionAt(lsn + 1).timeline().number();
+            long endLsn = timeline == end.timeline().number()
+                    ? end.lsn()
+                    : wal.history(timeline + 1).fork().lsn();
+            PieceAssembler assembler = new PieceAssembler(wal.history(timeline), lsn, this::add);
+            wal.copy(history, lsn, endLsn, (chunkLsn, bytes, length) -> {
+                await(writer::isWritable);
+                assembler.add(chunkLsn, ByteBuffer.wrap(bytes, 0, length));
+            });
+            assembler.flush();
+            lsn = endLsn;
+        }
+        writer.flush();
+        await(writer::isIdle);
+    }
+
+    private boolean add(Fragment fragment, long endLsn) {
+        return writer.add(fragment, fragment.last() ? new Ticket(endLsn, System.nanoTime()) : null);
     }
 
     /** Blocks until {@code condition} holds, which is checked after each commit. Fails if the capture has ended. */
@@ -266,22 +294,21 @@ public final class WalCapture implements AutoCloseable {
         }
     }
 
-    /** The replication connection. It streams one timeline after the other. Event loop only. */
+    /** The replication connection.  Event loop only. */
     private final class Receiver extends ByteToMessageDecoder {
-        private final Iterator<TimelineHistory> timelines;
+        private final TimelineHistory history;
         private final Channel channel;
         private final Map<Long, Horizon> horizons = new HashMap<>();
         private long retainedXid = Long.MAX_VALUE; // The slot may have a value from before a restart.
         private long retainedCatalogXid = Long.MAX_VALUE;
-        private long timelineStartLsn;
+
         private long receivedLsn;
-        private @Nullable PieceAssembler assembler; // Null between two timelines.
+        private @Nullable PieceAssembler assembler; // Null until the stream has been requested.
         private boolean flushScheduled;
 
-        Receiver(Path socket, Iterator<TimelineHistory> timelines, long startLsn) {
-            this.timelines = timelines;
-            this.timelineStartLsn = startLsn;
-            this.receivedLsn = startLsn;
+        Receiver(Path socket, TimelineHistory history) {
+            this.history = history;
+            this.receivedLsn = history.fork().lsn();
             this.channel = DomainSockets.connect(loop, socket, this)
                     .addListener(connected -> {
                         if (!connected.isSuccess()) {
@@ -303,25 +330,25 @@ public final class WalCapture implements AutoCloseable {
                 return;
             }
             switch (message.type()) {
-                case BackendMessages.READY_FOR_QUERY -> startTimeline(timelines.next());
+                case BackendMessages.READY_FOR_QUERY -> startStream();
                 case BackendMessages.COPY_DATA -> receive(message.body());
-                case BackendMessages.COPY_DONE -> endTimeline();
+                case BackendMessages.COPY_DONE -> fail(new EngineException("the engine ended the stream of its WAL"));
                 case BackendMessages.ERROR_RESPONSE ->
                     fail(new EngineException("the engine reported " + ErrorResponse.read(message.body())));
                 default -> {}
             }
         }
 
-        private void startTimeline(TimelineHistory history) {
-            assembler = new PieceAssembler(history, timelineStartLsn, (fragment, endLsn) -> {
-                if (!writer.add(fragment, fragment.last() ? new Ticket(endLsn, System.nanoTime()) : null)) {
+        private void startStream() {
+            assembler = new PieceAssembler(history, receivedLsn, (fragment, endLsn) -> {
+                if (!add(fragment, endLsn)) {
                     channel.config().setAutoRead(writer.isWritable());
                 }
             });
             channel.writeAndFlush(FrontendMessages.query(
                     channel.alloc().buffer(),
-                    "START_REPLICATION SLOT " + NAME + " PHYSICAL " + WalPosition.formatLsn(timelineStartLsn)
-                            + " TIMELINE " + history.timeline().number()));
+                    "START_REPLICATION SLOT " + NAME + " PHYSICAL " + WalPosition.formatLsn(receivedLsn) + " TIMELINE "
+                            + history.timeline().number()));
             sendFeedback();
         }
 
@@ -339,14 +366,6 @@ public final class WalCapture implements AutoCloseable {
                     sendStatus();
                 }
             }
-        }
-
-        private void endTimeline() {
-            PieceAssembler finished = Objects.requireNonNull(assembler);
-            assembler = null;
-            finished.flush();
-            timelineStartLsn = finished.emittedLsn();
-            channel.writeAndFlush(StreamMessages.copyDone(channel.alloc().buffer()));
         }
 
         /** Does not call the decoder's version, which would read on while the log's queue is full. */

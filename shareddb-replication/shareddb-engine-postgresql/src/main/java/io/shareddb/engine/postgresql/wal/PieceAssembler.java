@@ -66,11 +66,6 @@ public final class PieceAssembler {
         return completeBytes > 0;
     }
 
-    /** Returns the end of the last emitted piece. */
-    public long emittedLsn() {
-        return pieceLsn;
-    }
-
     /** Emits the buffered whole records as a piece. */
     public void flush() {
         if (hasWholeRecords()) {

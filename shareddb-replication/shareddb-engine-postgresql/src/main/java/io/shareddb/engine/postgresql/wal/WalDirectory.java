@@ -153,14 +153,21 @@ public final class WalDirectory {
 
     /** Passes on the bytes between the start of the segment of {@code position} and that position. */
     public void copySegmentPrefix(WalPosition position, WalPiece.Sink sink) throws IOException {
-        int timeline = position.timeline().number();
-        for (long lsn = WalParser.segmentStart(position.lsn()); lsn < position.lsn(); lsn += READ_BYTES) {
-            int length = (int) Math.min(READ_BYTES, position.lsn() - lsn);
+        copy(history(position.timeline().number()), WalParser.segmentStart(position.lsn()), position.lsn(), sink);
+    }
+
+    /** Passes on a range of the WAL of {@code history}. A segment with a fork is read from its newest timeline. */
+    public void copy(TimelineHistory history, long startLsn, long endLsn, WalPiece.Sink sink) throws IOException {
+        for (long lsn = startLsn; lsn < endLsn; ) {
+            long segmentEnd = WalParser.segmentStart(lsn) + WalParser.SEGMENT_BYTES;
+            int timeline = history.positionAt(segmentEnd).timeline().number();
+            int length = (int) Math.min(READ_BYTES, Math.min(endLsn, segmentEnd) - lsn);
             byte[] bytes = read(timeline, lsn, length);
             if (bytes.length < length) {
                 throw new NoSuchFileException(segmentFile(timeline, lsn).toString());
             }
             sink.write(lsn, bytes, length);
+            lsn += length;
         }
     }
 
