@@ -20,6 +20,9 @@ public interface ProxyHost extends Topology, CommitGate {
     /** Describes the engines of the other nodes; empty unless this node is a witness and knows them. */
     Optional<RemoteServer> remoteServer();
 
+    /** Returns the version of an engine of the oldest series in the cluster; empty while no engine is known. */
+    Optional<String> oldestVersion();
+
     /**
      * Returns the accounts that may match {@code user}, from the first other node that responds. Blocks.
      *

@@ -16,7 +16,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,6 +49,7 @@ class EngineUpgradeIT {
             try (RowWriters writers = RowWriters.start(cluster, "upgraded", 3)) {
                 cluster.leader()
                         .execute(
+                                "CREATE TABLE load_test.visits (id SERIAL)",
                                 "CREATE USER app IDENTIFIED BY 'secret'",
                                 "GRANT SELECT, EXECUTE ON load_test.* TO app",
                                 "CREATE FUNCTION load_test.answer() RETURNS INT DETERMINISTIC RETURN 42",
@@ -57,6 +61,9 @@ class EngineUpgradeIT {
                 Poll.until("the status names the next step", TIMEOUT, () -> first.send("GET", "/v1/cluster", "")
                         .body()
                         .contains("1 of 3 engines run " + series + ": upgrade"));
+                assertEveryNodeWrites(cluster);
+                Connection lasting = first.connect("load_test");
+                assertWrites(lasting);
 
                 TestNode killed = cluster.leader();
                 killed.kill();
@@ -64,6 +71,7 @@ class EngineUpgradeIT {
                 awaitReason(killed, "did not shut down cleanly");
                 upgrade(cluster, killed, older);
                 upgrade(cluster, killed, newer);
+                assertEveryNodeWrites(cluster);
                 cluster.leader().execute("GRANT INSERT ON load_test.* TO app", "ANALYZE TABLE load_test.upgraded");
                 upgrade(
                         cluster,
@@ -73,6 +81,9 @@ class EngineUpgradeIT {
                                 .orElseThrow(),
                         newer);
                 writers.awaitAcknowledged(20, TIMEOUT);
+                assertEveryNodeWrites(cluster);
+                assertWrites(lasting);
+                lasting.close();
                 log.info("longest write during the upgrade to {}: {}", series, writers.maxLatencySince(startNanos));
 
                 TestNode follower = cluster.follower();
@@ -115,6 +126,34 @@ class EngineUpgradeIT {
             cluster.awaitHealthy(TIMEOUT);
             node.execute("SELECT * FROM mysql.servers", "CREATE DATABASE shop");
         }
+    }
+
+    private static void assertEveryNodeWrites(TestCluster cluster) throws SQLException {
+        for (TestNode node : cluster.nodes()) {
+            for (String driver : List.of("mysql", "mariadb")) {
+                try (Connection connection = DriverManager.getConnection(
+                        "jdbc:%s://%s:%d/load_test?allowPublicKeyRetrieval=true"
+                                .formatted(driver, node.host(), node.clientPort()),
+                        cluster.user(),
+                        cluster.password())) {
+                    assertWrites(connection);
+                }
+            }
+        }
+    }
+
+    /** Also uses the variables whose names differ between the series. */
+    private static void assertWrites(Connection connection) throws SQLException {
+        Statement statement = connection.createStatement();
+        connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+        connection.setReadOnly(true);
+        statement.execute("SELECT COUNT(*) FROM visits");
+        connection.setReadOnly(false);
+        connection.setAutoCommit(false);
+        statement.execute("INSERT INTO visits VALUES ()");
+        assertThat(connection.getTransactionIsolation()).isEqualTo(Connection.TRANSACTION_READ_COMMITTED);
+        assertThat(connection.isReadOnly()).isFalse();
+        connection.setAutoCommit(true);
     }
 
     private static String path(String program) {

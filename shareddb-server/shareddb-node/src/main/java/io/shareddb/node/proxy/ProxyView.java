@@ -2,7 +2,9 @@ package io.shareddb.node.proxy;
 
 import io.shareddb.api.peer.HttpPeerClient;
 import io.shareddb.cluster.member.Member;
+import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.engine.EngineProcess;
+import io.shareddb.engine.EngineVersion;
 import io.shareddb.engine.backup.RestoreFence;
 import io.shareddb.engine.history.NodeHistory;
 import io.shareddb.engine.history.outcome.WriteFence;
@@ -187,6 +189,17 @@ public final class ProxyView implements ProxyHost {
                 .flatMap(status -> Optional.ofNullable(status.engine()).stream())
                 .findFirst()
                 .map(engine -> new RemoteServer(witness.archive().committed().family(), engine.version())));
+    }
+
+    @Override
+    public Optional<String> oldestVersion() {
+        Stream<String> others = member.get().stream()
+                .flatMap(joined -> joined.peers().stream())
+                .flatMap(peer -> Optional.ofNullable(peer.lastKnown()).map(NodeStatus::engine).stream())
+                .map(NodeStatus.EngineSummary::version);
+        return Stream.concat(localServer().map(LocalServer::version).stream(), others)
+                .reduce((oldest, next) ->
+                        EngineVersion.parse(oldest).isNewerSeriesThan(EngineVersion.parse(next)) ? next : oldest);
     }
 
     @Override

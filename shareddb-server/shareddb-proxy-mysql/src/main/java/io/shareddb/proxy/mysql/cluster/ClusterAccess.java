@@ -17,6 +17,11 @@ public interface ClusterAccess extends Topology {
         return role().writable() || accountsSeq() <= history().appliedSeq();
     }
 
+    /** Returns {@code VERSION()} of an engine of the oldest series in the cluster; empty if it is unknown. */
+    default Optional<String> oldestVersion() {
+        return Optional.empty();
+    }
+
     /** Returns this node's engine; empty while it is not running. */
     Optional<LocalEngine> engine();
 

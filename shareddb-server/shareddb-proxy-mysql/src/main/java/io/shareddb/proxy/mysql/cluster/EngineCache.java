@@ -37,6 +37,16 @@ public final class EngineCache {
         return found;
     }
 
+    /**
+     * Returns the version for a client's greeting, or empty if no engine is known. Drivers choose their statements by
+     * it, so it names the older series during an upgrade.
+     */
+    public Optional<String> greetingVersion() {
+        return lastKnown().map(engine -> cluster.oldestVersion()
+                .map(engine.flavor().sessions()::greetingVersion)
+                .orElse(engine.version()));
+    }
+
     /** Parses a GTID that the engine has just reported. */
     public TransactionId parseGtid(String text) {
         return lastKnown()

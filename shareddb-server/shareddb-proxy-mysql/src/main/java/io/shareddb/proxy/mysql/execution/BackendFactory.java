@@ -190,7 +190,7 @@ final class BackendFactory {
     private void onLoggedIn(Backend backend, Attempt attempt, boolean reused) {
         backend.database(attempt.database());
         backend.charset(Collation.charset(attempt.login().collation()));
-        String version = version();
+        String version = versionOf(backend);
         InternalQuery.run(backend, LoginDefaults.query(version)).thenAccept(response -> {
             LoginDefaults found = response.value()
                     .map(text -> LoginDefaults.parse(version, text))
@@ -272,13 +272,14 @@ final class BackendFactory {
                 setup.addAll(List.of("SET autocommit = 1", "SET autocommit = 0"));
             }
         } else { // A session reads locally only while its autocommit is on.
-            setup.add("SET autocommit = 1, " + LoginDefaults.readOnlyVariable(version()) + " = 1");
+            setup.add("SET autocommit = 1, " + LoginDefaults.readOnlyVariable(versionOf(backend)) + " = 1");
         }
         setUp(backend, setup);
     }
 
-    private String version() {
-        return session.engine().lastKnown().map(LocalEngine::version).orElse("");
+    /** Returns the backend's own version, because the leader's engine differs from this node's during an upgrade. */
+    private static String versionOf(Backend backend) {
+        return backend.handshake().greeting().serverVersion();
     }
 
     private void refuse(Backend backend, ErrPacket error) {

@@ -25,7 +25,6 @@ import io.shareddb.proxy.mysql.auth.ClientCapabilities;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
 import io.shareddb.proxy.mysql.client.ProxyNode;
 import io.shareddb.proxy.mysql.client.SessionRegistry;
-import io.shareddb.proxy.mysql.cluster.LocalEngine;
 import io.shareddb.proxy.mysql.session.ProxySession;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import java.net.InetAddress;
@@ -85,7 +84,7 @@ final class HandshakeHandler implements Authenticator {
         session = proxySession;
         sessions.add(proxySession.handle());
         channel.closeFuture().addListener(closed -> proxySession.channelClosed());
-        String version = node.engine().lastKnown().map(LocalEngine::version).orElse(FALLBACK_VERSION);
+        String version = node.engine().greetingVersion().orElse(FALLBACK_VERSION);
         ServerLoginConfig config = new ServerLoginConfig(
                 version,
                 id,

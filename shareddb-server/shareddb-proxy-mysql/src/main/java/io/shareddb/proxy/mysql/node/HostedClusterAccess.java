@@ -103,6 +103,11 @@ final class HostedClusterAccess implements ClusterAccess {
                         flavor)));
     }
 
+    @Override
+    public Optional<String> oldestVersion() {
+        return host.oldestVersion();
+    }
+
     /** Returns the source of this node's database accounts, or empty if the engine is not running. */
     Optional<EngineAccounts.Source> accounts() {
         return withEngine((engine, access) -> new EngineAccounts.Source(

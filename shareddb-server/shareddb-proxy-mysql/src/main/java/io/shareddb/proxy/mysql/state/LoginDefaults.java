@@ -3,6 +3,7 @@ package io.shareddb.proxy.mysql.state;
 import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.proxy.mysql.sql.SystemVariableNames;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -29,6 +30,7 @@ public record LoginDefaults(List<String> variables, List<String> values) {
     private static final List<String> MYSQL = withCommon(RECENT + " max_execution_time");
     private static final List<String> MARIADB = withCommon(RECENT + MARIADB_ONLY);
     private static final List<String> OLD_MARIADB = withCommon("tx_read_only tx_isolation" + MARIADB_ONLY);
+    private static final int RENAMED_VARIABLES = 2;
     private static final Pattern OLD_VERSION = Pattern.compile("(5[.]5[.]5-)?(10|11[.][01])[.].*MariaDB.*");
     private static final Pattern NUMBER = Pattern.compile("[\\d.]+");
 
@@ -94,12 +96,20 @@ public record LoginDefaults(List<String> variables, List<String> values) {
                 .filter(sql -> !roles.equals(other.values.get(1)));
     }
 
-    /** Returns the statements that set these variables on a connection that started with {@code other}. */
+    /**
+     * Returns the statements that set these variables on a connection that started with {@code other}. Its engine may
+     * be of another series, which lacks some variables and has other names for the first two.
+     */
     public List<String> restoreVariables(LoginDefaults other) {
-        return variables.stream()
-                .filter(name -> !value(name).equals(other.value(name)))
-                .map(name -> "SET SESSION " + name + " = "
-                        + (NUMBER.matcher(value(name)).matches() ? value(name) : "'" + value(name) + "'"))
-                .toList();
+        List<String> statements = new ArrayList<>();
+        for (int i = 0; i < variables.size(); i++) {
+            String name = (i < RENAMED_VARIABLES ? other.variables : variables).get(i);
+            String value = values.get(FACTS.size() + i);
+            if (other.variables.contains(name) && !value.equals(other.value(name))) {
+                statements.add(
+                        "SET SESSION " + name + " = " + (NUMBER.matcher(value).matches() ? value : "'" + value + "'"));
+            }
+        }
+        return statements;
     }
 }
