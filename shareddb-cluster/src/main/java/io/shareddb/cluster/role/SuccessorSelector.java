@@ -7,6 +7,7 @@ import io.shareddb.cluster.peer.NodeStatus.DiskStatus;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.engine.EngineInfo;
 import io.shareddb.engine.EngineVersion;
+import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.LogState;
 import io.shareddb.log.NodeId;
 import java.util.Comparator;
@@ -99,12 +100,17 @@ final class SuccessorSelector {
                         + oldest.map(EngineVersion::toString).orElse(""));
     }
 
-    /** Returns the oldest engine version among the other voters that are ready to lead. */
+    /**
+     * Returns the oldest engine version among the other voters that are ready to lead. The former leader counts only
+     * once it follows, because it may have stopped.
+     */
     private static Optional<EngineVersion> oldestReadyVersion(NodeId selfId, LogState log, List<PeerStatus> peers) {
         return peers.stream()
                 .filter(peer -> log.voters().contains(peer.member().id())
                         && !peer.member().id().equals(selfId))
-                .filter(peer -> rank(peer) == 0)
+                .filter(peer -> rank(peer) == 0
+                        && peer.lastKnown() != null
+                        && peer.lastKnown().state() == NodeState.FOLLOWING)
                 .flatMap(peer -> version(peer).stream())
                 .min(Comparator.naturalOrder());
     }
