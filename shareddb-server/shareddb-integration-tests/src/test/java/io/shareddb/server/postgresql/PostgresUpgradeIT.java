@@ -1,6 +1,7 @@
 package io.shareddb.server.postgresql;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.engine.EngineVersion;
 import io.shareddb.engine.postgresql.process.Programs;
@@ -26,6 +27,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,22 +44,30 @@ class PostgresUpgradeIT {
     @TempDir
     private Path directory;
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
-    void subscriptionMovesARunningDatabase() throws Exception {
-        try (TestCluster source = builder(OLD).nodes(1).start();
+    void subscriptionMovesARunningDatabase(boolean fromPackagedEngine) throws Exception {
+        try (TestCluster source =
+                        builder(fromPackagedEngine ? Path.of("") : OLD).nodes(1).start();
                 TestCluster target = builder(NEW).start()) {
             Notes notes = createShop(source);
             TestNode old = source.leader();
             List<String> pid = Files.readAllLines(old.directory().resolve("data/postmaster.pid"));
             Map<String, String> variables = Map.of(
-                    "ADMIN", "host=" + pid.get(4) + " port=" + pid.get(3) + " dbname=shop user=shareddb_operator",
-                    "SOURCE", "host=127.0.0.1 port=" + old.clientPort() + " dbname=shop user=mover password=word",
+                    "ADMIN",
+                    "host=" + pid.get(4) + " port=" + pid.get(3) + " dbname=shop user=shareddb_operator",
+                    "SOURCE",
+                    "host=127.0.0.1 port=" + old.clientPort() + " dbname=shop user=mover password=word",
                     "TARGET",
-                            "host=127.0.0.1 port=" + target.follower().clientPort() + " user=postgres password="
-                                    + target.password(),
-                    "DATABASE", DATABASE,
-                    "MOVER_PASSWORD", "word");
+                    "host=127.0.0.1 port=" + target.follower().clientPort() + " user=postgres password="
+                            + target.password(),
+                    "DATABASE",
+                    DATABASE,
+                    "SLOT",
+                    "move_shop",
+                    "MOVER_PASSWORD",
+                    "word");
             List<String> steps = blocks("move-postgresql.md");
             try (RowWriters writers = notes.startWriters()) {
                 for (String step : steps.subList(1, 4)) {
@@ -70,6 +81,8 @@ class PostgresUpgradeIT {
                 assertThat(run(steps.get(5), variables)).contains("The data is equal.");
                 writers.stopAndVerify();
             }
+            notes.execute(old, "BEGIN READ WRITE", "UPDATE keyless SET text = E'two\\nwords'", "COMMIT");
+            assertThatThrownBy(() -> run(steps.get(5), variables)).hasMessageContaining("The data differs.");
             assertUsable(target, "before", "after");
         }
     }
@@ -124,7 +137,9 @@ class PostgresUpgradeIT {
         notes.execute(
                 cluster.leader(),
                 "GRANT ALL ON notes, notes_id_seq TO app",
-                "CREATE TABLE keyless AS SELECT 1 AS n",
+                "CREATE TABLE keyless AS SELECT E'two\\nlines' AS text",
+                "CREATE SEQUENCE unused",
+                "ALTER SEQUENCE unused RESTART WITH 5000",
                 Notes.insert("before"));
         return notes;
     }
