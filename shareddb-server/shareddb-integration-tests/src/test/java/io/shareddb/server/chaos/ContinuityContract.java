@@ -212,7 +212,7 @@ abstract class ContinuityContract {
         gate.close();
         leader.await(
                 "the loss of the quorum", status -> !status.path("writable").asBoolean());
-                killLeaderAndItsAnswers();
+        killLeaderAndItsAnswers();
         machines.network().heal();
         assertThat(stored(entry, "name FROM entries")).isEmpty();
         assertThat(commit).isNotDone();
