@@ -99,6 +99,20 @@ class EngineAccountsIT {
     }
 
     @Test
+    void namesThatDifferOnlyInCaseAreSeparateAccounts() throws SQLException {
+        createAccount("Alice", "%", "other");
+        try {
+            for (Credentials account : List.of(ALICE, new Credentials("Alice", "other"))) {
+                try (Connection connection = TestProxy.connect(follower.port(), account, "")) {
+                    assertThat(currentUser(connection)).isEqualTo(account.user() + "@%");
+                }
+            }
+        } finally {
+            engine.execute("SET sql_log_bin = 0", "DROP USER Alice@'%'");
+        }
+    }
+
+    @Test
     void engineThatLacksAnAccountChangeVerifiesNoLoginAndNoPrivilege() {
         EngineAccounts.Source current = engine.accountSource();
         EngineAccounts.Source lagging = new EngineAccounts.Source(

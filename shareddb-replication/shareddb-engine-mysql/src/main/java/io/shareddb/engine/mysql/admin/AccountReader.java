@@ -25,7 +25,9 @@ import java.util.function.Predicate;
 public final class AccountReader {
 
     private static final int QUERY_TIMEOUT_SECONDS = 5;
-    private static final String GRANTEES = "SELECT DISTINCT GRANTEE FROM information_schema.USER_PRIVILEGES";
+    // The column's collation would merge names that differ only in case.
+    private static final String GRANTEES =
+            "SELECT DISTINCT GRANTEE, HEX(GRANTEE) FROM information_schema.USER_PRIVILEGES";
 
     private AccountReader() {}
 
