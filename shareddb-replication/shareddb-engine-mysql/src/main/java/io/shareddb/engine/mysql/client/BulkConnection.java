@@ -9,9 +9,11 @@ import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.InternalSessions;
 import io.shareddb.protocol.capability.Capabilities;
 import io.shareddb.protocol.capability.Capability;
+import io.shareddb.protocol.capability.StatusFlag;
 import io.shareddb.protocol.handshake.ClientLogin;
 import io.shareddb.protocol.handshake.ClientLoginConfig;
 import io.shareddb.protocol.handshake.ClientSession;
+import io.shareddb.protocol.packet.EofPacket;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.LocalFileRequest;
 import io.shareddb.protocol.packet.OkPacket;
@@ -51,11 +53,7 @@ public final class BulkConnection implements AutoCloseable {
     private static final int CHUNK_BYTES = 128 << 10;
     private static final Capabilities REQUESTED_CAPABILITIES = ClientLoginConfig.DEFAULT_CAPABILITIES
             .with(Capability.LOCAL_FILES)
-            .without(
-                    Capability.DEPRECATE_EOF,
-                    Capability.SESSION_TRACK,
-                    Capability.MULTI_RESULTS,
-                    Capability.MULTI_STATEMENTS);
+            .without(Capability.DEPRECATE_EOF, Capability.SESSION_TRACK, Capability.MULTI_STATEMENTS);
 
     private final Socket socket;
     private final InputStream in;
@@ -146,16 +144,25 @@ public final class BulkConnection implements AutoCloseable {
      *
      * @param sql the statement, which has {@code length} bytes; not closed by this method
      * @param name identifies the statement in error messages
-     * @return the OK packet, or empty if the statement returned rows
+     * @return the last OK packet, or empty if the statement ended with rows
      */
     public Optional<OkPacket> execute(InputStream sql, long length, String name) throws IOException {
         send(sql, length);
-        payloads.next();
-        if (payloads.peekFirstByte() == OkPacket.HEADER || payloads.peekFirstByte() == ErrPacket.HEADER) {
-            return Optional.of(readOk(name));
+        while (true) {
+            payloads.next();
+            if (payloads.peekFirstByte() == OkPacket.HEADER || payloads.peekFirstByte() == ErrPacket.HEADER) {
+                OkPacket ok = readOk(name);
+                if (!ok.status().has(StatusFlag.MORE_RESULTS)) {
+                    return Optional.of(ok);
+                }
+            } else {
+                Cursor cursor = new Cursor(name);
+                cursor.drainTo(RowSink.DISCARD);
+                if (!cursor.precedesResult) {
+                    return Optional.empty();
+                }
+            }
         }
-        new Cursor(name).drainTo(RowSink.DISCARD);
-        return Optional.empty();
     }
 
     /** Executes a query and returns all of its rows as text. Suitable for small results only. */
@@ -184,6 +191,7 @@ public final class BulkConnection implements AutoCloseable {
     public final class Cursor {
         private final String sql;
         private final int columns;
+        private boolean precedesResult;
 
         private Cursor(String sql) throws IOException {
             this.sql = sql;
@@ -203,7 +211,9 @@ public final class BulkConnection implements AutoCloseable {
                 throw readError(sql);
             }
             if (first == 0xfe && payloads.packetLength() < 9) {
-                payloads.readRemaining();
+                precedesResult = EofPacket.read(Unpooled.wrappedBuffer(payloads.readRemaining()))
+                        .status()
+                        .has(StatusFlag.MORE_RESULTS);
                 return false;
             }
             for (int i = 0; i < columns; i++) {
