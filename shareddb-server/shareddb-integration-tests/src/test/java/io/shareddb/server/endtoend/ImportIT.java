@@ -1,6 +1,7 @@
 package io.shareddb.server.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.engine.mysql.managed.EngineBinaries;
 import io.shareddb.junit.NodeMode;
@@ -98,6 +99,8 @@ class ImportIT {
                     "INSERT INTO orders (item) VALUES ('during the failover')",
                     "FLUSH BINARY LOGS",
                     "CREATE USER app IDENTIFIED BY 'secret'",
+                    "CREATE USER 'jos\u00e9' IDENTIFIED BY 'secret'",
+                    "CREATE USER Root IDENTIFIED BY 'other'",
                     "CREATE ROLE reader",
                     "GRANT SELECT ON shop.* TO reader, app",
                     "GRANT reader TO app",
@@ -118,6 +121,12 @@ class ImportIT {
                     "ROLLBACK TO s",
                     "INSERT INTO orders (item, photo) VALUES ('large', REPEAT('x', 60000))",
                     "COMMIT",
+                    "BEGIN",
+                    "CREATE TEMPORARY TABLE scratch (id INT)",
+                    "DELETE FROM journal",
+                    "ROLLBACK",
+                    "SET foreign_key_checks=0",
+                    "ALTER TABLE copy ADD number INT AUTO_INCREMENT PRIMARY KEY",
                     "CREATE TABLE big (value LONGBLOB)",
                     (engine.isEmpty() ? "SET STATEMENT lock_wait_timeout=5 FOR " : "")
                             + "ALTER TABLE orders ADD UNIQUE (item)",
@@ -133,11 +142,18 @@ class ImportIT {
             assertThat(awaitExit(start("finish", source, entry), 1)).contains("the data differs", "`shop`.`orders`");
             awaitOutput(following, "Another command has taken the import over");
             entry.execute("UPDATE shop.orders SET item = 'large' WHERE item = 'wrong'");
+            execute(source, "SET GLOBAL event_scheduler=ON, GLOBAL read_only=1");
+            assertThat(awaitExit(start("finish", source, entry), 1)).contains("already read-only");
+            execute(source, "SET GLOBAL read_only=0");
             Path finishing = start("finish", source, entry);
-            awaitOutput(finishing, "Stop the application now");
-            execute(source, "INSERT INTO shop.orders (item) VALUES ('last')", "SET GLOBAL read_only=1");
+            awaitOutput(finishing, "run SET GLOBAL read_only=1, event_scheduler=OFF");
+            execute(
+                    source,
+                    "INSERT INTO shop.orders (item) VALUES ('last')",
+                    "ALTER TABLE shop.journal ADD late INT",
+                    "SET GLOBAL read_only=1, event_scheduler=OFF");
             assertThat(awaitExit(finishing, 0))
-                    .contains("The import is complete")
+                    .containsSubsequence("are equal", "Stop the application", "are equal", "The import is complete")
                     .doesNotContain("Warning");
 
             cluster.assertEnginesEqual();
@@ -155,6 +171,10 @@ class ImportIT {
                 }
             }
             entry.execute("DROP EVENT shop.daily");
+            String url = "jdbc:mysql://127.0.0.1:" + entry.clientPort();
+            DriverManager.getConnection(url, "jos\u00e9", "secret").close();
+            assertThatThrownBy(() -> DriverManager.getConnection(url, "jos\u00e9", ""))
+                    .hasMessageContaining("Access denied");
         }
     }
 

@@ -13,13 +13,17 @@ import java.util.regex.Pattern;
 /** Copies the accounts and roles of the source, with their passwords and privileges. Stateless. */
 final class AccountCopy {
     /** The accounts of the engine, of its packages and of hosting providers. */
-    private static final String SYSTEM = "^(mysql|mysql[.].*|mariadb[.]sys|debian-sys-maint|rds.*|azure_.*|cloudsql.*"
-            + "|shareddb_.*|healthcheck|root|PUBLIC)?$";
+    private static final Pattern SYSTEM =
+            Pattern.compile("'(|mysql|mysql[.].*|mariadb[.]sys|debian-sys-maint|healthcheck|root|shareddb_.*"
+                    + "|rds(admin|proxyadmin|repladmin.*|_.*_role)|azure_superuser|cloudsql.*)'(@.*)?");
+
+    private static final String PUBLIC = "'PUBLIC'";
+    private static final Pattern DEFAULT_ROLES = Pattern.compile(" DEFAULT ROLE (\\S+)");
 
     private AccountCopy() {}
 
-    /** Copies what it can, and reports each statement that the source or the cluster refuses. */
-    static void run(Source source, Target target, Consumer<String> warnings) throws IOException {
+    /** Copies what it can, and reports each account that is left out or incomplete. */
+    static void run(Source source, Target target, Consumer<String> progress) throws IOException {
         String query = source.isMariaDb()
                 ? "SELECT CONCAT(QUOTE(user), IF(is_role = 'Y', '', CONCAT('@', QUOTE(host))))"
                 : "SELECT CONCAT(QUOTE(user), '@', QUOTE(host))";
@@ -27,48 +31,57 @@ final class AccountCopy {
             if (!source.isMariaDb()) {
                 source.rows("SET print_identified_with_as_hex=ON");
             }
-            List<String> accounts =
-                    new ArrayList<>(source.column(query + " FROM mysql.user WHERE user NOT REGEXP '" + SYSTEM + "'"));
-            accounts.remove(target.value("SELECT CONCAT(QUOTE(SUBSTRING_INDEX(CURRENT_USER(), '@', 1)), '@',"
-                    + " QUOTE(SUBSTRING_INDEX(CURRENT_USER(), '@', -1)))"));
+            String own = target.value("SELECT CONCAT(QUOTE(SUBSTRING_INDEX(CURRENT_USER(), '@', 1)), '@',"
+                    + " QUOTE(SUBSTRING_INDEX(CURRENT_USER(), '@', -1)))");
+            List<String> skipped = new ArrayList<>();
             Map<String, List<String>> grants = new LinkedHashMap<>();
-            for (String account : accounts) { // A role must exist before its grants, and before its members' defaults.
-                boolean role = !account.contains("'@'");
-                List<String> statements = new ArrayList<>(source.column("SHOW GRANTS FOR " + account));
-                if (!role) {
-                    statements.add(source.value("SHOW CREATE USER " + account).replaceFirst("CREATE", "ALTER"));
+            // A role must exist before its grants, and before its members' defaults.
+            for (String account : source.column(query + " FROM mysql.user")) {
+                if (account.equals(own) || SYSTEM.matcher(account).matches()) {
+                    skipped.add(account);
+                } else {
+                    grants.put(account, create(source, target, account, progress));
                 }
-                target.execute(
-                        role
-                                ? "CREATE ROLE IF NOT EXISTS " + account
-                                : "CREATE USER IF NOT EXISTS " + account + " ACCOUNT LOCK");
-                grants.put(account, statements);
             }
             for (Map.Entry<String, List<String>> account : grants.entrySet()) {
                 for (String statement : account.getValue()) {
-                    apply(target, statement, account.getKey(), warnings);
+                    apply(target, statement, account.getKey(), progress);
                 }
             }
+            progress.accept("The import leaves out these system accounts: " + String.join(", ", skipped) + ".");
         } catch (EngineException e) {
-            warnings.accept("Warning: create the accounts yourself, because they cannot be copied: " + e.getMessage());
+            progress.accept("Warning: create the accounts yourself, because they cannot be copied: " + e.getMessage());
         }
     }
 
-    private static void apply(Target target, String statement, String account, Consumer<String> warnings)
+    /** Creates an account with its password, and returns the statements that complete it. */
+    private static List<String> create(Source source, Target target, String account, Consumer<String> warnings)
+            throws IOException {
+        List<String> rest = new ArrayList<>(source.column("SHOW GRANTS FOR " + account));
+        String definition = "ROLE " + account;
+        if (account.contains("'@'")) {
+            Matcher roles = DEFAULT_ROLES.matcher(source.value("SHOW CREATE USER " + account));
+            if (roles.find()) {
+                rest.add("SET DEFAULT ROLE " + roles.group(1) + " TO " + account);
+            }
+            definition = roles.replaceFirst("").substring("CREATE ".length());
+            rest.add("ALTER " + definition); // The account may have existed, and a grant renews an expired password.
+        }
+        // A grant would create a missing account without a password.
+        return account.equals(PUBLIC)
+                        || apply(target, "CREATE " + definition.replaceFirst(" ", " IF NOT EXISTS "), account, warnings)
+                ? rest
+                : List.of();
+    }
+
+    private static boolean apply(Target target, String statement, String account, Consumer<String> warnings)
             throws IOException {
         try {
-            boolean unlocks = statement.startsWith("ALTER") && !statement.contains(" ACCOUNT ");
-            target.execute(
-                    statement.startsWith("ALTER") ? statement.replaceFirst(" DEFAULT ROLE \\S+", "") : statement);
-            Matcher roles = Pattern.compile("^ALTER .* DEFAULT ROLE (\\S+)").matcher(statement);
-            if (roles.find()) {
-                target.execute("SET DEFAULT ROLE " + roles.group(1) + " TO " + account);
-            }
-            if (unlocks) {
-                target.execute("ALTER USER " + account + " ACCOUNT UNLOCK");
-            }
+            target.execute(statement);
+            return true;
         } catch (EngineException e) {
             warnings.accept("Warning: check the account " + account + ": " + e.getMessage());
+            return false;
         }
     }
 }

@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -36,13 +37,15 @@ final class BinlogApplier implements BinlogScript.Listener, AutoCloseable {
             Pattern.compile("(?s)(?:/\\*M?!\\d+ )?(?:SET (?:@@(?i:session)\\.)?(\\w+) ?=|(use) `|/\\*!\\\\C ).*");
     private static final Pattern SOURCE_SETTING =
             Pattern.compile("(?i)gtid_.*|server_id|pseudo_.*|skip_.*|original_.*|immediate_.*|C");
+    private static final Pattern VARIABLE = Pattern.compile("@@\\w+\\.\\w+");
     private static final Pattern SAVEPOINT = Pattern.compile("(?i)SAVEPOINT |ROLLBACK TO ");
     private static final String COMMENTS = "(?:\\s++|/\\*M?!\\d*+|/\\*.*?\\*/|(?:#|-- )[^\\n]*+)*+";
     private static final String PREFIX = "(?is)" + COMMENTS + "(?:SET\\s+STATEMENT\\s.*?\\sFOR\\b" + COMMENTS + ")?+";
     private static final Pattern SKIPPED = Pattern.compile(PREFIX + "(?:GRANT|REVOKE|SET|FLUSH|ANALYZE|OPTIMIZE|REPAIR"
-            + "|(?:INSERT INTO|DELETE FROM|UPDATE) mysql\\.rds_\\w+|(?:CREATE|ALTER|DROP|RENAME)\\s+"
-            + "(?:OR\\s+REPLACE\\s+)?(?:DEFINER\\s*=\\s*\\S+\\s+)?(?:USER|ROLE|EVENT|TEMPORARY))\\b");
-    private static final Pattern DDL = Pattern.compile(PREFIX + "(?:CREATE|ALTER|DROP|RENAME|TRUNCATE)\\b");
+            + "|(?:INSERT INTO|DELETE FROM|UPDATE) mysql\\.rds_\\w+|DROP\\s+TEMPORARY|(?:CREATE|ALTER|DROP|RENAME)\\s+"
+            + "(?:OR\\s+REPLACE\\s+)?(?:DEFINER\\s*=\\s*\\S+\\s+)?(?:USER|ROLE|EVENT))\\b");
+    private static final Pattern DDL =
+            Pattern.compile(PREFIX + "(?:CREATE(?!(?:\\s+OR\\s+REPLACE)?\\s+TEMPORARY)|ALTER|DROP|RENAME|TRUNCATE)\\b");
 
     /** The statements with which a program ends an incomplete transaction before it exits. */
     private static final Pattern FAREWELL = Pattern.compile("ROLLBACK /\\* ?added by ");
@@ -53,7 +56,12 @@ final class BinlogApplier implements BinlogScript.Listener, AutoCloseable {
     private final Process program;
     private final BinlogScript script;
     private final Map<String, String> context = new LinkedHashMap<>(); // The settings of the next schema change.
+    private final Runnable onSchemaChange;
     private final Spool rows;
+    private final StringBuilder held = new StringBuilder(); // The rows of a small transaction, which may roll back.
+    private boolean hasSavepoint; // Whether the open transaction's rows go to the cluster instead.
+    private String useDatabase = "USE information_schema";
+    private long rowEvents;
     private Target.State committed;
     private Target.State reached; // The end of the last whole transaction that has been read.
     private Position eventEnd;
@@ -69,7 +77,9 @@ final class BinlogApplier implements BinlogScript.Listener, AutoCloseable {
         boolean isReached(Position position) throws IOException;
     }
 
-    BinlogApplier(Source source, Target target, Target.State state, LiveImport.Options options) throws IOException {
+    BinlogApplier(Source source, Target target, Target.State state, LiveImport.Options options, Runnable onSchemaChange)
+            throws IOException {
+        this.onSchemaChange = onSchemaChange;
         this.source = source;
         this.target = target;
         this.progress = options.progress();
@@ -102,6 +112,11 @@ final class BinlogApplier implements BinlogScript.Listener, AutoCloseable {
             }
         }
         commit();
+    }
+
+    /** Returns how many statements have changed rows outside the system tables. */
+    long rowEvents() {
+        return rowEvents;
     }
 
     private boolean isBetweenStatements() {
@@ -151,6 +166,40 @@ final class BinlogApplier implements BinlogScript.Listener, AutoCloseable {
         }
     }
 
+    private void addRows(CharSequence lines) throws IOException {
+        if (!lines.isEmpty()) {
+            rows.write((rows.size() == 0 ? StatementPolicy.IMPORTED_ROWS : "") + lines);
+        }
+    }
+
+    /** Stops holding the open transaction, and marks its start in the batch instead. */
+    private void setSavepoint() throws IOException {
+        if (!hasSavepoint) {
+            sendRows();
+            target.begin();
+            target.execute("SAVEPOINT shareddb_begin");
+            hasSavepoint = true;
+            addRows(held);
+            held.setLength(0);
+        }
+    }
+
+    private void endTransaction(boolean commits) throws IOException {
+        if (commits) {
+            addRows(held);
+        } else if (hasSavepoint) {
+            rows.clear();
+            target.execute("ROLLBACK TO shareddb_begin");
+        }
+        held.setLength(0);
+        hasSavepoint = false;
+        inTransaction = false;
+        reached = reached.at(eventEnd, Target.Ddl.NOT_SENT);
+        if (rows.size() > MAX_BATCH_BYTES) {
+            sendRows();
+        }
+    }
+
     @Override
     public void onEvent(String description, Position end) throws IOException {
         eventEnd = end;
@@ -174,17 +223,25 @@ final class BinlogApplier implements BinlogScript.Listener, AutoCloseable {
                     .filter(Objects::nonNull)
                     .findFirst()
                     .orElse("C");
-            if (!SOURCE_SETTING.matcher(name).matches()) {
-                context.put(name, sql.replace(", @@session.autocommit=1", ""));
+            if (name.equals("use")) {
+                useDatabase = sql;
+            } else if (!SOURCE_SETTING.matcher(name).matches()) {
+                // The program prints only the variables that have changed, so later statements override earlier ones.
+                String key = name
+                        + VARIABLE.matcher(sql)
+                                .results()
+                                .map(MatchResult::group)
+                                .toList();
+                context.remove(key);
+                context.put(key, sql.replaceFirst("@@session.autocommit=\\w+", "@@session.autocommit=1"));
             }
         } else if (sql.equals("BEGIN") || sql.startsWith("BEGIN /*") || sql.equals("START TRANSACTION")) {
             inTransaction = true;
-        } else if (sql.equals("COMMIT")) {
-            inTransaction = false;
-            reached = reached.at(eventEnd, Target.Ddl.NOT_SENT);
+        } else if (sql.equals("COMMIT") || (inTransaction && sql.equals("ROLLBACK"))) {
+            endTransaction(sql.equals("COMMIT"));
         } else if (SAVEPOINT.matcher(sql).lookingAt()) {
+            setSavepoint();
             sendRows();
-            target.begin();
             target.execute(sql.getBytes(StandardCharsets.ISO_8859_1));
         } else if (!expectsFormat) { // The first event of a file has a ROLLBACK.
             onQuery(sql);
@@ -193,9 +250,14 @@ final class BinlogApplier implements BinlogScript.Listener, AutoCloseable {
 
     @Override
     public void onEventData(String base64, boolean last) throws IOException {
-        if (!mapsSystemTable) {
-            rows.write((rows.size() == 0 ? StatementPolicy.IMPORTED_ROWS : "") + base64 + "\n");
+        if (!mapsSystemTable && inTransaction && !hasSavepoint) {
+            if (held.append(base64).append('\n').length() > MAX_BATCH_BYTES) {
+                setSavepoint();
+            }
+        } else if (!mapsSystemTable) {
+            addRows(base64 + "\n");
         }
+        rowEvents += last && inTransaction && !mapsSystemTable ? 1 : 0;
         if (last && expectsFormat) {
             sendFormat();
         } else if (last && rows.size() > MAX_BATCH_BYTES) {
@@ -207,8 +269,9 @@ final class BinlogApplier implements BinlogScript.Listener, AutoCloseable {
     private void onQuery(String sql) throws IOException {
         if (!SKIPPED.matcher(sql).lookingAt()) {
             if (!DDL.matcher(sql).lookingAt()) {
-                throw new EngineException("the binlog before " + eventEnd + " has a statement instead of rows: "
-                        + abbreviate(sql) + ". Use binlog_format=ROW in all sessions, avoid XA, and start over");
+                throw new EngineException(
+                        "the binlog before " + eventEnd + " has a statement instead of rows: " + abbreviate(sql)
+                                + ". Use binlog_format=ROW in all sessions, avoid XA and binlog_alter_two_phase, and start over");
             }
             applyDdl(inTransaction ? sql.replaceFirst(" START TRANSACTION$", "") : sql);
         }
@@ -218,6 +281,7 @@ final class BinlogApplier implements BinlogScript.Listener, AutoCloseable {
     }
 
     private void applyDdl(String sql) throws IOException {
+        onSchemaChange.run();
         if (reached.ddl() == Target.Ddl.UNKNOWN) {
             throw new EngineException(
                     "a connection was lost during this schema change, so its outcome is unknown: " + abbreviate(sql)
@@ -228,27 +292,30 @@ final class BinlogApplier implements BinlogScript.Listener, AutoCloseable {
             reached = reached.at(reached.position(), Target.Ddl.UNKNOWN);
             commit();
             try {
+                target.execute("SET autocommit=1"); // EXCHANGE PARTITION would otherwise wait for its own lock.
+                useDatabase();
                 for (String setting : context.values()) {
-                    applySetting(setting);
+                    target.execute(setting.getBytes(StandardCharsets.ISO_8859_1));
                 }
                 target.execute(sql.getBytes(StandardCharsets.ISO_8859_1));
             } catch (EngineException refusal) {
+                target.resetSettings();
                 target.commit(reached.at(reached.position(), Target.Ddl.NOT_SENT));
-                throw refusal;
+                throw new EngineException(
+                        refusal.getMessage() + ". If the source made this change during the dump, start over", refusal);
             }
-            target.execute("SET timestamp=DEFAULT, sql_mode='', NAMES utf8mb4");
+            target.resetSettings();
             reached = reached.at(reached.position(), Target.Ddl.APPLIED);
             commit();
         }
     }
 
-    private void applySetting(String setting) throws IOException {
+    /** Selects the default database, whose name is in UTF-8 whatever the source's session has used. */
+    private void useDatabase() throws IOException {
         try {
-            target.execute(setting.getBytes(StandardCharsets.ISO_8859_1));
-        } catch (EngineException e) {
-            if (!setting.startsWith("use ")) { // The default database may have been dropped.
-                throw e;
-            }
+            target.execute(useDatabase.getBytes(StandardCharsets.ISO_8859_1));
+        } catch (EngineException e) { // The database has been dropped.
+            target.execute("USE information_schema");
         }
     }
 

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 final class Contents {
     private Contents() {}
 
-    /** Returns the row count and a checksum of each table, and "present" for each other object, by name. */
+    /** Returns the row count, a checksum and the shape of each table, and "present" for each other object, by name. */
     static Map<String, String> read(Server server) throws IOException {
         Catalog<IOException> catalog = server.catalog();
         Map<String, String> contents = new TreeMap<>();
@@ -24,9 +24,23 @@ final class Contents {
                 .filter(program -> !Server.SYSTEM_DATABASES.contains(program.database()))
                 .forEach(program -> contents.put(program.kind() + " " + program.quoted(), "present"));
         for (TableName table : catalog.tables()) {
-            contents.put(table.quoted(), table.isBaseTable() ? checksum(server, table) : "present");
+            contents.put(
+                    table.quoted(),
+                    table.isBaseTable() ? checksum(server, table) + ", " + shape(catalog, table) : "present");
         }
         return contents;
+    }
+
+    /** Describes the parts of a definition that all series print alike. */
+    private static String shape(Catalog<IOException> catalog, TableName table) throws IOException {
+        return Stream.concat(
+                        catalog.columns(table.database(), table.name()).stream()
+                                .map(column -> column.name() + " " + column.dataType()
+                                        + (column.nullable() ? "" : " not null")),
+                        catalog.indexes(table.database(), table.name()).stream()
+                                .map(index -> (index.unique() ? "unique " : "index ") + index.columns())
+                                .sorted())
+                .collect(Collectors.joining(", "));
     }
 
     private static String checksum(Server server, TableName table) throws IOException {

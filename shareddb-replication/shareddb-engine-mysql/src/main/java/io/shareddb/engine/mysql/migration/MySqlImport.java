@@ -34,6 +34,7 @@ public final class MySqlImport implements LiveImport {
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(5);
     private static final Duration SOURCE_POLL_INTERVAL = Duration.ofMillis(100);
+    private static final Duration SILENCE = Duration.ofSeconds(1);
     private static final int HEAD_BYTES = 8 << 10;
     private static final Pattern DUMP_POSITION = Pattern.compile("_LOG_FILE='([^']+)', \\w+_LOG_POS=(\\d+)");
     private static final Pattern SESSION_STATEMENT = Pattern.compile("(?is)(/\\*M?!\\d+ +)?(SET|USE) .*");
@@ -42,7 +43,9 @@ public final class MySqlImport implements LiveImport {
     private final Consumer<String> progress;
     private final String owner = UUID.randomUUID().toString();
     private boolean owns;
-    private boolean compared;
+    private long schemaChanges;
+    private long comparedChanges = -1; // The value of schemaChanges at the last comparison without a difference.
+    private boolean askedToStop;
 
     private interface Work {
         void run(Source source, Target target, Optional<State> state) throws IOException, InterruptedException;
@@ -61,7 +64,7 @@ public final class MySqlImport implements LiveImport {
                         ? stored.get()
                         : copy(source, target, stored);
                 try (Target session = new Target(options, owner); // The dump has changed the first session's settings.
-                        BinlogApplier applier = new BinlogApplier(source, session, state, options)) {
+                        BinlogApplier applier = new BinlogApplier(source, session, state, options, () -> {})) {
                     applier.applyUntil(position -> false);
                 }
             });
@@ -129,6 +132,7 @@ public final class MySqlImport implements LiveImport {
             String identity = source.identity();
             Path partial = options.directory().resolve("dump.partial");
             progress.accept("Dumping the source to " + partial + ".");
+            Files.deleteIfExists(partial); // The dump program of a killed command may still write to it.
             source.dump(
                     partial,
                     "--routines",
@@ -194,20 +198,25 @@ public final class MySqlImport implements LiveImport {
     public void finish(boolean writesStopped) throws InterruptedException {
         try {
             retry(true, (source, target, stored) -> {
-                if (stored.isEmpty() && compared) {
+                if (stored.isEmpty() && comparedChanges >= 0) {
                     return; // The last attempt has lost only its final answer.
                 }
                 State state = stored.orElseThrow(Target.TakenOverException::new);
-                try (BinlogApplier applier = new BinlogApplier(source, target, state, options)) {
-                    if (!compared) {
-                        compare(applier);
-                        compared = true;
-                    }
-                    if (!writesStopped) {
-                        awaitReadOnly(source, applier);
-                    }
-                    Position end = source.end();
-                    applier.applyUntil(position -> position.hasReached(end));
+                if (!writesStopped && !askedToStop && source.isReadOnly()) {
+                    throw new EngineException(
+                            "the source is already read-only, so that setting cannot tell when its writes end;"
+                                    + " stop them and any replication to it, and pass --writes-stopped");
+                }
+                try (BinlogApplier applier = new BinlogApplier(source, target, state, options, () -> schemaChanges++)) {
+                    do { // A schema change could have computed other values here than on the source.
+                        if (comparedChanges != schemaChanges) {
+                            compare(applier);
+                        }
+                        if (!writesStopped) {
+                            awaitReadOnly(source, applier);
+                        }
+                        awaitSilence(source, applier);
+                    } while (comparedChanges != schemaChanges);
                 }
                 AccountCopy.run(source, target, progress);
                 Path events = options.directory().resolve("events.sql");
@@ -228,6 +237,7 @@ public final class MySqlImport implements LiveImport {
             Position snapshot = source.beginSnapshot();
             applier.applyUntil(position -> position.hasReached(snapshot));
             target.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT");
+            long changes = schemaChanges;
             progress.accept("Comparing the data at " + snapshot + ". The source may keep writing.");
             FutureTask<Map<String, String>> expected = new FutureTask<>(() -> Contents.read(source));
             FutureTask<Map<String, String>> actual = new FutureTask<>(() -> Contents.read(target));
@@ -242,6 +252,7 @@ public final class MySqlImport implements LiveImport {
                 throw new EngineException("the data differs. Repeat the command if the schema has just changed, and"
                         + " otherwise start over:\n- " + String.join("\n- ", differences));
             }
+            comparedChanges = changes;
             progress.accept("All " + expected.get().size() + " tables and other objects are equal.");
         } catch (ExecutionException e) {
             if (e.getCause() instanceof IOException lost) {
@@ -252,10 +263,37 @@ public final class MySqlImport implements LiveImport {
     }
 
     private void awaitReadOnly(Source source, BinlogApplier applier) throws IOException, InterruptedException {
-        progress.accept("Stop the application now, and then run SET GLOBAL read_only=1 on the source.");
-        while (source.value("SELECT @@read_only").matches("0|OFF")) {
-            long startNanos = System.nanoTime();
-            applier.applyUntil(position -> System.nanoTime() - startNanos > SOURCE_POLL_INTERVAL.toNanos());
+        if (!askedToStop) {
+            askedToStop = true;
+            progress.accept("Stop the application now, and then run SET GLOBAL read_only=1"
+                    + (source.runsEvents() ? ", event_scheduler=OFF" : "") + " on the source.");
         }
+        while (!source.isReadOnly() || source.runsEvents()) {
+            applyFor(applier, SOURCE_POLL_INTERVAL);
+        }
+    }
+
+    /** Applies the last changes. Privileged accounts can write to a read-only source, so it must also be silent. */
+    private void awaitSilence(Source source, BinlogApplier applier) throws IOException, InterruptedException {
+        applyAll(source, applier);
+        while (true) {
+            long rowEvents = applier.rowEvents();
+            applyFor(applier, SILENCE);
+            applyAll(source, applier);
+            if (applier.rowEvents() == rowEvents) {
+                return;
+            }
+            progress.accept("The source still receives writes. Stop its privileged sessions.");
+        }
+    }
+
+    private static void applyAll(Source source, BinlogApplier applier) throws IOException, InterruptedException {
+        Position end = source.end();
+        applier.applyUntil(position -> position.hasReached(end));
+    }
+
+    private static void applyFor(BinlogApplier applier, Duration time) throws IOException, InterruptedException {
+        long startNanos = System.nanoTime();
+        applier.applyUntil(position -> System.nanoTime() - startNanos > time.toNanos());
     }
 }

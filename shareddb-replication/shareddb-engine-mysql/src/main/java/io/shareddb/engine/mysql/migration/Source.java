@@ -3,6 +3,7 @@ package io.shareddb.engine.mysql.migration;
 import com.mysql.cj.jdbc.MysqlDataSource;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineVersion;
+import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.catalog.Column;
 import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.client.AdminSession;
@@ -40,6 +41,10 @@ final class Source implements Server, AutoCloseable {
             Pattern.compile("(?i)lost connection|can't connect|gone away|shutdown|was killed|too many conn"
                     + "|TLS/SSL error: (unexpected eof|conn)|\\b1412\\b|definition has changed");
 
+    private static final String ROUNDED = "%1$s <> CAST(CONCAT(%1$s) AS FLOAT)";
+    private static final String TYPED_JSON =
+            "%1$s <> CAST(CONCAT(%1$s) AS JSON) OR CONCAT(%1$s) <> CONCAT(CAST(CONCAT(%1$s) AS JSON))";
+
     private final LiveImport.Options options;
     private final Connection connection;
     private final String version;
@@ -52,11 +57,16 @@ final class Source implements Server, AutoCloseable {
         try {
             source.setConnectTimeout(TIMEOUT_MILLIS);
             source.setSocketTimeout(TIMEOUT_MILLIS);
+            source.setCharacterSetResults("UTF-8"); // MariaDB would otherwise label SHOW GRANTS as Latin-1.
             if (options.sourceAuthority().isPresent()) {
                 source.setSslMode("VERIFY_IDENTITY");
                 source.setTrustCertificateKeyStoreUrl(
                         writeTrustStore(options.sourceAuthority().get()).toUri().toString());
                 source.setTrustCertificateKeyStorePassword(STORE_PASSWORD);
+            } else if (Files.exists(trustStore())) {
+                throw new EngineException(
+                        "an earlier command has verified the source; pass --source-ca again, or delete "
+                                + trustStore());
             } else {
                 source.setAllowPublicKeyRetrieval(true);
             }
@@ -69,8 +79,12 @@ final class Source implements Server, AutoCloseable {
         version = value("SELECT VERSION()");
     }
 
+    private Path trustStore() {
+        return options.directory().resolve("authority.p12");
+    }
+
     private Path writeTrustStore(Path pem) {
-        Path file = options.directory().resolve("authority.p12");
+        Path file = trustStore();
         try (InputStream in = Files.newInputStream(pem);
                 OutputStream out = Files.newOutputStream(file)) {
             KeyStore store = KeyStore.getInstance("PKCS12");
@@ -91,9 +105,13 @@ final class Source implements Server, AutoCloseable {
         if (String.valueOf(e.getSQLState()).startsWith("08")
                 || EngineErrors.ENGINE_UNAVAILABLE.contains(e.getErrorCode())
                 || EngineErrors.CONCURRENT_DDL.contains(e.getErrorCode())) {
+            Throwable cause = e;
+            while (cause.getCause() != null) { // The driver reports each reason as a failure of the link.
+                cause = cause.getCause();
+            }
             return new IOException(
                     "the source failed: "
-                            + FailureText.of(e).lines().findFirst().orElse(""),
+                            + FailureText.of(cause).lines().findFirst().orElse(""),
                     e);
         }
         throw new EngineException("the source reports: " + e.getMessage(), e);
@@ -129,6 +147,10 @@ final class Source implements Server, AutoCloseable {
         if (!value("SELECT @@log_bin AND @@GLOBAL.binlog_format = 'ROW'").equals("1")) {
             problems.add("the source needs a binlog with binlog_format=ROW");
         }
+        if (problems.isEmpty()
+                && status().subList(2, 4).stream().anyMatch(filter -> filter != null && !filter.isEmpty())) {
+            problems.add("the source's binlog omits changes; remove binlog_do_db and binlog_ignore_db");
+        }
         if (!value("SELECT @@lower_case_table_names").equals(target.value("SELECT @@lower_case_table_names"))) {
             problems.add("lower_case_table_names differs between the source and the cluster");
         }
@@ -149,27 +171,63 @@ final class Source implements Server, AutoCloseable {
                 .filter(table -> table.isVersioned() || (table.isBaseTable() && !table.isTransactional()))
                 .forEach(table -> problems.add(
                         table.database() + "." + table.name() + " must be an InnoDB table without system versioning"));
-        return problems.isEmpty() && !options.roundFloats() ? findInexactFloats() : problems;
+        if (!isSchedulerOn()) {
+            enabledEvents()
+                    .forEach(
+                            event -> problems.add(
+                                    "the event " + event
+                                            + " would start to run in the cluster, although the source's scheduler is off; disable it"));
+        }
+        return problems.isEmpty() ? findInexactColumns() : problems;
     }
 
-    private List<String> findInexactFloats() throws IOException {
+    /** Returns whether scheduled events can write, which {@code read_only} does not prevent. */
+    boolean runsEvents() throws IOException {
+        return isSchedulerOn() && !enabledEvents().isEmpty();
+    }
+
+    private boolean isSchedulerOn() throws IOException {
+        return value("SELECT @@event_scheduler").equals("ON");
+    }
+
+    private List<String> enabledEvents() throws IOException {
+        return catalog().events().stream()
+                .filter(event -> event.status().equals("ENABLED") && !SYSTEM_DATABASES.contains(event.database()))
+                .map(Catalog.Program::quoted)
+                .toList();
+    }
+
+    /** Returns the values that a dump would change, and warns of the definitions that it may change. */
+    private List<String> findInexactColumns() throws IOException {
         allowLongQueries();
         List<String> problems = new ArrayList<>();
         for (TableName table :
                 catalog().tables().stream().filter(TableName::isBaseTable).toList()) {
             for (Column column : catalog().columns(table.database(), table.name())) {
-                String name = Quoting.identifier(column.name());
-                if (column.dataType().equals("float")
-                        && !column.isGenerated()
-                        && !rows("SELECT 1 FROM " + table.quoted() + " WHERE " + name + " <> CAST(CONCAT(" + name
-                                        + ") AS FLOAT) LIMIT 1")
-                                .isEmpty()) {
-                    problems.add("a dump would round the values of " + table.quoted() + "." + name
+                String name = table.quoted() + "." + Quoting.identifier(column.name());
+                if (column.dataType().equals("float") && !options.roundFloats() && anyRow(table, column, ROUNDED)) {
+                    problems.add("a dump would round the values of " + name
                             + " to six digits; change its type to DOUBLE, or pass --round-floats");
+                }
+                if (column.dataType().equals("json") && anyRow(table, column, TYPED_JSON)) {
+                    problems.add("a dump would change the dates or decimals within " + name
+                            + "; assign CAST(CAST(column AS CHAR) AS JSON) to that column");
+                }
+                if (column.charset().equals("utf8mb4") && (column.columnType() + column.defaultValue()).contains("?")) {
+                    options.progress()
+                            .accept("Warning: check the definition of " + name
+                                    + " in the cluster, because a dump prints '?' for each emoji there.");
                 }
             }
         }
         return problems;
+    }
+
+    private boolean anyRow(TableName table, Column column, String condition) throws IOException {
+        return !column.isGenerated()
+                && !rows("SELECT 1 FROM " + table.quoted() + " WHERE "
+                                + condition.formatted(Quoting.identifier(column.name())) + " LIMIT 1")
+                        .isEmpty();
     }
 
     private void allowLongQueries() throws IOException {
@@ -181,9 +239,17 @@ final class Source implements Server, AutoCloseable {
     }
 
     Position end() throws IOException {
+        return Position.of(status());
+    }
+
+    /** Returns the binlog's last file, its size, and the databases that it includes and excludes. */
+    private List<@Nullable String> status() throws IOException {
         boolean renamed = !isMariaDb() && EngineVersion.parse(version).isNewerSeriesThan(new EngineVersion(8, 1, 0));
-        return Position.of(
-                rows(renamed ? "SHOW BINARY LOG STATUS" : "SHOW MASTER STATUS").get(0));
+        return rows(renamed ? "SHOW BINARY LOG STATUS" : "SHOW MASTER STATUS").get(0);
+    }
+
+    boolean isReadOnly() throws IOException {
+        return !value("SELECT @@read_only").matches("0|OFF");
     }
 
     /** Returns the size of the binlog after {@code position}, and fails if the source has deleted a part of it. */

@@ -72,7 +72,12 @@ final class Target implements Server, AutoCloseable {
         InetSocketAddress address = new InetSocketAddress(
                 options.target().getHostString(), options.target().getPort());
         this.connection = call(() -> BulkConnection.open(address, options.targetAccount(), Map.of()));
-        execute("SET time_zone='+00:00', sql_mode='', autocommit=0"); // The session then stays on the leader.
+        resetSettings();
+    }
+
+    /** Restores the import's own settings. Without autocommit, the session stays on the leader. */
+    void resetSettings() throws IOException {
+        execute("SET timestamp=DEFAULT, time_zone='+00:00', sql_mode='', NAMES utf8mb4, autocommit=0");
     }
 
     private interface Call<T> {
