@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.engine.EngineVersion;
 import io.shareddb.engine.postgresql.process.Programs;
+import io.shareddb.engine.postgresql.server.Sql;
 import io.shareddb.junit.NodeMode;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
@@ -48,8 +49,10 @@ class PostgresUpgradeIT {
     @ValueSource(booleans = {false, true})
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void subscriptionMovesARunningDatabase(boolean fromPackagedEngine) throws Exception {
-        try (TestCluster source =
-                        builder(fromPackagedEngine ? Path.of("") : OLD).nodes(1).start();
+        try (TestCluster source = builder(fromPackagedEngine ? Path.of("") : OLD)
+                        .nodes(1)
+                        .set(Setting.ENGINE_OPTIONS, "--wal_level=logical")
+                        .start();
                 TestCluster target = builder(NEW).start()) {
             Notes notes = createShop(source);
             TestNode old = source.leader();
@@ -92,6 +95,11 @@ class PostgresUpgradeIT {
     void pgUpgradeKeepsTheDataAndCanBeRolledBack() throws Exception {
         try (TestCluster cluster = builder(OLD).start()) {
             Notes notes = createShop(cluster);
+            try (Connection engine = cluster.leader().connectSuperuser(DATABASE)) {
+                assertThatThrownBy(
+                                () -> Sql.execute(engine, "SELECT pg_create_logical_replication_slot('s', 'pgoutput')"))
+                        .hasMessageContaining("wal_level");
+            }
             List<String> steps = blocks("upgrade-postgresql.md");
             try (RowWriters writers = notes.startWriters()) {
                 crashLeader(cluster);

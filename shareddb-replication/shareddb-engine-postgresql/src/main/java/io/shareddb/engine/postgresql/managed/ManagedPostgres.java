@@ -81,7 +81,10 @@ public final class ManagedPostgres implements EngineProcess, DataDirectory, Post
     public ManagedPostgres(Programs programs, EngineConfig config, EngineInstallation.Resources resources) {
         this.home = new ServerHome(programs, resources.directory());
         ServerSettings configured = ServerSettings.of(config);
-        this.settings = configured.withPort(resources.port());
+        // A consumer would recreate a slot that a failover has lost, and skip changes. The user must accept that risk.
+        boolean decodes = SlotImage.VERSIONS.contains(programs.version().major())
+                || config.options().stream().anyMatch(ServerSettings::isWalLevel);
+        this.settings = configured.withPort(resources.port()).with("wal_level", decodes ? "logical" : "replica");
         this.setup = new DataSetup(home, configured, resources.account());
         this.socket = home.socket(resources.port());
         this.lastGoodOptions = new LastGoodOptions(home.directory(), config.memoryMegabytes(), config.options());

@@ -23,7 +23,7 @@ public record ServerSettings(Map<String, String> values) {
     /** The settings on which the operator's access, replication or durability depends. */
     private static final Pattern RESERVED = Pattern.compile("port|listen-addresses|unix-socket-.*|data-directory|ssl.*"
             + "|(config|hba|ident|external-pid)-file|shared-buffers|fsync|full-page-writes|synchronous-.*"
-            + "|wal-level|wal-log-hints|wal-(sender|receiver|retrieve)-.*|primary-.*|hot-standby.*"
+            + "|wal-log-hints|wal-(sender|receiver|retrieve)-.*|primary-.*|hot-standby.*"
             + "|recovery-(?!prefetch|init).*|restore-command|archive-.*|restart-after-crash|max-wal-senders"
             + "|max-replication-slots|superuser-reserved-connections|password-encryption");
 
@@ -69,7 +69,17 @@ public record ServerSettings(Map<String, String> values) {
         if (options.stream().anyMatch(option -> option.value().isEmpty())) {
             throw new IllegalArgumentException("a value for each option, as in --work_mem=16MB");
         }
+        if (options.stream()
+                .anyMatch(option ->
+                        isWalLevel(option.argument()) && !option.argument().endsWith("=logical"))) {
+            throw new IllegalArgumentException("no --wal_level other than logical");
+        }
         return options.stream().map(ServerOption::argument).toList();
+    }
+
+    /** Returns whether an option of the form {@code --name=value} sets {@code wal_level}. */
+    public static boolean isWalLevel(String option) {
+        return option.matches("(?i)--wal[-_]level=.*");
     }
 
     /** Returns the configured settings for a server without a TCP port. */
