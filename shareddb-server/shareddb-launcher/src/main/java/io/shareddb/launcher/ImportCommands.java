@@ -66,7 +66,7 @@ final class ImportCommands {
                 arity = "1",
                 paramLabel = "true|false",
                 description =
-                        "Whether the cluster has a schema change whose outcome the import has reported as unknown.")
+                        "Whether the cluster has a schema change that the import has reported as unknown or refused.")
         private Optional<Boolean> ddlApplied = Optional.empty();
 
         @Spec
@@ -84,7 +84,7 @@ final class ImportCommands {
                     .addShutdownHook(
                             new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroy)));
             try {
-                run(roundFloats -> EngineProvider.find("mysql")
+                run(allowRounding -> EngineProvider.find("mysql")
                         .liveImport(new LiveImport.Options(
                                 address(from, 3306),
                                 account(from, "SOURCE_PASSWORD"),
@@ -92,7 +92,7 @@ final class ImportCommands {
                                 address(to, 3307),
                                 account(to, "TARGET_PASSWORD"),
                                 directory.toAbsolutePath(),
-                                roundFloats,
+                                allowRounding,
                                 ddlApplied,
                                 Terminal.of(spec)::printTimestamped))
                         .orElseThrow());
@@ -140,12 +140,15 @@ final class ImportCommands {
             },
             exitCodeList = {Help.OK, Help.FAILED, Help.USAGE})
     static final class Start extends Base {
-        @Option(names = "--round-floats", description = "Accept that the copy rounds FLOAT values to six digits.")
-        private boolean roundFloats;
+        @Option(
+                names = "--allow-rounding",
+                description =
+                        "Accept that the copy rounds FLOAT values, and simplifies dates and decimals within JSON.")
+        private boolean allowRounding;
 
         @Override
         void run(Function<Boolean, LiveImport> imports) throws InterruptedException {
-            imports.apply(roundFloats).start();
+            imports.apply(allowRounding).start();
         }
     }
 

@@ -18,8 +18,8 @@ public interface LiveImport {
      * @param sourceAuthority a PEM file with which to verify the source; without it, TLS is used if the source offers
      * it
      * @param directory holds the copy while it is loaded
-     * @param roundFloats whether values of the type {@code FLOAT} may lose digits in the copy
-     * @param ddlApplied the administrator's finding about a schema change whose outcome was reported as unknown
+     * @param allowRounding whether {@code FLOAT} values may lose digits, and values within JSON their types
+     * @param ddlApplied the administrator's finding about a schema change that was reported as unknown or refused
      * @param progress receives lines for the administrator
      */
     record Options(
@@ -29,7 +29,7 @@ public interface LiveImport {
             InetSocketAddress target,
             Credentials targetAccount,
             Path directory,
-            boolean roundFloats,
+            boolean allowRounding,
             Optional<Boolean> ddlApplied,
             Consumer<String> progress) {}
 

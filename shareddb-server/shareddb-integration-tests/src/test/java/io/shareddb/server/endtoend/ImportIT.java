@@ -79,6 +79,7 @@ class ImportIT {
                     "CREATE TABLE orders (id INT AUTO_INCREMENT PRIMARY KEY, item VARCHAR(20),"
                             + " photo BLOB, weight FLOAT)",
                     "CREATE TABLE journal (entry TEXT)",
+                    "CREATE TABLE lines_of (order_id INT, n INT, FOREIGN KEY (order_id) REFERENCES orders (id))",
                     "CREATE TRIGGER audit AFTER INSERT ON orders FOR EACH ROW INSERT INTO journal VALUES (NEW.item)",
                     "CREATE VIEW items AS SELECT item FROM orders",
                     "INSERT INTO orders VALUES (NULL, 'th\u00e9', x'00ff27', 1.2345678)",
@@ -112,10 +113,12 @@ class ImportIT {
             execute(
                     source,
                     "USE shop",
+                    "CREATE INDEX wider ON lines_of (order_id, n)",
                     "ALTER TABLE orders ADD at TIMESTAMP(6) DEFAULT CURRENT_TIMESTAMP(6) COMMENT 'caf\u00e9'",
                     "CREATE TABLE copy AS SELECT id FROM orders",
                     "BEGIN",
                     "DELETE FROM copy LIMIT 1",
+                    "SET sql_mode=ANSI_QUOTES",
                     "SAVEPOINT s",
                     "DELETE FROM copy",
                     "ROLLBACK TO s",
@@ -138,20 +141,29 @@ class ImportIT {
                     () -> count(entry, "big") == 3 || !commands.get(2).isAlive());
             assertThat(count(entry, "big")).as(read(following)).isEqualTo(3);
 
+            execute(source, "SET GLOBAL event_scheduler=OFF");
+            assertThat(awaitExit(start("finish", source, entry), 1)).contains("would start to run");
+            execute(source, "SET GLOBAL event_scheduler=ON");
             entry.execute("UPDATE shop.orders SET item = 'wrong' WHERE item = 'large'");
             assertThat(awaitExit(start("finish", source, entry), 1)).contains("the data differs", "`shop`.`orders`");
             awaitOutput(following, "Another command has taken the import over");
             entry.execute("UPDATE shop.orders SET item = 'large' WHERE item = 'wrong'");
-            execute(source, "SET GLOBAL event_scheduler=ON, GLOBAL read_only=1");
+            execute(source, "SET GLOBAL read_only=1");
             assertThat(awaitExit(start("finish", source, entry), 1)).contains("already read-only");
             execute(source, "SET GLOBAL read_only=0");
             Path finishing = start("finish", source, entry);
             awaitOutput(finishing, "run SET GLOBAL read_only=1, event_scheduler=OFF");
+            Connection privileged = source.connect();
+            privileged.setAutoCommit(false);
+            privileged.createStatement().execute("INSERT INTO shop.lines_of VALUES (1, 1)");
             execute(
                     source,
                     "INSERT INTO shop.orders (item) VALUES ('last')",
                     "ALTER TABLE shop.journal ADD late INT",
                     "SET GLOBAL read_only=1, event_scheduler=OFF");
+            awaitOutput(finishing, "The source still receives writes");
+            privileged.commit();
+            privileged.close();
             assertThat(awaitExit(finishing, 0))
                     .containsSubsequence("are equal", "Stop the application", "are equal", "The import is complete")
                     .doesNotContain("Warning");
@@ -165,6 +177,7 @@ class ImportIT {
                         "SELECT * FROM shop.journal",
                         "SELECT index_name FROM information_schema.statistics WHERE table_name = 'orders' ORDER BY 1",
                         "SELECT * FROM shop.copy",
+                        "SELECT * FROM shop.lines_of",
                         "SELECT column_comment FROM information_schema.columns WHERE column_name = 'at'")) {
                     assertThat(Engines.column(app.createStatement(), query))
                             .isEqualTo(Engines.column(original.createStatement(), query));

@@ -298,6 +298,12 @@ public final class Catalog<E extends Exception> {
                 + " FROM information_schema.triggers ORDER BY action_order, trigger_name");
     }
 
+    /** Returns whether an open transaction has changed rows. The account needs the privilege {@code PROCESS}. */
+    public boolean hasUncommittedRows() throws E {
+        return !query("SELECT 1 FROM information_schema.innodb_trx WHERE trx_rows_modified > 0")
+                .isEmpty();
+    }
+
     /** Returns the scheduled events of all databases, including the system databases. */
     public List<Program> events() throws E {
         return programs(

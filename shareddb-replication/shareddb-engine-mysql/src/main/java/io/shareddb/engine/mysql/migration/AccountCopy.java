@@ -18,7 +18,7 @@ final class AccountCopy {
                     + "|rds(admin|proxyadmin|repladmin.*|_.*_role)|azure_superuser|cloudsql.*)'(@.*)?");
 
     private static final String PUBLIC = "'PUBLIC'";
-    private static final Pattern DEFAULT_ROLES = Pattern.compile(" DEFAULT ROLE (\\S+)");
+    private static final Pattern DEFAULT_ROLES = Pattern.compile(" DEFAULT ROLE ((?:`[^`]*`|[@,])++)");
 
     private AccountCopy() {}
 
@@ -30,6 +30,9 @@ final class AccountCopy {
         try {
             if (!source.isMariaDb()) {
                 source.rows("SET print_identified_with_as_hex=ON");
+                source.column(query + " FROM mysql.user WHERE user_attributes LIKE '%additional_password%'")
+                        .forEach(account ->
+                                progress.accept("Warning: the account " + account + " loses its secondary password."));
             }
             String own = target.value("SELECT CONCAT(QUOTE(SUBSTRING_INDEX(CURRENT_USER(), '@', 1)), '@',"
                     + " QUOTE(SUBSTRING_INDEX(CURRENT_USER(), '@', -1)))");

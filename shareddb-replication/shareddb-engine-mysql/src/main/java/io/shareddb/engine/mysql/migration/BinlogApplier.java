@@ -3,6 +3,7 @@ package io.shareddb.engine.mysql.migration;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.dump.Spool;
 import io.shareddb.engine.mysql.flavor.StatementPolicy;
+import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.spi.LiveImport;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -42,7 +43,8 @@ final class BinlogApplier implements BinlogScript.Listener, AutoCloseable {
     private static final String COMMENTS = "(?:\\s++|/\\*M?!\\d*+|/\\*.*?\\*/|(?:#|-- )[^\\n]*+)*+";
     private static final String PREFIX = "(?is)" + COMMENTS + "(?:SET\\s+STATEMENT\\s.*?\\sFOR\\b" + COMMENTS + ")?+";
     private static final Pattern SKIPPED = Pattern.compile(PREFIX + "(?:GRANT|REVOKE|SET|FLUSH|ANALYZE|OPTIMIZE|REPAIR"
-            + "|(?:INSERT INTO|DELETE FROM|UPDATE) mysql\\.rds_\\w+|DROP\\s+TEMPORARY|(?:CREATE|ALTER|DROP|RENAME)\\s+"
+            + "|(?:INSERT INTO|DELETE FROM|UPDATE) mysql\\.rds_\\w+|DROP\\s+TEMPORARY|"
+            + "CREATE\\s+(?:OR\\s+REPLACE\\s+)?TEMPORARY\\s+SEQUENCE|(?:CREATE|ALTER|DROP|RENAME)\\s+"
             + "(?:OR\\s+REPLACE\\s+)?(?:DEFINER\\s*=\\s*\\S+\\s+)?(?:USER|ROLE|EVENT))\\b");
     private static final Pattern DDL =
             Pattern.compile(PREFIX + "(?:CREATE(?!(?:\\s+OR\\s+REPLACE)?\\s+TEMPORARY)|ALTER|DROP|RENAME|TRUNCATE)\\b");
@@ -242,7 +244,7 @@ final class BinlogApplier implements BinlogScript.Listener, AutoCloseable {
         } else if (SAVEPOINT.matcher(sql).lookingAt()) {
             setSavepoint();
             sendRows();
-            target.execute(sql.getBytes(StandardCharsets.ISO_8859_1));
+            target.execute(withBackticks(sql).getBytes(StandardCharsets.ISO_8859_1));
         } else if (!expectsFormat) { // The first event of a file has a ROLLBACK.
             onQuery(sql);
         }
@@ -271,7 +273,8 @@ final class BinlogApplier implements BinlogScript.Listener, AutoCloseable {
             if (!DDL.matcher(sql).lookingAt()) {
                 throw new EngineException(
                         "the binlog before " + eventEnd + " has a statement instead of rows: " + abbreviate(sql)
-                                + ". Use binlog_format=ROW in all sessions, avoid XA and binlog_alter_two_phase, and start over");
+                                + ". Use binlog_format=ROW in all sessions,"
+                                + " avoid XA and binlog_alter_two_phase, and start over");
             }
             applyDdl(inTransaction ? sql.replaceFirst(" START TRANSACTION$", "") : sql);
         }
@@ -282,13 +285,17 @@ final class BinlogApplier implements BinlogScript.Listener, AutoCloseable {
 
     private void applyDdl(String sql) throws IOException {
         onSchemaChange.run();
+        // The statement of a lost connection may still be running. Its session holds this lock until it ends.
+        while (!target.value("SELECT GET_LOCK('shareddb_import', 5)").equals("1")) {
+            progress.accept("Waiting for an earlier schema change to end.");
+        }
         if (reached.ddl() == Target.Ddl.UNKNOWN) {
             throw new EngineException(
                     "a connection was lost during this schema change, so its outcome is unknown: " + abbreviate(sql)
                             + ". Look at the cluster's schema, and repeat the command"
                             + " with --ddl-applied=true or --ddl-applied=false");
         }
-        if (reached.ddl() == Target.Ddl.NOT_SENT) {
+        if (reached.ddl() != Target.Ddl.APPLIED) {
             reached = reached.at(reached.position(), Target.Ddl.UNKNOWN);
             commit();
             try {
@@ -300,14 +307,18 @@ final class BinlogApplier implements BinlogScript.Listener, AutoCloseable {
                 target.execute(sql.getBytes(StandardCharsets.ISO_8859_1));
             } catch (EngineException refusal) {
                 target.resetSettings();
-                target.commit(reached.at(reached.position(), Target.Ddl.NOT_SENT));
+                target.commit(reached.at(reached.position(), Target.Ddl.REFUSED));
                 throw new EngineException(
-                        refusal.getMessage() + ". If the source made this change during the dump, start over", refusal);
+                        refusal.getMessage()
+                                + ". Give the cluster this change in another way,"
+                                + " unless the dump had it, and pass --ddl-applied=true",
+                        refusal);
             }
             target.resetSettings();
             reached = reached.at(reached.position(), Target.Ddl.APPLIED);
             commit();
         }
+        target.execute("DO RELEASE_LOCK('shareddb_import')");
     }
 
     /** Selects the default database, whose name is in UTF-8 whatever the source's session has used. */
@@ -317,6 +328,16 @@ final class BinlogApplier implements BinlogScript.Listener, AutoCloseable {
         } catch (EngineException e) { // The database has been dropped.
             target.execute("USE information_schema");
         }
+    }
+
+    /** Requotes the name of a savepoint from a session with {@code ANSI_QUOTES}. */
+    private static String withBackticks(String sql) {
+        int quote = sql.indexOf('"');
+        return sql.endsWith("\"")
+                ? sql.substring(0, quote)
+                        + Quoting.identifier(
+                                sql.substring(quote + 1, sql.length() - 1).replace("\"\"", "\""))
+                : sql;
     }
 
     private static String abbreviate(String sql) {

@@ -5,6 +5,7 @@ import io.shareddb.engine.mysql.catalog.Column;
 import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.sql.Quoting;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,14 +34,24 @@ final class Contents {
 
     /** Describes the parts of a definition that all series print alike. */
     private static String shape(Catalog<IOException> catalog, TableName table) throws IOException {
+        List<Catalog.Index> indexes = catalog.indexes(table.database(), table.name());
         return Stream.concat(
                         catalog.columns(table.database(), table.name()).stream()
                                 .map(column -> column.name() + " " + column.dataType()
                                         + (column.nullable() ? "" : " not null")),
-                        catalog.indexes(table.database(), table.name()).stream()
+                        indexes.stream()
+                                .filter(index -> indexes.stream().noneMatch(other -> covers(other, index)))
                                 .map(index -> (index.unique() ? "unique " : "index ") + index.columns())
+                                .distinct()
                                 .sorted())
                 .collect(Collectors.joining(", "));
+    }
+
+    /** The source drops a foreign key's implicit index once another covers it, but a dump has made it explicit. */
+    private static boolean covers(Catalog.Index wider, Catalog.Index index) {
+        return !index.unique()
+                && Collections.indexOfSubList(wider.columns(), index.columns()) == 0
+                && (wider.unique() || wider.columns().size() > index.columns().size());
     }
 
     private static String checksum(Server server, TableName table) throws IOException {
@@ -55,7 +66,10 @@ final class Contents {
 
     /** Returns an expression that is short, and that keeps NULL and the boundaries between columns distinct. */
     private static String textOf(Column column) {
-        String bytes = "CAST(" + Quoting.identifier(column.name()) + " AS BINARY)";
+        String name = Quoting.identifier(column.name());
+        // A dump carries only the text of a JSON value.
+        String bytes = "CAST(" + (column.dataType().equals("json") ? "CAST(CONCAT(" + name + ") AS JSON)" : name)
+                + " AS BINARY)";
         boolean large = column.dataType().matches(".*(text|blob|json|geom|string|polygon).*");
         return "CAST(QUOTE(" + (large ? "SHA2(" + bytes + ", 256)" : bytes) + ") AS BINARY)";
     }

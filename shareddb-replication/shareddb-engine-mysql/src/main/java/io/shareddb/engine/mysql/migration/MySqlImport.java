@@ -107,7 +107,8 @@ public final class MySqlImport implements LiveImport {
 
     private void takeOver(Target target) throws IOException {
         target.takeOver();
-        Optional<State> unknown = target.read().filter(state -> state.ddl() == Target.Ddl.UNKNOWN);
+        Optional<State> unknown =
+                target.read().filter(state -> state.ddl() == Target.Ddl.UNKNOWN || state.ddl() == Target.Ddl.REFUSED);
         if (unknown.isPresent() && options.ddlApplied().isPresent()) {
             target.commit(unknown.get()
                     .at(
@@ -202,10 +203,8 @@ public final class MySqlImport implements LiveImport {
                     return; // The last attempt has lost only its final answer.
                 }
                 State state = stored.orElseThrow(Target.TakenOverException::new);
-                if (!writesStopped && !askedToStop && source.isReadOnly()) {
-                    throw new EngineException(
-                            "the source is already read-only, so that setting cannot tell when its writes end;"
-                                    + " stop them and any replication to it, and pass --writes-stopped");
+                if (!writesStopped && !askedToStop) {
+                    requireRunning(source);
                 }
                 try (BinlogApplier applier = new BinlogApplier(source, target, state, options, () -> schemaChanges++)) {
                     do { // A schema change could have computed other values here than on the source.
@@ -222,12 +221,26 @@ public final class MySqlImport implements LiveImport {
                 Path events = options.directory().resolve("events.sql");
                 source.dump(events, "--events", "--skip-triggers", "--no-data", "--no-create-info", "--no-create-db");
                 load(events, target, state.withLoaded(0));
+                source.enabledEvents()
+                        .forEach(event -> progress.accept("The cluster now runs the event " + event + "."));
                 target.dropState();
             });
         } catch (Target.TakenOverException e) {
             throw new EngineException("another command has taken the import over", e);
         }
         progress.accept("The import is complete. Point the application at the cluster.");
+    }
+
+    /** Fails if the source is in the state that the command will later take for the end of the writes. */
+    private static void requireRunning(Source source) throws IOException {
+        if (source.isReadOnly()) {
+            throw new EngineException("the source is already read-only, so that setting cannot tell when its writes"
+                    + " end; stop them and any replication to it, and pass --writes-stopped");
+        }
+        List<String> problems = source.findDormantEvents();
+        if (!problems.isEmpty()) {
+            throw new EngineException(String.join("\n", problems));
+        }
     }
 
     /** Compares two snapshots of the same position, while the import goes on. */
@@ -279,8 +292,9 @@ public final class MySqlImport implements LiveImport {
         while (true) {
             long rowEvents = applier.rowEvents();
             applyFor(applier, SILENCE);
+            boolean writing = source.catalog().hasUncommittedRows();
             applyAll(source, applier);
-            if (applier.rowEvents() == rowEvents) {
+            if (!writing && applier.rowEvents() == rowEvents) {
                 return;
             }
             progress.accept("The source still receives writes. Stop its privileged sessions.");

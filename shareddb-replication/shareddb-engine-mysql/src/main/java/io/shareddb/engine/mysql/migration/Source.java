@@ -154,13 +154,13 @@ final class Source implements Server, AutoCloseable {
         if (!value("SELECT @@lower_case_table_names").equals(target.value("SELECT @@lower_case_table_names"))) {
             problems.add("lower_case_table_names differs between the source and the cluster");
         }
-        // Without these privileges, the dump and the comparison would both omit objects silently.
+        // Without the first four privileges, the dump and the comparison would both omit objects silently.
         String global = String.join(
                 " ",
                 column("SHOW GRANTS").stream()
                         .filter(grant -> grant.contains(" ON *.* "))
                         .toList());
-        Stream.of("SELECT", "SHOW VIEW", "TRIGGER", "EVENT")
+        Stream.of("SELECT", "SHOW VIEW", "TRIGGER", "EVENT", "PROCESS")
                 .filter(privilege -> !global.matches("(?s).* (ALL PRIVILEGES|" + privilege + ")(,| ON).*"))
                 .forEach(privilege -> problems.add("the source's account needs " + privilege + " ON *.*"));
         if (databases().isEmpty()) {
@@ -171,14 +171,18 @@ final class Source implements Server, AutoCloseable {
                 .filter(table -> table.isVersioned() || (table.isBaseTable() && !table.isTransactional()))
                 .forEach(table -> problems.add(
                         table.database() + "." + table.name() + " must be an InnoDB table without system versioning"));
-        if (!isSchedulerOn()) {
-            enabledEvents()
-                    .forEach(
-                            event -> problems.add(
-                                    "the event " + event
-                                            + " would start to run in the cluster, although the source's scheduler is off; disable it"));
-        }
+        problems.addAll(findDormantEvents());
         return problems.isEmpty() ? findInexactColumns() : problems;
+    }
+
+    /** Describes the events that do not run only because the scheduler is off, which a cluster's never is. */
+    List<String> findDormantEvents() throws IOException {
+        return isSchedulerOn()
+                ? List.of()
+                : enabledEvents().stream()
+                        .map(event -> "the event " + event
+                                + " would start to run in the cluster; disable it, or turn the source's scheduler on")
+                        .toList();
     }
 
     /** Returns whether scheduled events can write, which {@code read_only} does not prevent. */
@@ -190,7 +194,7 @@ final class Source implements Server, AutoCloseable {
         return value("SELECT @@event_scheduler").equals("ON");
     }
 
-    private List<String> enabledEvents() throws IOException {
+    List<String> enabledEvents() throws IOException {
         return catalog().events().stream()
                 .filter(event -> event.status().equals("ENABLED") && !SYSTEM_DATABASES.contains(event.database()))
                 .map(Catalog.Program::quoted)
@@ -205,13 +209,13 @@ final class Source implements Server, AutoCloseable {
                 catalog().tables().stream().filter(TableName::isBaseTable).toList()) {
             for (Column column : catalog().columns(table.database(), table.name())) {
                 String name = table.quoted() + "." + Quoting.identifier(column.name());
-                if (column.dataType().equals("float") && !options.roundFloats() && anyRow(table, column, ROUNDED)) {
+                if (column.dataType().equals("float") && !options.allowRounding() && anyRow(table, column, ROUNDED)) {
                     problems.add("a dump would round the values of " + name
-                            + " to six digits; change its type to DOUBLE, or pass --round-floats");
+                            + " to six digits; change its type to DOUBLE, or pass --allow-rounding");
                 }
-                if (column.dataType().equals("json") && anyRow(table, column, TYPED_JSON)) {
+                if (column.dataType().equals("json") && !options.allowRounding() && anyRow(table, column, TYPED_JSON)) {
                     problems.add("a dump would change the dates or decimals within " + name
-                            + "; assign CAST(CAST(column AS CHAR) AS JSON) to that column");
+                            + "; store them as strings, or pass --allow-rounding");
                 }
                 if (column.charset().equals("utf8mb4") && (column.columnType() + column.defaultValue()).contains("?")) {
                     options.progress()

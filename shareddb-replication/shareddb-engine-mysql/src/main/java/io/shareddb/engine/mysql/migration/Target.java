@@ -34,6 +34,7 @@ final class Target implements Server, AutoCloseable {
     /** The outcome of the first schema change after the stored position. Such a change commits by itself. */
     enum Ddl {
         NOT_SENT,
+        REFUSED,
         UNKNOWN,
         APPLIED
     }
