@@ -49,6 +49,7 @@ public final class RowWriters implements AutoCloseable {
     private final Map<Row, String> unknown = new HashMap<>(); // Guarded by itself.
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final AtomicInteger reconnects = new AtomicInteger();
+    private volatile boolean terminable;
     private volatile long fullSpeedUntilNanos = System.nanoTime();
 
     private RowWriters(TestCluster cluster, String database, String table) {
@@ -120,7 +121,9 @@ public final class RowWriters implements AutoCloseable {
             }
             return true;
         } catch (SQLException e) {
-            boolean connectionLost = e.getSQLState() == null || e.getSQLState().startsWith("08");
+            boolean connectionLost = e.getSQLState() == null
+                    || e.getSQLState().startsWith("08")
+                    || (terminable && e.getSQLState().equals("57P01"));
             Map<Row, String> outcome = connectionLost ? unknown : rolledBack;
             synchronized (outcome) {
                 outcome.put(row, e.getErrorCode() + " (" + e.getSQLState() + ") " + e.getMessage());
@@ -181,6 +184,11 @@ public final class RowWriters implements AutoCloseable {
                     .max()
                     .orElse(0));
         }
+    }
+
+    /** Takes the error of {@code pg_terminate_backend} for an unknown outcome, which it is on a plain server too. */
+    public void expectTermination() {
+        terminable = true;
     }
 
     /** Returns the number of inserts that were not acknowledged. */

@@ -76,8 +76,10 @@ class PostgresUpgradeIT {
                 for (String step : steps.subList(1, 4)) {
                     run(step, variables);
                 }
+                notes.execute(old, "UPDATE deferred SET id = 1");
                 crashLeader(target);
                 writers.awaitAcknowledged(100, Notes.TIMEOUT);
+                writers.expectTermination();
                 long startNanos = System.nanoTime();
                 run(steps.get(4), variables);
                 log.info("the writes stopped for {} ms", (System.nanoTime() - startNanos) / 1_000_000);
@@ -87,6 +89,8 @@ class PostgresUpgradeIT {
             notes.execute(old, "BEGIN READ WRITE", "UPDATE keyless SET text = E'two\\nwords'", "COMMIT");
             assertThatThrownBy(() -> run(steps.get(5), variables)).hasMessageContaining("The data differs.");
             assertUsable(target, "before", "after");
+            run(steps.get(6), variables);
+            notes.add(old, "returned");
         }
     }
 
@@ -146,6 +150,7 @@ class PostgresUpgradeIT {
                 cluster.leader(),
                 "GRANT ALL ON notes, notes_id_seq TO app",
                 "CREATE TABLE keyless AS SELECT E'two\\nlines' AS text",
+                "CREATE TABLE deferred (id INT PRIMARY KEY DEFERRABLE)",
                 "CREATE SEQUENCE unused",
                 "ALTER SEQUENCE unused RESTART WITH 5000",
                 Notes.insert("before"));
