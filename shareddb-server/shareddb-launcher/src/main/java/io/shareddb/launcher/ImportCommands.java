@@ -13,9 +13,10 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -63,16 +64,21 @@ final class ImportCommands {
 
         @Option(
                 names = "--ddl-applied",
-                arity = "1",
-                paramLabel = "true|false",
+                paramLabel = "POSITION=true|false",
                 description =
                         "Whether the cluster has a schema change that the import has reported as unknown or refused.")
-        private Optional<Boolean> ddlApplied = Optional.empty();
+        private Map<String, Boolean> ddlApplied = new HashMap<>();
+
+        @Option(
+                names = "--allow-rounding",
+                description =
+                        "Accept that the copy rounds FLOAT values, and simplifies dates and decimals within JSON.")
+        private boolean allowRounding;
 
         @Spec
         private CommandSpec spec;
 
-        abstract void run(Function<Boolean, LiveImport> imports) throws InterruptedException;
+        abstract void run(LiveImport liveImport) throws InterruptedException;
 
         @Override
         public Integer call() throws InterruptedException {
@@ -84,7 +90,7 @@ final class ImportCommands {
                     .addShutdownHook(
                             new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroy)));
             try {
-                run(allowRounding -> EngineProvider.find("mysql")
+                run(EngineProvider.find("mysql")
                         .liveImport(new LiveImport.Options(
                                 address(from, 3306),
                                 account(from, "SOURCE_PASSWORD"),
@@ -140,15 +146,9 @@ final class ImportCommands {
             },
             exitCodeList = {Help.OK, Help.FAILED, Help.USAGE})
     static final class Start extends Base {
-        @Option(
-                names = "--allow-rounding",
-                description =
-                        "Accept that the copy rounds FLOAT values, and simplifies dates and decimals within JSON.")
-        private boolean allowRounding;
-
         @Override
-        void run(Function<Boolean, LiveImport> imports) throws InterruptedException {
-            imports.apply(allowRounding).start();
+        void run(LiveImport liveImport) throws InterruptedException {
+            liveImport.start();
         }
     }
 
@@ -166,8 +166,8 @@ final class ImportCommands {
         private boolean writesStopped;
 
         @Override
-        void run(Function<Boolean, LiveImport> imports) throws InterruptedException {
-            imports.apply(false).finish(writesStopped);
+        void run(LiveImport liveImport) throws InterruptedException {
+            liveImport.finish(writesStopped);
         }
     }
 }

@@ -3,6 +3,7 @@ package io.shareddb.engine.spi;
 import io.shareddb.engine.Credentials;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -19,7 +20,7 @@ public interface LiveImport {
      * it
      * @param directory holds the copy while it is loaded
      * @param allowRounding whether {@code FLOAT} values may lose digits, and values within JSON their types
-     * @param ddlApplied the administrator's finding about a schema change that was reported as unknown or refused
+     * @param ddlApplied whether the cluster has each schema change that was reported as unknown or refused, by position
      * @param progress receives lines for the administrator
      */
     record Options(
@@ -30,7 +31,7 @@ public interface LiveImport {
             Credentials targetAccount,
             Path directory,
             boolean allowRounding,
-            Optional<Boolean> ddlApplied,
+            Map<String, Boolean> ddlApplied,
             Consumer<String> progress) {}
 
     /** Checks and copies the source, and then applies its changes until another process takes the import over. */

@@ -81,7 +81,10 @@ class ImportIT {
                     "CREATE TABLE journal (entry TEXT)",
                     "CREATE TABLE lines_of (order_id INT, n INT, FOREIGN KEY (order_id) REFERENCES orders (id))",
                     "CREATE TRIGGER audit AFTER INSERT ON orders FOR EACH ROW INSERT INTO journal VALUES (NEW.item)",
-                    "CREATE VIEW items AS SELECT item FROM orders",
+                    "CREATE USER owner IDENTIFIED BY 'secret'",
+                    "GRANT SELECT ON shop.* TO owner",
+                    "CREATE DEFINER=owner VIEW items AS SELECT item FROM orders",
+                    "CREATE DEFINER=owner VIEW nested AS SELECT item FROM items",
                     "INSERT INTO orders VALUES (NULL, 'th\u00e9', x'00ff27', 1.2345678)",
                     "ALTER TABLE journal ENGINE=MyISAM");
             TestNode entry = cluster.follower();
@@ -177,6 +180,7 @@ class ImportIT {
                         "SELECT * FROM shop.journal",
                         "SELECT index_name FROM information_schema.statistics WHERE table_name = 'orders' ORDER BY 1",
                         "SELECT * FROM shop.copy",
+                        "SELECT * FROM shop.nested ORDER BY 1",
                         "SELECT * FROM shop.lines_of",
                         "SELECT column_comment FROM information_schema.columns WHERE column_name = 'at'")) {
                     assertThat(Engines.column(app.createStatement(), query))
@@ -186,6 +190,10 @@ class ImportIT {
             entry.execute("DROP EVENT shop.daily");
             String url = "jdbc:mysql://127.0.0.1:" + entry.clientPort();
             DriverManager.getConnection(url, "jos\u00e9", "secret").close();
+            try (Connection owner = DriverManager.getConnection(url, "owner", "secret")) {
+                assertThatThrownBy(() -> owner.createStatement().execute("SELECT * FROM mysql.user"))
+                        .hasMessageContaining("denied");
+            }
             assertThatThrownBy(() -> DriverManager.getConnection(url, "jos\u00e9", ""))
                     .hasMessageContaining("Access denied");
         }

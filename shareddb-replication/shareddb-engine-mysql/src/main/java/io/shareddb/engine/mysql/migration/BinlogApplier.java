@@ -293,7 +293,7 @@ final class BinlogApplier implements BinlogScript.Listener, AutoCloseable {
             throw new EngineException(
                     "a connection was lost during this schema change, so its outcome is unknown: " + abbreviate(sql)
                             + ". Look at the cluster's schema, and repeat the command"
-                            + " with --ddl-applied=true or --ddl-applied=false");
+                            + " with --ddl-applied " + reached.position() + "=true, or with =false");
         }
         if (reached.ddl() != Target.Ddl.APPLIED) {
             reached = reached.at(reached.position(), Target.Ddl.UNKNOWN);
@@ -311,7 +311,7 @@ final class BinlogApplier implements BinlogScript.Listener, AutoCloseable {
                 throw new EngineException(
                         refusal.getMessage()
                                 + ". Give the cluster this change in another way,"
-                                + " unless the dump had it, and pass --ddl-applied=true",
+                                + " unless the dump had it, and pass --ddl-applied " + reached.position() + "=true",
                         refusal);
             }
             target.resetSettings();

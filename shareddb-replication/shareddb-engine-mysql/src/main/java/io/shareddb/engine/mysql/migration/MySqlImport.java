@@ -107,13 +107,12 @@ public final class MySqlImport implements LiveImport {
 
     private void takeOver(Target target) throws IOException {
         target.takeOver();
-        Optional<State> unknown =
-                target.read().filter(state -> state.ddl() == Target.Ddl.UNKNOWN || state.ddl() == Target.Ddl.REFUSED);
-        if (unknown.isPresent() && options.ddlApplied().isPresent()) {
-            target.commit(unknown.get()
-                    .at(
-                            unknown.get().position(),
-                            options.ddlApplied().get() ? Target.Ddl.APPLIED : Target.Ddl.NOT_SENT));
+        State state = target.read().orElse(null);
+        if (state != null && (state.ddl() == Target.Ddl.UNKNOWN || state.ddl() == Target.Ddl.REFUSED)) {
+            Boolean applied = options.ddlApplied().get(state.position().toString());
+            if (applied != null) {
+                target.commit(state.at(state.position(), applied ? Target.Ddl.APPLIED : Target.Ddl.NOT_SENT));
+            }
         }
         owns = true;
     }
@@ -217,6 +216,7 @@ public final class MySqlImport implements LiveImport {
                         awaitSilence(source, applier);
                     } while (comparedChanges != schemaChanges);
                 }
+                target.dropPlaceholders();
                 AccountCopy.run(source, target, progress);
                 Path events = options.directory().resolve("events.sql");
                 source.dump(events, "--events", "--skip-triggers", "--no-data", "--no-create-info", "--no-create-db");

@@ -41,6 +41,7 @@ final class Source implements Server, AutoCloseable {
             Pattern.compile("(?i)lost connection|can't connect|gone away|shutdown|was killed|too many conn"
                     + "|TLS/SSL error: (unexpected eof|conn)|\\b1412\\b|definition has changed");
 
+    private static final String OR_ALLOW = ", or pass --allow-rounding if other columns form the primary key";
     private static final String ROUNDED = "%1$s <> CAST(CONCAT(%1$s) AS FLOAT)";
     private static final String TYPED_JSON =
             "%1$s <> CAST(CONCAT(%1$s) AS JSON) OR CONCAT(%1$s) <> CONCAT(CAST(CONCAT(%1$s) AS JSON))";
@@ -160,7 +161,7 @@ final class Source implements Server, AutoCloseable {
                 column("SHOW GRANTS").stream()
                         .filter(grant -> grant.contains(" ON *.* "))
                         .toList());
-        Stream.of("SELECT", "SHOW VIEW", "TRIGGER", "EVENT", "PROCESS")
+        Stream.of("SELECT", "SHOW VIEW", "TRIGGER", "EVENT", "EXECUTE", "PROCESS")
                 .filter(privilege -> !global.matches("(?s).* (ALL PRIVILEGES|" + privilege + ")(,| ON).*"))
                 .forEach(privilege -> problems.add("the source's account needs " + privilege + " ON *.*"));
         if (databases().isEmpty()) {
@@ -207,15 +208,20 @@ final class Source implements Server, AutoCloseable {
         List<String> problems = new ArrayList<>();
         for (TableName table :
                 catalog().tables().stream().filter(TableName::isBaseTable).toList()) {
-            for (Column column : catalog().columns(table.database(), table.name())) {
+            List<Column> columns = catalog().columns(table.database(), table.name());
+            for (Column column : columns) {
+                // A later change would not find a row whose key has been rounded.
+                boolean mayRound = options.allowRounding()
+                        && !column.inPrimaryKey()
+                        && columns.stream().anyMatch(Column::inPrimaryKey);
                 String name = table.quoted() + "." + Quoting.identifier(column.name());
-                if (column.dataType().equals("float") && !options.allowRounding() && anyRow(table, column, ROUNDED)) {
+                if (column.dataType().equals("float") && !mayRound && anyRow(table, column, ROUNDED)) {
                     problems.add("a dump would round the values of " + name
-                            + " to six digits; change its type to DOUBLE, or pass --allow-rounding");
+                            + " to six digits; change its type to DOUBLE" + OR_ALLOW);
                 }
-                if (column.dataType().equals("json") && !options.allowRounding() && anyRow(table, column, TYPED_JSON)) {
-                    problems.add("a dump would change the dates or decimals within " + name
-                            + "; store them as strings, or pass --allow-rounding");
+                if (column.dataType().equals("json") && !mayRound && anyRow(table, column, TYPED_JSON)) {
+                    problems.add("a dump would change the dates or decimals within " + name + "; store them as strings"
+                            + OR_ALLOW);
                 }
                 if (column.charset().equals("utf8mb4") && (column.columnType() + column.defaultValue()).contains("?")) {
                     options.progress()

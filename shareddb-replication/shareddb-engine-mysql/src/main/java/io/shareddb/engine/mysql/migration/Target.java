@@ -12,10 +12,13 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Target implements Server, AutoCloseable {
     private static final String TABLE = "shareddb_import.state";
+    private static final String PLACEHOLDERS = "shareddb_import.placeholders";
+    private static final Pattern MISSING_DEFINER = Pattern.compile("error 1449 [^']*'(.*)'@'(.+)'");
     private static final int MAX_NAME_BYTES = 200;
 
     /**
@@ -116,11 +121,37 @@ final class Target implements Server, AutoCloseable {
     void execute(byte[] sql) throws IOException {
         String name = new String(sql, 0, Math.min(sql.length, MAX_NAME_BYTES), StandardCharsets.UTF_8)
                 .replaceFirst("(?s) IDENTIFIED .*", "");
-        call(() -> connection.execute(new ByteArrayInputStream(sql), sql.length, name));
+        withDefiners(() -> connection.execute(new ByteArrayInputStream(sql), sql.length, name));
     }
 
     void execute(Spool sql) throws IOException {
-        call(() -> connection.execute(sql.read(0), sql.size(), sql.head(MAX_NAME_BYTES)));
+        withDefiners(() -> connection.execute(sql.read(0), sql.size(), sql.head(MAX_NAME_BYTES)));
+    }
+
+    /** Creates a locked placeholder for each definer that a statement lacks, because the accounts are copied last. */
+    private void withDefiners(Call<?> statement) throws IOException {
+        Set<String> created = new HashSet<>();
+        while (true) {
+            try {
+                call(statement);
+                return;
+            } catch (EngineException e) {
+                Matcher missing = MISSING_DEFINER.matcher(String.valueOf(e.getMessage()));
+                if (inTransaction || !missing.find() || !created.add(missing.group())) {
+                    throw e;
+                }
+                String account = Quoting.identifier(missing.group(1)) + "@" + Quoting.identifier(missing.group(2));
+                execute("INSERT INTO " + PLACEHOLDERS + " VALUES (" + Quoting.string(account) + ")");
+                execute("CREATE USER IF NOT EXISTS " + account + " ACCOUNT LOCK");
+                execute("GRANT SELECT, EXECUTE ON *.* TO " + account);
+            }
+        }
+    }
+
+    void dropPlaceholders() throws IOException {
+        for (String account : column("SELECT account FROM " + PLACEHOLDERS)) {
+            execute("DROP USER IF EXISTS " + account);
+        }
     }
 
     /** Returns whether an import exists whose copy is complete. */
@@ -167,6 +198,7 @@ final class Target implements Server, AutoCloseable {
 
     void create(State state) throws IOException {
         execute("CREATE DATABASE IF NOT EXISTS shareddb_import");
+        execute("CREATE TABLE IF NOT EXISTS " + PLACEHOLDERS + " (account TEXT CHARSET utf8mb4) ENGINE=InnoDB");
         execute("CREATE TABLE IF NOT EXISTS " + TABLE
                 + " (id INT PRIMARY KEY, file TEXT, file_offset BIGINT, source TEXT,"
                 + " loaded BIGINT, ddl TEXT, owner TEXT) ENGINE=InnoDB");

@@ -294,7 +294,7 @@ public final class WalCapture implements AutoCloseable {
         }
     }
 
-    /** The replication connection.  Event loop only. */
+    /** The replication connection. Event loop only. */
     private final class Receiver extends ByteToMessageDecoder {
         private final TimelineHistory history;
         private final Channel channel;
