@@ -93,6 +93,7 @@ class ImportIT {
             assertThat(awaitExit(start("start", source, entry), 1)).contains("would round");
             execute(source, "UPDATE shop.orders SET weight = 1.5");
 
+            entry.execute("CREATE USER app ACCOUNT LOCK", "GRANT INSERT ON *.* TO app");
             Path following = start("start", source, entry);
             awaitOutput(following, "Lag: 0");
             TestNode leader = cluster.leader();
@@ -175,6 +176,8 @@ class ImportIT {
             try (Connection original = source.connect();
                     Connection app = DriverManager.getConnection(
                             "jdbc:mysql://127.0.0.1:" + entry.clientPort(), "app", "secret")) {
+                assertThat(Engines.column(app.createStatement(), "SHOW GRANTS"))
+                        .noneMatch(grant -> grant.contains("INSERT"));
                 for (String query : List.of(
                         "SELECT CONCAT_WS('/', id, item, HEX(photo), weight, UNIX_TIMESTAMP(at)) FROM shop.orders",
                         "SELECT * FROM shop.journal",

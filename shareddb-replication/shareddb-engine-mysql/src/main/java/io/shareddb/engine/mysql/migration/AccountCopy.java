@@ -68,13 +68,16 @@ final class AccountCopy {
                 rest.add("SET DEFAULT ROLE " + roles.group(1) + " TO " + account);
             }
             definition = roles.replaceFirst("").substring("CREATE ".length());
-            rest.add("ALTER " + definition); // The account may have existed, and a grant renews an expired password.
+            rest.add("ALTER " + definition); // A grant renews an expired password.
         }
-        // A grant would create a missing account without a password.
-        return account.equals(PUBLIC)
-                        || apply(target, "CREATE " + definition.replaceFirst(" ", " IF NOT EXISTS "), account, warnings)
-                ? rest
-                : List.of();
+        if (account.equals(PUBLIC)) {
+            return rest;
+        }
+        // An earlier import may have left the account with other privileges.
+        String kind = definition.substring(0, definition.indexOf(' '));
+        boolean created = apply(target, "DROP " + kind + " IF EXISTS " + account, account, warnings)
+                && apply(target, "CREATE " + definition, account, warnings);
+        return created ? rest : List.of(); // A grant would create a missing account without a password.
     }
 
     private static boolean apply(Target target, String statement, String account, Consumer<String> warnings)

@@ -27,7 +27,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Target implements Server, AutoCloseable {
     private static final String TABLE = "shareddb_import.state";
-    private static final String PLACEHOLDERS = "shareddb_import.placeholders";
+    /** The certificate subject that marks a placeholder, even after the import has been started over. */
+    private static final String PLACEHOLDER = "'shareddb_import'";
+
     private static final Pattern MISSING_DEFINER = Pattern.compile("error 1449 [^']*'(.*)'@'(.+)'");
     private static final int MAX_NAME_BYTES = 200;
 
@@ -141,15 +143,15 @@ final class Target implements Server, AutoCloseable {
                     throw e;
                 }
                 String account = Quoting.identifier(missing.group(1)) + "@" + Quoting.identifier(missing.group(2));
-                execute("INSERT INTO " + PLACEHOLDERS + " VALUES (" + Quoting.string(account) + ")");
-                execute("CREATE USER IF NOT EXISTS " + account + " ACCOUNT LOCK");
+                execute("CREATE USER IF NOT EXISTS " + account + " REQUIRE SUBJECT " + PLACEHOLDER + " ACCOUNT LOCK");
                 execute("GRANT SELECT, EXECUTE ON *.* TO " + account);
             }
         }
     }
 
     void dropPlaceholders() throws IOException {
-        for (String account : column("SELECT account FROM " + PLACEHOLDERS)) {
+        for (String account : column(
+                "SELECT CONCAT(QUOTE(user), '@', QUOTE(host)) FROM mysql.user WHERE x509_subject = " + PLACEHOLDER)) {
             execute("DROP USER IF EXISTS " + account);
         }
     }
@@ -198,7 +200,6 @@ final class Target implements Server, AutoCloseable {
 
     void create(State state) throws IOException {
         execute("CREATE DATABASE IF NOT EXISTS shareddb_import");
-        execute("CREATE TABLE IF NOT EXISTS " + PLACEHOLDERS + " (account TEXT CHARSET utf8mb4) ENGINE=InnoDB");
         execute("CREATE TABLE IF NOT EXISTS " + TABLE
                 + " (id INT PRIMARY KEY, file TEXT, file_offset BIGINT, source TEXT,"
                 + " loaded BIGINT, ddl TEXT, owner TEXT) ENGINE=InnoDB");
