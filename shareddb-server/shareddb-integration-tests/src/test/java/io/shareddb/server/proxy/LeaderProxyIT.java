@@ -3,7 +3,9 @@ package io.shareddb.server.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Processes;
+import io.shareddb.proxy.mysql.cluster.LocalEngine;
 import io.shareddb.proxy.stats.ProxyCounter;
 import java.io.ByteArrayInputStream;
 import java.net.InetAddress;
@@ -583,6 +585,22 @@ class LeaderProxyIT {
                         assertThat(e.getMessage()).contains("connect again");
                     });
         }
+    }
+
+    @Test
+    void errorNamesTheEngineIfTheLeaderCannotConnectToIt() {
+        LocalEngine real = engine.localEngine();
+        proxy.cluster.engine(new LocalEngine(
+                real.host(),
+                FreePorts.allocate(1),
+                Optional.empty(),
+                real.path(),
+                real.version(),
+                real.operator(),
+                real.flavor()));
+
+        assertThatThrownBy(proxy::connect)
+                .hasMessageContainingAll("cannot connect to this node's engine", "Connection refused");
     }
 
     @Test

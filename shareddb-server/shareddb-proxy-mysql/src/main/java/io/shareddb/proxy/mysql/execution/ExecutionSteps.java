@@ -5,6 +5,8 @@ import io.netty.util.concurrent.ScheduledFuture;
 import io.shareddb.engine.backup.RestoreFence;
 import io.shareddb.engine.mysql.flavor.StatementPolicy.Refusal;
 import io.shareddb.engine.role.RoleView;
+import io.shareddb.log.io.FailureText;
+import io.shareddb.log.transport.MemberAddress;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.OkPacket;
 import io.shareddb.protocol.packet.SqlException;
@@ -72,6 +74,8 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
     private @Nullable ScheduledFuture<?> retryTimer;
     private @Nullable Execution stepExecution; // The command whose step is in progress.
     private int connectFailures;
+    private @Nullable Throwable
+            engineFailure; // Why the last of those failures occurred, if it was at the local engine.
     private @Nullable ErrPacket connectionLimitError; // Set while the server has no free connection.
     private boolean stepPending; // A pending operation will call advance again.
 
@@ -503,6 +507,7 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
             return;
         }
         log.debug("session {}: no connection to {}: {}", session.id(), address, failure.toString());
+        engineFailure = address instanceof MemberAddress ? null : failure;
         connectFailures = Math.min(connectFailures + 1, MAX_RETRY_FACTOR);
         retryTimer = loop.schedule(
                 () -> {
@@ -553,6 +558,9 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
             return ProxyErrors.notLeader();
         }
         RoleView view = session.cluster().role();
+        if (connectFailures > 0 && engineFailure != null && view.readable()) {
+            return ProxyErrors.engineUnreachable(waited, FailureText.of(engineFailure));
+        }
         return request.readsRows() && !view.readable()
                 ? ProxyErrors.noEngineForRead(waited, view.reason())
                 : ProxyErrors.noLeader(waited);

@@ -129,6 +129,15 @@ public final class ProxyErrors {
                         + " ms (LEADER_WAIT); nothing was executed, try again");
     }
 
+    /** Returns the error for a statement that found this node's engine in service, but got no connection to it. */
+    public static ErrPacket engineUnreachable(Duration waited, String reason) {
+        return new ErrPacket(
+                OPTION_PREVENTS_STATEMENT,
+                "HY000",
+                "cannot connect to this node's engine (" + reason + "): waited " + waited.toMillis()
+                        + " ms; nothing was executed, try again or use another node");
+    }
+
     /** Returns the error for a read that neither the local engine nor another node could serve. */
     public static ErrPacket noEngineForRead(Duration waited, String reason) {
         return new ErrPacket(
