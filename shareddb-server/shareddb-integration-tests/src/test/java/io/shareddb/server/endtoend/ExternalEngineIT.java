@@ -1,6 +1,7 @@
 package io.shareddb.server.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.junit.NodeMode;
@@ -10,14 +11,18 @@ import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.node.config.Setting;
+import io.shareddb.server.proxy.PausableTcpRelay;
 import io.shareddb.testing.Depth;
 import io.shareddb.testing.Tags;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -151,6 +156,48 @@ class ExternalEngineIT {
                 repaired.start();
                 cluster.awaitHealthy();
             }
+        }
+    }
+
+    /** A relay changes the node's address, as the published port of a container does. */
+    @Test
+    void clientGetsTheAccountOfADirectConnectionBehindAddressTranslation() throws Exception {
+        List<String> options = new ArrayList<>(documentedOptions);
+        options.add("--skip-name-resolve");
+        try (ExternalServer engine = createEngine("engine", FreePorts.allocate(1), options);
+                PausableTcpRelay relay = new PausableTcpRelay(engine.port(), InetAddress.getByName("127.0.0.2"));
+                TestCluster cluster = TestCluster.builder().nodes(1).build()) {
+            engine.start();
+            TestNode node = engine.assignTo(cluster.node(0))
+                    .set(Setting.ENGINE_PORT, String.valueOf(relay.port()))
+                    .start();
+            cluster.awaitHealthy();
+            node.execute(
+                    "CREATE USER app@localhost IDENTIFIED BY 'local'",
+                    "CREATE USER app@'%' IDENTIFIED BY 'remote'",
+                    "CREATE USER confined@localhost IDENTIFIED BY 'local'");
+
+            assertThat(currentUser(relay.port(), "app", "remote")).containsExactly("app@%");
+            assertThat(currentUser(node.clientPort(), "app", "remote")).containsExactly("app@%");
+            assertThatThrownBy(() -> currentUser(node.clientPort(), "app", "local"))
+                    .hasMessageContaining("Access denied for user 'app'");
+            assertThatThrownBy(() -> currentUser(node.clientPort(), "confined", "local"))
+                    .hasMessageContaining("confined@localhost cannot be used through Shared DB");
+            try (Connection connection = engine.connect();
+                    Statement statement = connection.createStatement()) {
+                assertThat(Engines.column(
+                                statement, "SHOW VARIABLES WHERE variable_name LIKE 'proxy_protocol%' AND value <> ''"))
+                        .as("the engine trusts no address")
+                        .isEmpty();
+            }
+        }
+    }
+
+    private static List<String> currentUser(int port, String user, String password) throws SQLException {
+        String url = "jdbc:mysql://127.0.0.1:" + port + ExternalServer.URL_SUFFIX;
+        try (Connection connection = DriverManager.getConnection(url, user, password);
+                Statement statement = connection.createStatement()) {
+            return Engines.column(statement, "SELECT CURRENT_USER()");
         }
     }
 

@@ -116,7 +116,7 @@ class EngineAccountsIT {
     void engineThatLacksAnAccountChangeVerifiesNoLoginAndNoPrivilege() {
         EngineAccounts.Source current = engine.accountSource();
         EngineAccounts.Source lagging = new EngineAccounts.Source(
-                current.administration(), current.dialect(), current.host(), Optional.of("SELECT -1"));
+                current.administration(), current.dialect(), current.host(), current.path(), Optional.of("SELECT -1"));
         try (EngineAccounts stale = new EngineAccounts(user -> true, () -> Optional.of(lagging), user -> {
             throw new IOException("no other node responds");
         })) {

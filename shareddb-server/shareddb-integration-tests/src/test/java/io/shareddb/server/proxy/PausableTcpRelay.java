@@ -11,13 +11,20 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 
 /** A TCP relay to a local port. While it is paused, it accepts connections but forwards no data. */
-final class PausableTcpRelay implements AutoCloseable {
+public final class PausableTcpRelay implements AutoCloseable {
     private final ServerSocket listener;
     private final int targetPort;
+    private final InetAddress source;
     private final List<Socket> clients = new CopyOnWriteArrayList<>();
     private volatile boolean forwarding = true;
 
     PausableTcpRelay(int targetPort) throws IOException {
+        this(targetPort, InetAddress.getLoopbackAddress());
+    }
+
+    /** Starts a relay whose connections reach the target from the local address {@code source}. */
+    public PausableTcpRelay(int targetPort, InetAddress source) throws IOException {
+        this.source = source;
         this.listener = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
         this.targetPort = targetPort;
         startThread(this::accept);
@@ -39,7 +46,7 @@ final class PausableTcpRelay implements AutoCloseable {
         void run() throws IOException;
     }
 
-    int port() {
+    public int port() {
         return listener.getLocalPort();
     }
 
@@ -55,7 +62,7 @@ final class PausableTcpRelay implements AutoCloseable {
         while (true) {
             Socket client = listener.accept();
             clients.add(client);
-            Socket server = new Socket(InetAddress.getLoopbackAddress(), targetPort);
+            Socket server = new Socket(InetAddress.getLoopbackAddress(), targetPort, source, 0);
             startThread(() -> forward(client, server));
             startThread(() -> forward(server, client));
         }

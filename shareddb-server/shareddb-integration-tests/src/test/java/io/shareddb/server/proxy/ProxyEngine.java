@@ -65,6 +65,7 @@ final class ProxyEngine implements AutoCloseable {
                 "127.0.0.1",
                 port,
                 process.access().socket(),
+                process.access().path(),
                 version,
                 Optional.of(process.access().account()),
                 process.flavor());
@@ -170,7 +171,11 @@ final class ProxyEngine implements AutoCloseable {
     /** Returns the source from which the proxy reads client accounts. */
     EngineAccounts.Source accountSource() {
         return new EngineAccounts.Source(
-                process.access().administration(), process.flavor().accounts(), "127.0.0.1", Optional.empty());
+                process.access().administration(),
+                process.flavor().accounts(),
+                "127.0.0.1",
+                process.access().path(),
+                Optional.empty());
     }
 
     private static DataSourceFactory.Connections connections(String host, int port, Credentials account) {

@@ -19,6 +19,7 @@ import io.shareddb.engine.mysql.flavor.DataSourceFactory;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
+import io.shareddb.engine.mysql.flavor.NetworkPath;
 import io.shareddb.engine.spi.EngineOwner;
 import io.shareddb.engine.spi.ExistingData;
 import io.shareddb.log.io.DaemonThreads;
@@ -262,7 +263,8 @@ public final class ExternalEngine implements MySqlProcess {
         lease = new OwnerLease(
                 config.address(), opened.dataSource(), dialect, config.owner().node());
 
-        access = new EngineAccess(address, config.port(), Optional.empty(), operator, opened.dataSource(), false);
+        NetworkPath path = NetworkPath.detect(address, allowedHosts.get(0));
+        access = new EngineAccess(address, config.port(), Optional.empty(), path, operator, opened.dataSource(), false);
         exited = exitFuture;
         alive = true;
         if (killCount.get() != killsBefore) {
@@ -271,9 +273,10 @@ public final class ExternalEngine implements MySqlProcess {
             throw new EngineException("the engine at " + config.address() + " was fenced during its setup");
         }
         log.info(
-                "external engine is ready: family={} at={} empty={}",
+                "external engine is ready: family={} at={} path={} empty={}",
                 dialect.flavor().name(),
                 config.address(),
+                path,
                 startsEmpty);
         return startsEmpty;
     }

@@ -16,13 +16,20 @@ import javax.sql.DataSource;
  * @param host an address or a name
  * @param port the TCP port, 1 to 65535
  * @param socket the engine's Unix socket, if it is on this machine and its path is known
+ * @param path how the engine sees the connections of this node
  * @param account the operator's own account, which has all privileges and is also used by the capture
  * @param administration connections with that account; the caller owns and closes the data source
  * @param managed whether this operator started the engine; if not, its startup options cannot be relied upon, and other
  *     clients may be connected
  */
 public record EngineAccess(
-        String host, int port, Optional<Path> socket, Credentials account, DataSource administration, boolean managed) {
+        String host,
+        int port,
+        Optional<Path> socket,
+        NetworkPath path,
+        Credentials account,
+        DataSource administration,
+        boolean managed) {
     /**
      * The name of the account that the operator creates for itself. Clients may not modify this account, and snapshots
      * omit it.

@@ -17,6 +17,7 @@ import io.shareddb.engine.mysql.flavor.DataSourceFactory;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
+import io.shareddb.engine.mysql.flavor.NetworkPath;
 import io.shareddb.engine.snapshot.FileSnapshots;
 import io.shareddb.engine.snapshot.SnapshotSource;
 import io.shareddb.log.io.FailureText;
@@ -224,6 +225,7 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
                 "127.0.0.1",
                 config.port(),
                 Optional.of(EngineOptions.socketPath(directory)),
+                NetworkPath.LOCAL,
                 operator,
                 opened.dataSource(),
                 true);

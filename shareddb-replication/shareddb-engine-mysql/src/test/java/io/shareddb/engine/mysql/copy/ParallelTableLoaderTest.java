@@ -7,6 +7,7 @@ import io.shareddb.engine.Credentials;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
+import io.shareddb.engine.mysql.flavor.NetworkPath;
 import io.shareddb.engine.snapshot.ProgressMeter;
 import io.shareddb.engine.snapshot.SnapshotFrame;
 import io.shareddb.engine.snapshot.TableSize;
@@ -19,7 +20,13 @@ class ParallelTableLoaderTest {
     @Test
     void errorInALoadingThreadFailsTheLoad() {
         EngineAccess neverContacted = new EngineAccess(
-                "127.0.0.1", 1, Optional.empty(), new Credentials("user", "password"), new MysqlDataSource(), false);
+                "127.0.0.1",
+                1,
+                Optional.empty(),
+                NetworkPath.DIRECT,
+                new Credentials("user", "password"),
+                new MysqlDataSource(),
+                false);
         try (ParallelTableLoader loader =
                 new ParallelTableLoader(neverContacted, new OutOfMemoryDialect(), new ProgressMeter())) {
             assertThatThrownBy(() -> {

@@ -7,6 +7,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.shareddb.engine.mysql.admin.AccountReader;
 import io.shareddb.engine.mysql.flavor.AccountDialect;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
+import io.shareddb.engine.mysql.flavor.NetworkPath;
 import io.shareddb.engine.sql.Jdbc;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.protocol.auth.Credential;
@@ -15,7 +16,6 @@ import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.SqlException;
 import io.shareddb.proxy.mysql.auth.Accounts;
 import java.io.IOException;
-import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -91,6 +91,7 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
 
     private final ThreadPoolExecutor executor;
     private final ThreadPoolExecutor remoteExecutor;
+    private volatile boolean nodeIsLocalhost = true; // Keeps its value while the engine is not running.
 
     /**
      * The engine from which accounts are read.
@@ -98,9 +99,11 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
      * @param administration connections to the engine with the privilege to read all accounts
      * @param dialect the engine's account dialect
      * @param host the engine's host
+     * @param path how the engine sees the connections of this node
      * @param await a query that waits until the engine has applied the last account change; empty if it already has
      */
-    public record Source(DataSource administration, AccountDialect dialect, String host, Optional<String> await) {
+    public record Source(
+            DataSource administration, AccountDialect dialect, String host, NetworkPath path, Optional<String> await) {
         /**
          * Prepares {@code connection} for reading accounts and privileges.
          *
@@ -190,7 +193,7 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
                 throw new CompletionException(new SqlException(LOOKUP_UNAVAILABLE));
             }
             List<StoredAccount> stored = found.stream().map(StoredAccount::of).toList();
-            return choose(stored, address).flatMap(account -> entry(account, user, address));
+            return chooseReachable(stored, address).flatMap(account -> entry(account, user, address));
         });
     }
 
@@ -339,10 +342,7 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
 
     private List<AccountReader.Account> readLocally(String user) throws SQLException, IOException {
         Source source = engine.get().orElseThrow(() -> new IOException("this node's engine is not running"));
-        return read(source, user);
-    }
-
-    private static List<AccountReader.Account> read(Source source, String user) throws SQLException, IOException {
+        nodeIsLocalhost = source.path() == NetworkPath.LOCAL;
         try (Connection connection = source.administration().getConnection()) {
             trustProxy(connection, source);
             return read(connection, source, user);
@@ -357,21 +357,25 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
     }
 
     private static void trustProxy(Connection connection, Source source) throws SQLException, IOException {
-        Optional<String> statement = source.dialect().trustProxyStatement();
-        if (statement.isPresent()) {
-            try (PreparedStatement trust = connection.prepareStatement(statement.get())) {
-                trust.setString(1, localAddressFor(source.host()));
+        if (source.path().passesClientAddress(source.dialect())) {
+            String sql = source.dialect().trustProxyStatement().orElseThrow();
+            try (PreparedStatement trust = connection.prepareStatement(sql)) {
+                trust.setString(1, NetUtil.toAddressString(NetworkPath.sourceAddress(source.host())));
                 trust.execute();
             }
         }
     }
 
-    /** Returns the local address through which this machine reaches {@code host}. No packet is sent. */
-    private static String localAddressFor(String host) throws IOException {
-        try (DatagramSocket socket = new DatagramSocket()) {
-            socket.connect(InetAddress.getByName(host), 9);
-            return NetUtil.toAddressString(socket.getLocalAddress());
-        }
+    /**
+     * Chooses an account, and ignores those at {@code localhost} if the engine does not know this machine by that name.
+     * A direct connection from this machine would not match them either. If only such an account matches, it is chosen
+     * nevertheless; the login then succeeds with the PROXY protocol, or else fails with an explanation.
+     */
+    private Optional<StoredAccount> chooseReachable(List<StoredAccount> accounts, InetAddress address) {
+        List<StoredAccount> reachable = accounts.stream()
+                .filter(account -> nodeIsLocalhost || !account.host().isLocal())
+                .toList();
+        return choose(reachable, address).or(() -> choose(accounts, address));
     }
 
     /** Returns the account that the engine would choose for a client from {@code address}. */

@@ -41,7 +41,7 @@ record EngineRoute(SocketAddress address, Bytes header, String expectedIdentity)
             return List.of(new EngineRoute(engine.address(), Bytes.EMPTY, ""));
         }
         Optional<String> identity = account.identity();
-        boolean trustsHeader = engine.flavor().accounts().trustProxyStatement().isPresent();
+        boolean trustsHeader = engine.path().passesClientAddress(engine.flavor().accounts());
         Optional<SocketAddress> socket = engine.socket().map(UnixDomainSocketAddress::of);
         if (identity.isEmpty()) {
             // Simulates a TCP connection.

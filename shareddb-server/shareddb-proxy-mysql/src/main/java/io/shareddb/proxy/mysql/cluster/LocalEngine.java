@@ -2,6 +2,7 @@ package io.shareddb.proxy.mysql.cluster;
 
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
+import io.shareddb.engine.mysql.flavor.NetworkPath;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -12,6 +13,7 @@ import java.util.Optional;
  * @param host the engine's address
  * @param port the TCP port
  * @param socket the Unix socket; empty if none can be used
+ * @param path how the engine sees the connections of this node
  * @param version the version in the engine's greeting, for example {@code 11.4.5-MariaDB-log}; the proxy announces it
  *     as its own
  * @param operator the cluster's own account on the engine; empty if the node has no engine
@@ -22,6 +24,7 @@ public record LocalEngine(
         String host,
         int port,
         Optional<Path> socket,
+        NetworkPath path,
         String version,
         Optional<Credentials> operator,
         MySqlFlavor flavor) {

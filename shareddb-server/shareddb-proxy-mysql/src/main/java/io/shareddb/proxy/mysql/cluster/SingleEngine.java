@@ -6,6 +6,7 @@ import io.netty.util.NetUtil;
 import io.netty.util.concurrent.Future;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
+import io.shareddb.engine.mysql.flavor.NetworkPath;
 import io.shareddb.engine.mysql.managed.ManagedEngine;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.role.RoleView;
@@ -73,7 +74,9 @@ public final class SingleEngine implements ClusterAccess, CommitGate {
                 .orElseThrow();
         String greeting = flavor.sessions().greetingVersion(version);
         return new SingleEngine(
-                new LocalEngine(host, port, Optional.empty(), greeting, Optional.of(account), flavor), listener);
+                new LocalEngine(
+                        host, port, Optional.empty(), NetworkPath.DIRECT, greeting, Optional.of(account), flavor),
+                listener);
     }
 
     private static String rootMessage(Throwable failure) {

@@ -10,6 +10,7 @@ import io.shareddb.engine.history.outcome.WriteFence;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
+import io.shareddb.engine.mysql.flavor.NetworkPath;
 import io.shareddb.engine.mysql.history.LoggedStatements;
 import io.shareddb.engine.mysql.managed.ManagedEngine;
 import io.shareddb.engine.role.RoleView;
@@ -87,6 +88,7 @@ final class HostedClusterAccess implements ClusterAccess {
                         address(engine, access),
                         server.port(),
                         access.socket(),
+                        access.path(),
                         engine.flavor().sessions().greetingVersion(server.version()),
                         Optional.of(access.account()),
                         engine.flavor())));
@@ -101,6 +103,7 @@ final class HostedClusterAccess implements ClusterAccess {
                         "",
                         0,
                         Optional.empty(),
+                        NetworkPath.DIRECT,
                         flavor.sessions().greetingVersion(server.version()),
                         Optional.empty(),
                         flavor)));
@@ -117,6 +120,7 @@ final class HostedClusterAccess implements ClusterAccess {
                 access.administration(),
                 engine.flavor().accounts(),
                 address(engine, access),
+                access.path(),
                 accountSyncStatement(engine)));
     }
 
