@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.model.ContainerNetwork;
+import com.github.dockerjava.api.model.PortBinding;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.MySqlContent;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.node.config.Setting;
@@ -102,6 +104,9 @@ class ContainerEngineIT {
         GenericContainer<?> container = new GenericContainer<>(image)
                 .withEnv(mariaDb ? "MARIADB_ROOT_PASSWORD" : "MYSQL_ROOT_PASSWORD", TestCluster.DEFAULT_PASSWORD)
                 .withExposedPorts(PORT)
+                // A port that Docker chooses would change when the container restarts.
+                .withCreateContainerCmdModifier(command -> command.getHostConfig()
+                        .withPortBindings(PortBinding.parse("127.0.0.1:" + FreePorts.allocate(1) + ":" + PORT)))
                 .waitingFor(Wait.forLogMessage("(?s).*Version: .*port: " + PORT + " .*", 1))
                 .withStartupTimeout(TIMEOUT);
         container.withCommand(
