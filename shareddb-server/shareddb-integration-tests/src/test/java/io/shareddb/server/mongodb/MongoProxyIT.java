@@ -97,6 +97,33 @@ class MongoProxyIT {
         Poll.until("all documents have arrived", ReplicaSet.TIMEOUT, () -> items.countDocuments() == 300);
     }
 
+    /** The amounts vary, because the writes are only at risk if some of them remain in a buffer of the proxy. */
+    @Test
+    void unacknowledgedWritesWaitBehindASlowCommandAfterTheirConnectionHasEnded() throws Exception {
+        items.insertOne(new Document("_id", "slow"));
+        String options = ", writeConcern: {w: 0}, $db: 'proxy'";
+        String insert = "insert: 'items', documents: [{text: '" + "x".repeat(20_000) + "'}]" + options;
+        long expected = 1;
+        for (TestNode node : List.of(cluster.leader(), cluster.follower())) {
+            for (int count = 10; count <= 16; count++) {
+                try (WireClient wire = new WireClient(node)) {
+                    wire.finishLogin(wire.startLogin(cluster.user(), cluster.password()));
+                    wire.send("delete: 'items', deletes: [{q: {_id: 'slow', $where: 'sleep(4000) || false'}, limit: 1}]"
+                            + options);
+                    for (int i = 0; i < count; i++) {
+                        wire.send(insert);
+                    }
+                }
+                expected += count;
+            }
+        }
+        long total = expected;
+        Poll.until(
+                () -> total + " documents (found: " + items.countDocuments() + ")",
+                ReplicaSet.TIMEOUT,
+                () -> items.countDocuments() == total);
+    }
+
     @Test
     void fullDumpReplacesTheData(@TempDir Path directory) throws Exception {
         items.insertOne(new Document("_id", "dumped"));

@@ -9,6 +9,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.util.concurrent.Future;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,13 +25,13 @@ public class BufferedChannel extends ChannelInboundHandlerAdapter {
     private static final Logger log = LoggerFactory.getLogger(BufferedChannel.class);
     private static final int MAX_READ_BYTES = 32 << 10;
     private static final int OUTPUT_BYTES = 32 << 10;
-    private static final int LINGER_SECONDS = 2;
 
     private final Channel channel;
     private final int inputBytes;
     private Runnable listener = () -> {};
     private ByteBuf input = Unpooled.EMPTY_BUFFER;
     private @Nullable ByteBuf output;
+    private Duration linger = Duration.ofSeconds(2);
     private long receivedBytes;
     private boolean corked;
     private boolean closed;
@@ -124,6 +125,11 @@ public class BufferedChannel extends ChannelInboundHandlerAdapter {
         return !closed && channel.isActive();
     }
 
+    /** Sets how long the connection may stay open after {@link #close} to send its output. The default is 2 s. */
+    public void setLinger(Duration limit) {
+        linger = limit;
+    }
+
     /** Sends the output, and closes the connection. Idempotent. */
     public void close() {
         if (finish()) {
@@ -144,7 +150,8 @@ public class BufferedChannel extends ChannelInboundHandlerAdapter {
         releaseInput();
         flush();
         if (channel.isOpen()) {
-            Future<?> timer = channel.eventLoop().schedule(() -> channel.close(), LINGER_SECONDS, TimeUnit.SECONDS);
+            Future<?> timer =
+                    channel.eventLoop().schedule(() -> channel.close(), linger.toMillis(), TimeUnit.MILLISECONDS);
             channel.closeFuture().addListener(done -> timer.cancel(false));
         }
         return true;

@@ -29,6 +29,9 @@ final class Forwarder {
     /** The time in which a deposed leader may still report the outcome of a command that cannot be repeated. */
     private static final Duration DEPOSED_GRACE = Duration.ofSeconds(1);
 
+    /** How long unacknowledged writes may wait behind a slow command after their client has left. */
+    private static final Duration UNACKNOWLEDGED_LINGER = Duration.ofHours(1);
+
     private final ProxyNode node;
     private final Link client;
     private final Login login;
@@ -177,6 +180,9 @@ final class Forwarder {
         }
         if (command.isInTransaction() && login.isLoggedIn()) {
             node.transactions().record(command, client.channel().id());
+        }
+        if (!command.envelope().expectsReply()) {
+            target.link().setLinger(UNACKNOWLEDGED_LINGER);
         }
         suspectSinceNanos = OptionalLong.empty();
         exchange.startSending();
