@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.mysql.cj.jdbc.JdbcConnection;
 import io.shareddb.engine.Credentials;
+import io.shareddb.engine.mysql.admin.AccountReader;
+import io.shareddb.engine.mysql.flavor.NetworkPath;
 import io.shareddb.proxy.config.AddressAllowList;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.mysql.accounts.EngineAccounts;
@@ -271,6 +273,25 @@ class EngineAccountsIT {
                 assertThat(loginError(proxy.port(), exactHostAccount, fromExactHost))
                         .startsWith("1045 Access denied: alice@127.0.0.2 cannot be used through Shared DB");
             }
+        }
+    }
+
+    @Test
+    void witnessIgnoresALocalAccountThatTheOtherNodesCannotUse() throws Exception {
+        createAccount("alice", "localhost", "other");
+        EngineAccounts.Source local = engine.accountSource();
+        EngineAccounts.Source container = new EngineAccounts.Source(
+                local.administration(), local.dialect(), local.host(), NetworkPath.TRANSLATED, Optional.empty());
+        List<AccountReader.Account> offered;
+        try (Connection connection = engine.connectAsOperator()) {
+            offered = EngineAccounts.read(connection, container, "alice");
+        }
+        try (EngineAccounts witness = new EngineAccounts(user -> true, Optional::empty, user -> offered)) {
+            var entry = witness.find("alice", InetAddress.getLoopbackAddress())
+                    .toCompletableFuture()
+                    .get();
+
+            assertThat(entry.orElseThrow().account().identity()).contains("alice@%");
         }
     }
 

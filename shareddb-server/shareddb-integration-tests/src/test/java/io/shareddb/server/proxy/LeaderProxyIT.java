@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Processes;
+import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.mysql.cluster.LocalEngine;
 import io.shareddb.proxy.stats.ProxyCounter;
 import java.io.ByteArrayInputStream;
@@ -588,7 +589,7 @@ class LeaderProxyIT {
     }
 
     @Test
-    void errorNamesTheEngineIfTheLeaderCannotConnectToIt() {
+    void errorNamesTheEngineIfTheLeaderCannotConnectToIt() throws Exception {
         LocalEngine real = engine.localEngine();
         proxy.cluster.engine(new LocalEngine(
                 real.host(),
@@ -599,8 +600,13 @@ class LeaderProxyIT {
                 real.operator(),
                 real.flavor()));
 
-        assertThatThrownBy(proxy::connect)
-                .hasMessageContainingAll("cannot connect to this node's engine", "Connection refused");
+        ProxyConfig patient = ProxyConfigs.withWaits(TestProxy.config(), Duration.ofMinutes(1), Duration.ofMillis(200));
+        try (TestProxy follower = TestProxy.startFollower(proxy, engine, patient);
+                Connection connection = follower.connect();
+                Statement statement = connection.createStatement()) {
+            assertThatThrownBy(() -> statement.execute("INSERT INTO t (a) VALUES ('x')"))
+                    .hasMessageContainingAll("cannot connect to the leader's engine", "Connection refused");
+        }
     }
 
     @Test

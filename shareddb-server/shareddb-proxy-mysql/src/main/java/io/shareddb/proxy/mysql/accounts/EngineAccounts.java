@@ -91,7 +91,6 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
 
     private final ThreadPoolExecutor executor;
     private final ThreadPoolExecutor remoteExecutor;
-    private volatile boolean nodeIsLocalhost = true; // Keeps its value while the engine is not running.
 
     /**
      * The engine from which accounts are read.
@@ -193,7 +192,7 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
                 throw new CompletionException(new SqlException(LOOKUP_UNAVAILABLE));
             }
             List<StoredAccount> stored = found.stream().map(StoredAccount::of).toList();
-            return chooseReachable(stored, address).flatMap(account -> entry(account, user, address));
+            return choose(stored, address).flatMap(account -> entry(account, user, address));
         });
     }
 
@@ -342,18 +341,30 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
 
     private List<AccountReader.Account> readLocally(String user) throws SQLException, IOException {
         Source source = engine.get().orElseThrow(() -> new IOException("this node's engine is not running"));
-        nodeIsLocalhost = source.path() == NetworkPath.LOCAL;
         try (Connection connection = source.administration().getConnection()) {
             trustProxy(connection, source);
             return read(connection, source, user);
         }
     }
 
-    /** Returns the accounts in {@code source} that may match a client with the given user name. */
+    /**
+     * Returns the accounts in {@code source} that may match a client with the given user name. If the engine does not
+     * know its node as {@code localhost}, accounts at that host yield to others that match a client on the node's
+     * machine, as they would on a direct connection.
+     */
     public static List<AccountReader.Account> read(Connection connection, Source source, String user)
             throws SQLException {
         source.prepare(connection);
-        return AccountReader.find(connection, user);
+        List<AccountReader.Account> all = AccountReader.find(connection, user);
+        if (source.path() == NetworkPath.LOCAL) {
+            return all;
+        }
+        List<AccountReader.Account> remote = all.stream()
+                .filter(account -> !new HostPattern(account.host()).isLocal())
+                .toList();
+        return remote.stream().anyMatch(account -> new HostPattern(account.host()).matches(NetUtil.LOCALHOST4))
+                ? remote
+                : all;
     }
 
     private static void trustProxy(Connection connection, Source source) throws SQLException, IOException {
@@ -364,18 +375,6 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
                 trust.execute();
             }
         }
-    }
-
-    /**
-     * Chooses an account, and ignores those at {@code localhost} if the engine does not know this machine by that name.
-     * A direct connection from this machine would not match them either. If only such an account matches, it is chosen
-     * nevertheless; the login then succeeds with the PROXY protocol, or else fails with an explanation.
-     */
-    private Optional<StoredAccount> chooseReachable(List<StoredAccount> accounts, InetAddress address) {
-        List<StoredAccount> reachable = accounts.stream()
-                .filter(account -> nodeIsLocalhost || !account.host().isLocal())
-                .toList();
-        return choose(reachable, address).or(() -> choose(accounts, address));
     }
 
     /** Returns the account that the engine would choose for a client from {@code address}. */

@@ -50,13 +50,17 @@ record EngineRoute(SocketAddress address, Bytes header, String expectedIdentity)
                     socket.map(path -> new EngineRoute(path, header, account.user() + "@%")),
                     new EngineRoute(engine.address(), Bytes.EMPTY, ""));
         }
+        EngineRoute tcp = new EngineRoute(engine.address(), Bytes.EMPTY, identity.get());
         if (trustsHeader) {
             Bytes header = account.local() ? ProxyProtocolHeader.local() : ProxyProtocolHeader.of(principal.address());
+            if (socket.isEmpty() && !account.local() && principal.address().isLoopbackAddress()) {
+                // An external engine may resolve the address in the header to localhost, and so choose another account.
+                return List.of(new EngineRoute(engine.address(), header, identity.get()), tcp);
+            }
             return inOrder(
                     socket.map(path -> new EngineRoute(path, header, identity.get())),
                     new EngineRoute(engine.address(), header, ""));
         }
-        EngineRoute tcp = new EngineRoute(engine.address(), Bytes.EMPTY, identity.get());
         Optional<EngineRoute> local = socket.map(path -> new EngineRoute(path, Bytes.EMPTY, identity.get()));
         if (account.local()) {
             return List.of(local.orElse(tcp));
@@ -90,7 +94,7 @@ record EngineRoute(SocketAddress address, Bytes header, String expectedIdentity)
         return InternalQuery.run(backend, "SELECT CURRENT_USER()").thenCompose(answer -> {
             Optional<ErrPacket> error = answer.error().or(() -> answer.value()
                     .filter(actual -> !actual.equals(expectedIdentity))
-                    .map(found -> ProxyErrors.accountUnreachable(expectedIdentity, found)));
+                    .map(found -> ProxyErrors.accountUnreachable(expectedIdentity, "the account " + found)));
             if (error.isEmpty()) {
                 return CompletableFuture.completedFuture(backend);
             }

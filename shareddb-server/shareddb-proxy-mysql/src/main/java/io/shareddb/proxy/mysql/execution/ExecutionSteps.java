@@ -554,12 +554,12 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
     }
 
     private ErrPacket unavailableError(Request request, Duration waited) {
+        RoleView view = session.cluster().role();
+        if (connectFailures > 0 && engineFailure != null && (session.isPeer() ? view.writable() : view.readable())) {
+            return ProxyErrors.engineUnreachable(view.writable(), waited, FailureText.of(engineFailure));
+        }
         if (session.isPeer()) {
             return ProxyErrors.notLeader();
-        }
-        RoleView view = session.cluster().role();
-        if (connectFailures > 0 && engineFailure != null && view.readable()) {
-            return ProxyErrors.engineUnreachable(waited, FailureText.of(engineFailure));
         }
         return request.readsRows() && !view.readable()
                 ? ProxyErrors.noEngineForRead(waited, view.reason())

@@ -62,15 +62,17 @@ public final class ProxyErrors {
     /**
      * Returns the error for a client whose account cannot be used, because the engine matches the node's address to
      * another account.
+     *
+     * @param match a phrase that describes what the engine matched
      */
-    public static ErrPacket accountUnreachable(String identity, String matchedAccount) {
+    public static ErrPacket accountUnreachable(String identity, String match) {
         return new ErrPacket(
                 1045,
                 "28000",
                 "Access denied: " + identity
                         + " cannot be used through Shared DB, because the node logs in to the engine from its"
-                        + " own address, which matches the account " + matchedAccount
-                        + "; create the account with a host pattern that includes that address");
+                        + " own address, which matches " + match
+                        + "; make the client's account the most specific one for that address too");
     }
 
     /** Returns the error for a session whose name and address have come to match another account. */
@@ -130,12 +132,12 @@ public final class ProxyErrors {
     }
 
     /** Returns the error for a statement that found this node's engine in service, but got no connection to it. */
-    public static ErrPacket engineUnreachable(Duration waited, String reason) {
+    public static ErrPacket engineUnreachable(boolean leading, Duration waited, String reason) {
         return new ErrPacket(
                 OPTION_PREVENTS_STATEMENT,
                 "HY000",
-                "cannot connect to this node's engine (" + reason + "): waited " + waited.toMillis()
-                        + " ms; nothing was executed, try again or use another node");
+                "cannot connect to " + (leading ? "the leader's" : "this node's") + " engine (" + reason + "): waited "
+                        + waited.toMillis() + " ms; nothing was executed, try again");
     }
 
     /** Returns the error for a read that neither the local engine nor another node could serve. */
