@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Kills the only node of a cluster after its engine has executed DDL that is not in the log yet. The engine cannot roll
- * back DDL, and no other node can supply a snapshot.
+ * Kills the only node of a cluster after its engine has executed DDL that is not in the log yet. Only a managed MySQL
+ * can roll back DDL, and no other node can supply a snapshot.
  */
 class UnloggedDefinitionIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -35,8 +35,7 @@ class UnloggedDefinitionIT {
     Path directory;
 
     @Test
-    void unloggedDdlIsAddedToTheHistory() throws Exception {
-
+    void unloggedDdlIsAddedToTheHistoryOrRolledBack() throws Exception {
         try (TestCluster cluster = oneNode().build()) {
             TestNode node = cluster.node(0).start();
             cluster.awaitHealthy();
@@ -52,6 +51,9 @@ class UnloggedDefinitionIT {
             cluster.awaitHealthy();
             try (Connection connection = node.connect("alone");
                     Statement statement = connection.createStatement()) {
+                if (EngineUnderTest.isMySql()) { // This statement fails unless the table has been rolled back.
+                    statement.execute("CREATE TABLE late (a INT PRIMARY KEY)");
+                }
                 assertThat(statement.executeUpdate("INSERT INTO late VALUES (2)"))
                         .isEqualTo(1);
             }
