@@ -48,7 +48,7 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
     private static final long RETRY_MILLIS = 50;
     private static final int MAX_RETRY_FACTOR = 4;
     private static final String LOST_WARNINGS = "SELECT 'Warning' AS Level, 1105 AS Code,"
-            + " 'The warnings of the previous statement are lost with its engine connection' AS Message";
+            + " 'The warnings of the previous statement are no longer available' AS Message";
 
     /**
      * How long a former leader may take to report the outcome of a forwarded write. In a switchover, a follower can

@@ -248,6 +248,11 @@ final class SessionVariableTracker {
     private void runNextStep() {
         String variable = pendingVariables.poll();
         String lock = variable == null ? pendingLocks.poll() : null;
+        if ((variable != null || lock != null)
+                && state.hasDiagnostics()
+                && !session.engine().isMariaDb()) {
+            state.forgetResults(backend.route().role()); // On MySQL, every query clears the diagnostics.
+        }
         if (variable != null) {
             queryVariable(variable);
         } else if (lock != null) {
