@@ -35,8 +35,9 @@ class MembershipIT {
         this.cluster = cluster;
     }
 
+    /** Runs a command on a follower among the first three nodes, because an added node may have been removed. */
     private Launcher.Outcome runCli(String... arguments) throws Exception {
-        return Launcher.run(cluster.follower(), arguments);
+        return Launcher.run(cluster.node((cluster.leader().index() + 1) % 3), arguments);
     }
 
     /** Returns the nodes that the leader lists. */
