@@ -1,7 +1,6 @@
 package io.shareddb.server.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.fail;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -180,7 +179,7 @@ class ExactValuesIT {
 
     @Test
     void undoIgnoresTheHiddenColumnOfALongUniqueKey() throws Exception {
-        String key = EngineUnderTest.isMySql() ? "((MD5(url)))" : "(url)";
+        String key = EngineUnderTest.isMySql() ? "((LEFT(url, 100)))" : "(url)";
         db.execute(
                 "CREATE TABLE t (id INT PRIMARY KEY, url VARCHAR(2048), UNIQUE " + key + ")",
                 "INSERT INTO t VALUES (1, 'a'), (2, 'b')",
@@ -250,6 +249,7 @@ class ExactValuesIT {
                     .isSameAs(CharacterSet.named(parts[1]))
                     .isNotSameAs(CharacterSet.UTF8);
         }
+        List<String> differences = new ArrayList<>();
         for (String charset : db.column("SELECT character_set_name FROM information_schema.character_sets"
                 + " WHERE character_set_name NOT REGEXP 'binary|utf|ucs2'")) {
             String codes = "SELECT CHAR(i) AS b FROM n";
@@ -263,15 +263,19 @@ class ExactValuesIT {
             for (String pair : db.column("SELECT CONCAT(HEX(b), ' ', HEX(CONVERT(" + text + " USING utf8mb4))) FROM ("
                     + codes + ") codes WHERE CHAR_LENGTH(" + text + ") = 1 AND HEX(" + text + ") = HEX(b)")) {
                 String[] hex = pair.split(" ", -1);
+                if (hex[1].isEmpty()) {
+                    continue; // MySQL converts bytes that are no character to nothing.
+                }
                 String decoded =
                         CharacterSet.named(charset).decode(HexFormat.of().parseHex(hex[0]));
                 if (!HexFormat.of()
                         .formatHex(decoded.getBytes(StandardCharsets.UTF_8))
                         .equalsIgnoreCase(hex[1])) {
-                    fail("%s %s was decoded as %s", charset, pair, decoded);
+                    differences.add(charset + " " + pair + " was decoded as " + decoded);
                 }
             }
         }
+        assertThat(differences).isEmpty();
     }
 
     @Test
