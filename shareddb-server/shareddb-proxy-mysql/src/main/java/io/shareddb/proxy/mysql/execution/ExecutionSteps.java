@@ -74,8 +74,7 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
     private @Nullable ScheduledFuture<?> retryTimer;
     private @Nullable Execution stepExecution; // The command whose step is in progress.
     private int connectFailures;
-    private @Nullable Throwable
-            engineFailure; // Why the last of those failures occurred, if it was at the local engine.
+    private @Nullable Throwable engineFailure; // The last of those failures, if it was at the local engine.
     private @Nullable ErrPacket connectionLimitError; // Set while the server has no free connection.
     private boolean stepPending; // A pending operation will call advance again.
 
