@@ -181,7 +181,7 @@ final class Forwarder {
         if (command.isInTransaction() && login.isLoggedIn()) {
             node.transactions().record(command, client.channel().id());
         }
-        if (!command.envelope().expectsReply()) {
+        if (!command.envelope().expectsReply() && login.isLoggedIn()) {
             target.link().setLinger(UNACKNOWLEDGED_LINGER);
         }
         suspectSinceNanos = OptionalLong.empty();
