@@ -55,7 +55,8 @@ record EngineRoute(SocketAddress address, Bytes header, String expectedIdentity)
             Bytes header = account.local() ? ProxyProtocolHeader.local() : ProxyProtocolHeader.of(principal.address());
             if (socket.isEmpty() && !account.local() && principal.address().isLoopbackAddress()) {
                 // An external engine may resolve the address in the header to localhost, and so choose another account.
-                return List.of(new EngineRoute(engine.address(), header, identity.get()), tcp);
+                EngineRoute verified = new EngineRoute(engine.address(), header, identity.get());
+                return identity.get().endsWith("@%") ? List.of(verified, tcp) : List.of(verified);
             }
             return inOrder(
                     socket.map(path -> new EngineRoute(path, header, identity.get())),
