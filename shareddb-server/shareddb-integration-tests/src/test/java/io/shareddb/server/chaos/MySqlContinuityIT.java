@@ -91,7 +91,7 @@ class MySqlContinuityIT extends ContinuityContract {
                 .containsExactlyInAnyOrder("before", "after");
         ResultSet warnings = warned.createStatement().executeQuery("SHOW WARNINGS");
         assertThat(warnings.next()).isTrue();
-        assertThat(warnings.getString("Message")).contains("are lost");
+        assertThat(warnings.getString("Message")).contains("are no longer available");
     }
 
     @Test
