@@ -495,10 +495,12 @@ public final class MembershipManager {
                 && peerMembers.index() > localMembers.index()
                 && localMembers.contains(self.id())
                 && !peerMembers.contains(self.id())) {
-            log.warn(
-                    "{} reports that this node was removed: members {}",
-                    report.member().describe(),
-                    peerMembers.all());
+            if (before == null || peerMembers.index() > before.index()) { // Peers repeat it at every poll.
+                log.warn(
+                        "{} reports that this node was removed: members {}",
+                        report.member().describe(),
+                        peerMembers.all());
+            }
             removalListener.accept("was removed from the cluster");
         }
     }
