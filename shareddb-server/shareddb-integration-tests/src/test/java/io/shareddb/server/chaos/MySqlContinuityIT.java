@@ -1,6 +1,7 @@
 package io.shareddb.server.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.testing.ExpectedLog;
@@ -92,6 +93,8 @@ class MySqlContinuityIT extends ContinuityContract {
         ResultSet warnings = warned.createStatement().executeQuery("SHOW WARNINGS");
         assertThat(warnings.next()).isTrue();
         assertThat(warnings.getString("Message")).contains("are no longer available");
+        assertThatThrownBy(() -> warned.createStatement().execute("SHOW COUNT(*) WARNINGS"))
+                .hasMessageContaining("no longer has the warnings");
     }
 
     @Test

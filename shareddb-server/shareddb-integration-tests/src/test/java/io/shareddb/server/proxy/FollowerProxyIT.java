@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.mysql.cj.jdbc.JdbcConnection;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.protocol.capability.Capabilities;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.wire.CommandCode;
@@ -868,16 +867,18 @@ class FollowerProxyIT {
     }
 
     @Test
-    void warningsNeverVanishSilentlyWhenTheProxyReadsAVariable() throws Exception {
+    void warningsSurviveWhenTheProxyReadsAVariable() throws Exception {
         for (TestProxy proxy : List.of(leader, follower)) {
             try (Connection connection = proxy.connect();
                     Statement statement = connection.createStatement()) {
                 statement.execute("SET group_concat_max_len = 0 + 1"); // The engine raises the value to its minimum.
 
-                try (ResultSet warnings = statement.executeQuery("SHOW WARNINGS")) {
-                    assertThat(warnings.next()).isTrue();
-                    assertThat(warnings.getString("Message"))
-                            .contains(EngineUnderTest.isMySql() ? "no longer available" : "group_concat_max_len");
+                for (int repetition = 0; repetition < 2; repetition++) {
+                    try (ResultSet warnings = statement.executeQuery("SHOW WARNINGS")) {
+                        assertThat(warnings.next()).isTrue();
+                        assertThat(warnings.getString("Message")).contains("group_concat_max_len");
+                        assertThat(warnings.next()).isFalse();
+                    }
                 }
             }
         }

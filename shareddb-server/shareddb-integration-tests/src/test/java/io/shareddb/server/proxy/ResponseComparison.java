@@ -1,7 +1,6 @@
 package io.shareddb.server.proxy;
 
 import io.netty.channel.EventLoopGroup;
-import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.log.io.EventLoops;
 import io.shareddb.protocol.capability.Capabilities;
 import io.shareddb.protocol.capability.Capability;
@@ -17,9 +16,6 @@ import java.util.regex.Pattern;
 final class ResponseComparison implements AutoCloseable {
     /** Matches statements whose responses differ by design: changes to session tracking, and a prepared KILL. */
     private static final Pattern MAY_DIFFER = Pattern.compile("(?i)^\\s*(SET\\b.*session_track_|KILL\\b)");
-
-    /** Matches the statement after which a node on MySQL reports that the warnings are no longer available. */
-    private static final String LOSES_WARNINGS_ON_MYSQL = "^SET NAMES utf8mb4; SET nothing";
 
     private final EventLoopGroup loops = EventLoops.start(1, "test");
     private final List<Server> servers;
@@ -75,9 +71,6 @@ final class ResponseComparison implements AutoCloseable {
         this.servers = List.copyOf(servers);
         List<String> patterns = new ArrayList<>(ignoredPatterns);
         patterns.add(MAY_DIFFER.pattern());
-        if (EngineUnderTest.isMySql()) {
-            patterns.add(LOSES_WARNINGS_ON_MYSQL);
-        }
         this.mayDiffer = Pattern.compile(String.join("|", patterns));
     }
 

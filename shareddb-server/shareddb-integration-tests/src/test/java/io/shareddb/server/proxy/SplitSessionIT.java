@@ -165,6 +165,26 @@ class SplitSessionIT {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
+        SET shareddb_transaction_replay = ON | INSERT IGNORE INTO t (id) VALUES ('1x')
+        DO 1                                 | SET group_concat_max_len = 0 + 1
+        DO 1                                 | DO GET_LOCK('split', 0) + CAST('1x' AS SIGNED)
+        """)
+    void warningsOutlastTheStatementsOfTheNode(String preparation, String sql) throws SQLException {
+        given(preparation, sql);
+        try (Statement statement = admin.createStatement();
+                ResultSet warnings = statement.executeQuery("SHOW WARNINGS")) {
+            assertThat(warnings.next()).isTrue();
+            assertThat(warnings.getString("Message")).containsIgnoringCase("truncated");
+        }
+        assertThat(run(admin, "SHOW COUNT(*) WARNINGS")).isEqualTo(mySql ? "error 1290" : "1");
+        assertThat(run(admin, "SELECT @@warning_count")).isEqualTo(mySql ? "error 1290" : "1");
+
+        given("SELECT id FROM t");
+        assertThat(run(admin, "SHOW WARNINGS")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
         INSERT INTO t (id) VALUES (ROW_COUNT())    | SELECT id FROM t | -1
         CREATE TABLE u AS SELECT FOUND_ROWS() AS n | SELECT n FROM u  | 0
         GET DIAGNOSTICS @n = ROW_COUNT             | SELECT @n        | -1

@@ -15,6 +15,7 @@ import io.shareddb.protocol.packet.EofPacket;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.OkPacket;
 import io.shareddb.protocol.packet.SqlException;
+import io.shareddb.protocol.packet.TextResult;
 import io.shareddb.protocol.packet.TextRow;
 import io.shareddb.protocol.relay.ResponseStream;
 import io.shareddb.protocol.wire.CommandCode;
@@ -23,6 +24,7 @@ import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +33,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A query that the proxy itself sends. Except with {@link #rows(Backend, String)}, the result is at most one row with
+ * A query that the proxy itself sends. Except with {@link #resultSet}, the result is at most one row with
  * one column. Event loop only.
  */
 public final class InternalQuery implements ResponseStream.Listener {
@@ -53,7 +55,7 @@ public final class InternalQuery implements ResponseStream.Listener {
     private boolean numeric;
     private long statementId;
     private ServerStatus status = ServerStatus.AUTOCOMMIT;
-    private @Nullable List<TextRow> allRows; // Non-null if the caller needs all rows.
+    private @Nullable TextResult resultSet; // Non-null if the caller needs all rows.
 
     /**
      * The result of a query.
@@ -96,16 +98,16 @@ public final class InternalQuery implements ResponseStream.Listener {
     /**
      * Runs {@code sql} on an idle backend and returns all rows. The result fails with {@link SqlException} on an error.
      */
-    public static CompletionStage<List<TextRow>> rows(Backend backend, String sql) {
+    public static CompletionStage<TextResult> resultSet(Backend backend, String sql) {
         ByteBuf packet =
                 queryPacket(backend.channel().alloc(), sql, backend.handshake().capabilities());
         InternalQuery query = new InternalQuery(backend);
-        query.allRows = new ArrayList<>();
+        query.resultSet = new TextResult(List.of(), List.of());
         return run(backend, packet, ResponseStream.ResponseType.RESULTS, query).thenApply(result -> {
             result.error().ifPresent(error -> {
                 throw new CompletionException(new SqlException(error));
             });
-            return query.allRows == null ? List.of() : query.allRows;
+            return Objects.requireNonNull(query.resultSet);
         });
     }
 
@@ -213,10 +215,10 @@ public final class InternalQuery implements ResponseStream.Listener {
         backend.endResponse();
         Optional<String> value;
         try {
-            if (allRows != null) {
-                readRows(allRows);
+            if (resultSet != null) {
+                resultSet = readResultSet();
             }
-            value = hasResultSet && allRows == null ? firstValue() : Optional.empty();
+            value = hasResultSet && resultSet == null ? firstValue() : Optional.empty();
         } finally {
             packets.release();
         }
@@ -232,18 +234,20 @@ public final class InternalQuery implements ResponseStream.Listener {
     }
 
     /** Reads the column count, the column definitions and all rows. */
-    private void readRows(List<TextRow> found) {
-        long columns = Fields.readLengthEncodedInt(nextPacket());
-        for (long i = 0; i < columns; i++) {
-            nextPacket();
+    private TextResult readResultSet() {
+        List<ColumnDefinition> columns = new ArrayList<>();
+        for (long left = Fields.readLengthEncodedInt(nextPacket()); left > 0; left--) {
+            columns.add(ColumnDefinition.read(nextPacket(), backend.handshake().capabilities()));
         }
+        List<TextRow> rows = new ArrayList<>();
         while (packets.isReadable()) {
             ByteBuf row = nextPacket();
             if (row.getUnsignedByte(row.readerIndex()) == EofPacket.HEADER) {
-                return;
+                break;
             }
-            found.add(TextRow.read(row));
+            rows.add(TextRow.read(row));
         }
+        return new TextResult(columns, rows);
     }
 
     private ByteBuf nextPacket() {

@@ -5,6 +5,7 @@ import io.shareddb.log.transport.MemberAddress;
 import io.shareddb.protocol.handshake.ClientLoginConfig;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.SqlException;
+import io.shareddb.protocol.packet.TextResult;
 import io.shareddb.protocol.packet.TextRow;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
 import io.shareddb.proxy.mysql.backend.Backend;
@@ -95,7 +96,8 @@ public final class OneShotQueries {
          * unreachable or returns an error.
          */
         public CompletionStage<List<TextRow>> query(EventLoop loop, String sql) {
-            return connector.apply(loop).thenCompose(backend -> InternalQuery.rows(backend, sql)
+            return connector.apply(loop).thenCompose(backend -> InternalQuery.resultSet(backend, sql)
+                    .thenApply(TextResult::rows)
                     .whenComplete((rows, failure) -> backend.close()));
         }
 

@@ -2,6 +2,7 @@ package io.shareddb.proxy.mysql.execution;
 
 import io.netty.buffer.ByteBuf;
 import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.protocol.packet.TextResult;
 import io.shareddb.protocol.relay.ResponseStream.ResponseType;
 import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.proxy.mysql.backend.Backend;
@@ -27,6 +28,7 @@ final class AutocommitWrapper {
     private final TransactionJournal journal;
     private @Nullable ClientCommand original; // A copy of the wrapped command.
     private @Nullable ClientCommand commit;
+    private @Nullable TextResult warnings; // Those of the wrapped command, if the commit clears them.
 
     AutocommitWrapper(Session session, TransactionJournal journal) {
         this.session = session;
@@ -80,6 +82,7 @@ final class AutocommitWrapper {
 
     /** Returns the command that ends the transaction. The caller owns it. */
     ClientCommand commit() {
+        warnings = session.state().savedWarnings().orElse(null);
         ByteBuf packet = InternalQuery.queryPacket(session.channel().alloc(), "COMMIT", session.capabilities());
         commit = new ClientCommand(CommandCode.QUERY, COMMIT, ResponseType.RESULTS, packet).withText("COMMIT");
         return commit;
@@ -87,6 +90,9 @@ final class AutocommitWrapper {
 
     /** Passes the held response to the client. */
     void acknowledge() {
+        if (warnings != null && !session.state().hasDiagnostics()) { // The error of a failed commit replaces them.
+            session.state().saveWarnings(warnings);
+        }
         end();
         session.client().releaseHeld();
         session.state().forgetResults(ConnectionRole.WRITER); // The commit has replaced ROW_COUNT().
@@ -103,5 +109,6 @@ final class AutocommitWrapper {
     void end() {
         original = null;
         commit = null;
+        warnings = null;
     }
 }

@@ -409,9 +409,11 @@ public final class CommandExecutor implements Backend.Owner {
             boolean open =
                     session.state().inTransaction() || session.state().lost().transactionLost();
             if (wrapper.isActive() && !wrapper.isCommitting() && (open || !response.failed())) {
-                active.finish();
-                client.stopWithholding();
-                start(wrapper.commit());
+                WarningCopy.save(session, response.backend()).thenRun(() -> {
+                    active.finish();
+                    client.stopWithholding();
+                    start(wrapper.commit());
+                });
                 return;
             }
             if (wrapper.isActive() && !open) {

@@ -10,6 +10,7 @@ import io.shareddb.log.transport.MemberAddress;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.OkPacket;
 import io.shareddb.protocol.packet.SqlException;
+import io.shareddb.protocol.packet.TextResult;
 import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.proxy.mysql.auth.Authentication;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
@@ -47,8 +48,9 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
     private static final Logger log = LoggerFactory.getLogger(ExecutionSteps.class);
     private static final long RETRY_MILLIS = 50;
     private static final int MAX_RETRY_FACTOR = 4;
-    private static final String LOST_WARNINGS = "SELECT 'Warning' AS Level, 1105 AS Code,"
-            + " 'The warnings of the previous statement are no longer available' AS Message";
+    private static final Refusal WARNINGS_LOST = new Refusal(
+            "this query of the warnings",
+            "the engine no longer has the warnings of the previous statement; use SHOW WARNINGS without options");
 
     /**
      * How long a former leader may take to report the outcome of a forwarded write. In a switchover, a follower can
@@ -192,11 +194,7 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
             if (!continuity.beginStep(execution, command, backend, this)
                     && !path.beginStep(execution, command, backend, this)) {
                 endSteps(execution);
-                reportLostWarnings(command, backend);
-                checkContext(execution, command, backend)
-                        .ifPresentOrElse(
-                                refusal -> active.fail(ProxyErrors.refused(refusal)),
-                                () -> path.send(execution, command, backend));
+                sendOrAnswer(execution, command, backend, path);
             }
         } else if (request instanceof Request.ProxyQuery query) {
             runQuery(execution, query, backend);
@@ -206,14 +204,22 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
         }
     }
 
-    /** Replaces lost warnings with a warning. An error would make a driver fail the write that they belong to. */
-    private void reportLostWarnings(ClientCommand command, Backend backend) {
-        if (session.state().hasDiagnostics()
-                && !session.state().knowsLastStatement(backend.route().role())
-                && command.command() == CommandCode.QUERY
-                && !command.isRewritten()
-                && command.text().strip().equalsIgnoreCase("SHOW WARNINGS")) {
-            command.rewrite(command.text().length(), LOST_WARNINGS);
+    /** Sends the command, unless it asks for a fact about its session which {@code backend} does not have. */
+    private void sendOrAnswer(Execution execution, ClientCommand command, Backend backend, BackendPath path) {
+        SessionState state = session.state();
+        boolean warningsLost = state.hasDiagnostics()
+                && !state.knowsLastStatement(backend.route().role())
+                && command.command() != CommandCode.STMT_PREPARE;
+        if (!warningsLost || !SessionReferences.readsWarnings(command.executedText(), state.backslashEscapes())) {
+            checkContext(execution, command, backend)
+                    .ifPresentOrElse(
+                            refusal -> active.fail(ProxyErrors.refused(refusal)),
+                            () -> path.send(execution, command, backend));
+        } else if (WarningCopy.answers(command)) {
+            TextResult warnings = state.savedWarnings().orElse(WarningCopy.UNAVAILABLE);
+            session.client().reply(warnings.payloads(session.capabilities(), state.lastStatus()));
+        } else {
+            active.fail(ProxyErrors.refused(WARNINGS_LOST));
         }
     }
 

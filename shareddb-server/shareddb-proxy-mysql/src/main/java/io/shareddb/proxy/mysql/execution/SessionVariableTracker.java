@@ -42,6 +42,7 @@ final class SessionVariableTracker {
     private final Deque<String> pendingLocks = new ArrayDeque<>(0);
     private final Deque<String> cleanup = new ArrayDeque<>(0);
     private boolean trackersChanged;
+    private boolean warningsSaved;
 
     /**
      * Creates a tracker for one completed command.
@@ -242,21 +243,18 @@ final class SessionVariableTracker {
     }
 
     /**
-     * Runs the next pending step: queries a variable or a lock, runs a cleanup statement, restores session tracking, or
+     * Runs the next pending step: saves the warnings, queries a variable or a lock, runs a cleanup statement, restores session tracking, or
      * finishes.
      */
     private void runNextStep() {
-        String variable = pendingVariables.poll();
-        String lock = variable == null ? pendingLocks.poll() : null;
-        if ((variable != null || lock != null)
-                && state.hasDiagnostics()
-                && !session.engine().isMariaDb()) {
-            state.forgetResults(backend.route().role()); // On MySQL, every query clears the diagnostics.
-        }
-        if (variable != null) {
-            queryVariable(variable);
-        } else if (lock != null) {
-            queryLock(lock);
+        boolean queries = !pendingVariables.isEmpty() || !pendingLocks.isEmpty() || !cleanup.isEmpty();
+        if (queries && !warningsSaved) {
+            warningsSaved = true;
+            WarningCopy.save(session, backend).thenRun(this::runNextStep);
+        } else if (!pendingVariables.isEmpty()) {
+            queryVariable(pendingVariables.remove());
+        } else if (!pendingLocks.isEmpty()) {
+            queryLock(pendingLocks.remove());
         } else if (!cleanup.isEmpty() && session.backends().contains(backend)) {
             state.markHiddenState(); // The backend must not be released in the meantime.
             InternalQuery.run(backend, cleanup.remove()).thenRun(this::runNextStep);

@@ -72,7 +72,7 @@ final class ReadRules {
             Pattern.compile("(?i)(com|handler)\\\\?_(insert|write|update|delete|replace|load|call|"
                     + "begin|commit|rollback|create|alter|drop).*");
 
-    private static final Set<String> DIAGNOSTIC_VARIABLES = Set.of("WARNING_COUNT", "ERROR_COUNT");
+    static final Set<String> DIAGNOSTIC_VARIABLES = Set.of("WARNING_COUNT", "ERROR_COUNT");
 
     private static final Set<String> DIAGNOSTIC_TABLES = Set.of("OPTIMIZER_TRACE", "PROFILING");
 

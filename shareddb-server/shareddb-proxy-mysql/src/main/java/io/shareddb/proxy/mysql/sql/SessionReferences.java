@@ -65,6 +65,7 @@ public final class SessionReferences {
     private static final List<String> CONTEXT_FUNCTIONS =
             List.of("row_count", "found_rows", "diagnostics", "database", "schema");
     private static final HintScanner CONTEXT_HINTS = new HintScanner(CONTEXT_FUNCTIONS);
+    private static final HintScanner WARNING_HINTS = new HintScanner(List.of("warning", "error"));
 
     private SessionReferences() {}
 
@@ -77,9 +78,7 @@ public final class SessionReferences {
             return Set.of();
         }
         List<Token> tokens = Tokenizer.tokenize(sql, backslashEscapes).list();
-        boolean definition = !tokens.isEmpty()
-                && isDdlKeyword(tokens.get(0))
-                && tokens.stream().limit(5).noneMatch(token -> token.isWord("TABLE"));
+        boolean definition = isDefinition(tokens);
         Set<String> used = new HashSet<>();
         for (int i = 0; !definition && i < tokens.size() && !tokens.get(i).isSymbol(";"); i++) {
             String name = tokens.get(i).text();
@@ -89,6 +88,40 @@ public final class SessionReferences {
             }
         }
         return used;
+    }
+
+    /** Returns whether the first statement of {@code sql} lists or counts the warnings or errors of an earlier one. */
+    public static boolean readsWarnings(String sql, boolean backslashEscapes) {
+        if (!WARNING_HINTS.occursIn(sql)) {
+            return false;
+        }
+        List<Token> tokens = Tokenizer.tokenize(sql, backslashEscapes).list();
+        List<Token> first =
+                tokens.stream().takeWhile(token -> !token.isSymbol(";")).toList();
+        if (first.size() > 1 && first.get(0).isWord("SHOW")) {
+            Token subject = first.get(1);
+            return subject.isWord("WARNINGS") || subject.isWord("ERRORS") || subject.isWord("COUNT");
+        }
+        return !isDefinition(first)
+                && first.stream()
+                        .anyMatch(token -> token.kind() == Token.Kind.SYSTEM_VARIABLE
+                                && ReadRules.DIAGNOSTIC_VARIABLES.contains(token.text()));
+    }
+
+    /** Returns whether {@code sql} is {@code SHOW WARNINGS} without a limit or further statements. */
+    public static boolean isShowWarnings(String sql) {
+        List<Token> tokens = Tokenizer.tokenize(sql, true).list();
+        return tokens.size() > 1
+                && tokens.get(0).isWord("SHOW")
+                && tokens.get(1).isWord("WARNINGS")
+                && tokens.stream().skip(2).allMatch(token -> token.isSymbol(";"));
+    }
+
+    /** Returns whether the statement defines an object whose expressions run later. */
+    private static boolean isDefinition(List<Token> tokens) {
+        return !tokens.isEmpty()
+                && isDdlKeyword(tokens.get(0))
+                && tokens.stream().limit(5).noneMatch(token -> token.isWord("TABLE"));
     }
 
     /**

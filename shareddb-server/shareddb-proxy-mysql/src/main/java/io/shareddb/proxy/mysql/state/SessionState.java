@@ -4,6 +4,7 @@ import io.shareddb.engine.mysql.sql.ClientCharset;
 import io.shareddb.protocol.capability.CharacterSet;
 import io.shareddb.protocol.capability.ServerStatus;
 import io.shareddb.protocol.capability.StatusFlag;
+import io.shareddb.protocol.packet.TextResult;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.programs.ProgramState;
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The state that the proxy keeps for a session between commands. Event loop only. */
 public final class SessionState {
+    private static final int BYTES_PER_WARNING = 1024;
+
     private final SessionSettings variables = new SessionSettings();
     private final PreparedStatements prepared = new PreparedStatements();
     private final TrackedChanges tracked = new TrackedChanges();
@@ -32,6 +35,7 @@ public final class SessionState {
     private boolean hiddenState;
     private boolean peerSetting;
     private boolean hasDiagnostics;
+    private @Nullable TextResult savedWarnings;
     private boolean insertIdUnknown;
     private BinlogSettings binlog = BinlogSettings.NONE;
     private @Nullable ConnectionRole lastRole;
@@ -204,6 +208,18 @@ public final class SessionState {
         hasDiagnostics = present;
     }
 
+    /** Records that the engine loses the results of the last statement, whose warnings are {@code warnings}. */
+    public void saveWarnings(TextResult warnings) {
+        hasDiagnostics = true;
+        lastStatementLost = true;
+        savedWarnings = warnings;
+    }
+
+    /** Returns the copy of the last statement's warnings, if the engine no longer has them. */
+    public Optional<TextResult> savedWarnings() {
+        return Optional.ofNullable(savedWarnings);
+    }
+
     /** Returns whether only the connection to the leader knows the current {@code LAST_INSERT_ID()}. */
     public boolean insertIdUnknown() {
         return insertIdUnknown;
@@ -294,7 +310,8 @@ public final class SessionState {
 
     /** Returns an estimate of the heap that the client's statements, settings and names occupy, in bytes. */
     public long retainedBytes() {
-        return prepared.retainedBytes() + variables.retainedBytes() + pins.retainedBytes();
+        long warnings = savedWarnings == null ? 0 : (long) savedWarnings.rows().size() * BYTES_PER_WARNING;
+        return prepared.retainedBytes() + variables.retainedBytes() + pins.retainedBytes() + warnings;
     }
 
     /** Releases the prepared statements when the session is closed or reset. */
@@ -321,6 +338,7 @@ public final class SessionState {
     public void lastRole(ConnectionRole role) {
         lastRole = role;
         lastStatementLost = false;
+        savedWarnings = null;
     }
 
     /** Records that the backend with {@code role} is new, or has otherwise lost the results of earlier statements. */

@@ -68,6 +68,25 @@ class SessionReferencesTest {
         assertThat(SessionReferences.mayOccurIn("SELECT a FROM t")).isFalse();
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+                    /* driver */ show warnings ;                  | true  | true
+                    SHOW WARNINGS LIMIT 1                         | true  | false
+                    SHOW WARNINGS; SELECT 1                       | true  | false
+                    SHOW ERRORS                                   | true  | false
+                    SHOW COUNT(*) WARNINGS                        | true  | false
+                    SELECT @@session.warning_count                | true  | false
+                    SET @n = @@error_count                        | true  | false
+                    DO 1 / 0; SHOW WARNINGS                       | false | false
+                    SHOW COLUMNS FROM warnings                    | false | false
+                    SELECT warning_count, '@@error_count' FROM t  | false | false
+                    CREATE PROCEDURE p() SELECT @@warning_count   | false | false
+                    """)
+    void recognizesQueriesOfTheWarnings(String sql, boolean reads, boolean listsAll) {
+        assertThat(SessionReferences.readsWarnings(sql, true)).isEqualTo(reads);
+        assertThat(SessionReferences.isShowWarnings(sql)).isEqualTo(listsAll);
+    }
+
     @Test
     void doesNotReplaceProcessListInDdl() {
         assertThat(SessionReferences.readsProcessList(
