@@ -94,7 +94,7 @@ class MySqlContinuityIT extends ContinuityContract {
         assertThat(warnings.next()).isTrue();
         assertThat(warnings.getString("Message")).contains("are no longer available");
         assertThatThrownBy(() -> warned.createStatement().execute("SHOW COUNT(*) WARNINGS"))
-                .hasMessageContaining("no longer has the warnings");
+                .hasMessageContaining("not on this engine connection");
     }
 
     @Test

@@ -195,6 +195,24 @@ class SplitSessionIT {
         assertThat(outcome.isEmpty() ? run(admin, query) : outcome).isIn("error 1290", answer);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        SET group_concat_max_len = 1000 + 1 | SELECT FOUND_ROWS() | 2
+        SET group_concat_max_len = 0 + 1    | SELECT FOUND_ROWS() | 2
+        SET group_concat_max_len = 1000 + 1 | SELECT ROW_COUNT()  | 0
+        """)
+    void countNeverDescribesAQueryOfTheNode(String setting, String question, String answer) {
+        given("BEGIN", "SELECT 1 UNION SELECT 2", setting);
+        assertThat(run(admin, question)).isIn("error 1290", answer);
+        given("ROLLBACK");
+    }
+
+    @Test
+    void warningsThatAReadHasClearedAreNotReportedAsLost() {
+        given("SELECT 1 / 0", mySql ? "SELECT 1" : "SELECT id FROM t", "SET @count = @@warning_count");
+        assertThat(run(admin, "SELECT @count")).isEqualTo("0");
+    }
+
     @Test
     void preparedStatementIsNeverParsedAgainWithAnotherMeaning() throws Exception {
         Connection session = connect(ProxyEngine.CLIENT, "&useServerPrepStmts=true");

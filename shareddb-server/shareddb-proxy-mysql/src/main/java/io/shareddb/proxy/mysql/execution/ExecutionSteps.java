@@ -50,7 +50,7 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
     private static final int MAX_RETRY_FACTOR = 4;
     private static final Refusal WARNINGS_LOST = new Refusal(
             "this query of the warnings",
-            "the engine no longer has the warnings of the previous statement; use SHOW WARNINGS without options");
+            "the warnings of the previous statement are not on this engine connection; send only SHOW WARNINGS");
 
     /**
      * How long a former leader may take to report the outcome of a forwarded write. In a switchover, a follower can
@@ -232,7 +232,7 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
         boolean knowsDatabase =
                 !execution.isDatabaseUnavailable() || !backend.database().isEmpty();
         if (command.command() == CommandCode.STMT_PREPARE
-                || (knowsSelect && knowsDatabase && state.knowsLastStatement(role))) {
+                || (knowsSelect && knowsDatabase && state.knowsRowCount(role))) {
             return Optional.empty();
         }
         Set<String> used = SessionReferences.contextFunctions(command.executedText(), state.backslashEscapes());
@@ -240,14 +240,17 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
             return Optional.of(new Refusal("DATABASE()", "the default database is gone; select another one with USE"));
         }
         return used.stream()
-                .filter(name -> name.equals("FOUND_ROWS")
-                        ? !knowsSelect
-                        : !state.knowsLastStatement(role) && name.matches("ROW_COUNT|DIAGNOSTICS"))
+                .filter(name -> switch (name) {
+                    case "FOUND_ROWS" -> !knowsSelect;
+                    case "ROW_COUNT" -> !state.knowsRowCount(role);
+                    case "DIAGNOSTICS" -> !state.knowsLastStatement(role);
+                    default -> false;
+                })
                 .findFirst()
                 .map(name -> new Refusal(
                         name,
-                        "the previous statement ran on another engine connection, or with TRANSACTION_REPLAY;"
-                                + " send both in one transaction"));
+                        "the node has sent a statement of its own since the previous statement, or that ran on another"
+                                + " engine connection; a transaction stays on one connection"));
     }
 
     private void endSteps(Execution execution) {

@@ -8,6 +8,7 @@ import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.OkPacket;
 import io.shareddb.protocol.packet.SessionChange;
 import io.shareddb.protocol.relay.ResponseStream;
+import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.client.Session;
@@ -287,10 +288,7 @@ public abstract class ResponseListener implements ResponseStream.Listener {
         if (request.statement().hasOwnSettings()) {
             backend.expectSettingsRestore();
         }
-        boolean keepsWarnings = request.statement().target() == Statement.Target.NO_TABLES;
-        session.state()
-                .hasDiagnostics(
-                        ok.warnings() > 0 || (keepsWarnings && session.state().hasDiagnostics()));
+        session.state().hasDiagnostics(ok.warnings() > 0 || (session.state().hasDiagnostics() && keepsWarnings()));
         rowsChanged += ok.affectedRows();
         fullScan |= ok.status().has(StatusFlag.NO_INDEX_USED) || ok.status().has(StatusFlag.NO_GOOD_INDEX_USED);
         trackInsertId(ok);
@@ -417,6 +415,12 @@ public abstract class ResponseListener implements ResponseStream.Listener {
     /** Returns the sequence number to add to the current OK, or 0 for none. */
     long seqToReport() {
         return 0;
+    }
+
+    /** Returns whether earlier warnings outlast the command. On MySQL, they outlast no statement. */
+    private boolean keepsWarnings() {
+        return request.statement().target() == Statement.Target.NO_TABLES
+                && (session.engine().isMariaDb() || (request.command() != CommandCode.QUERY && !request.isExecute()));
     }
 
     @Override

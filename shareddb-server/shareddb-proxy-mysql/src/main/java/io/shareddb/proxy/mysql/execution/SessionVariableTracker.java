@@ -250,6 +250,7 @@ final class SessionVariableTracker {
         boolean queries = !pendingVariables.isEmpty() || !pendingLocks.isEmpty() || !cleanup.isEmpty();
         if (queries && !warningsSaved) {
             warningsSaved = true;
+            state.forgetCounts(backend.route().role());
             WarningCopy.save(session, backend).thenRun(this::runNextStep);
         } else if (!pendingVariables.isEmpty()) {
             queryVariable(pendingVariables.remove());

@@ -50,12 +50,6 @@ final class WarningCopy {
         session.client().recordActivity(); // The backend must not be released in the meantime.
         return InternalQuery.resultSet(backend, QUERY)
                 .exceptionally(failure -> UNAVAILABLE)
-                .thenAccept(warnings -> {
-                    if (warnings.rows().isEmpty()) {
-                        state.hasDiagnostics(false);
-                    } else {
-                        state.saveWarnings(warnings.rows().size() > MAX_ROWS ? UNAVAILABLE : warnings);
-                    }
-                });
+                .thenAccept(warnings -> state.saveWarnings(warnings.rows().size() > MAX_ROWS ? UNAVAILABLE : warnings));
     }
 }

@@ -41,6 +41,7 @@ public final class SessionState {
     private @Nullable ConnectionRole lastRole;
     private @Nullable ConnectionRole selectRole;
     private boolean lastStatementLost;
+    private boolean rowCountLost;
     private boolean lastSelectLost;
     private @Nullable LoginDefaults loginDefaults;
     private @Nullable Boolean transactionReplay;
@@ -338,18 +339,30 @@ public final class SessionState {
     public void lastRole(ConnectionRole role) {
         lastRole = role;
         lastStatementLost = false;
+        rowCountLost = false;
         savedWarnings = null;
     }
 
     /** Records that the backend with {@code role} is new, or has otherwise lost the results of earlier statements. */
     public void forgetResults(ConnectionRole role) {
         lastStatementLost |= role == lastRole;
+        forgetCounts(role);
+    }
+
+    /** Records that a query of the proxy replaces {@code ROW_COUNT()} and {@code FOUND_ROWS()} on a backend. */
+    public void forgetCounts(ConnectionRole role) {
+        rowCountLost |= role == lastRole;
         lastSelectLost |= role == selectRole;
     }
 
-    /** Returns whether the backend with {@code role} has the {@code ROW_COUNT()} and the diagnostics of the session. */
+    /** Returns whether the backend with {@code role} has the diagnostics of the session. */
     public boolean knowsLastStatement(ConnectionRole role) {
         return lastRole == null || (role == lastRole && !lastStatementLost);
+    }
+
+    /** Returns whether the backend with {@code role} has the {@code ROW_COUNT()} of the session. */
+    public boolean knowsRowCount(ConnectionRole role) {
+        return knowsLastStatement(role) && !rowCountLost;
     }
 
     /** Returns whether the backend with {@code role} has the {@code FOUND_ROWS()} of the session. */
