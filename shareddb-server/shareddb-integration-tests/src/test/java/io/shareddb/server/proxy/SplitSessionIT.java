@@ -208,6 +208,16 @@ class SplitSessionIT {
     }
 
     @Test
+    void preparedRowCountNeverDescribesAQueryOfTheNode() throws Exception {
+        Connection session = connect(ProxyEngine.CLIENT, "&useServerPrepStmts=true");
+        assertThat(run(session, "SET group_concat_max_len = 1000 + 1")).isEmpty();
+        assertThat(run(session, "GET DIAGNOSTICS @n = ROW_COUNT")).isEqualTo("error 1290");
+        try (PreparedStatement count = session.prepareStatement("SELECT ROW_COUNT()")) {
+            assertThatThrownBy(count::executeQuery).hasMessageContaining("a statement of its own");
+        }
+    }
+
+    @Test
     void warningsThatAReadHasClearedAreNotReportedAsLost() {
         given("SELECT 1 / 0", mySql ? "SELECT 1" : "SELECT id FROM t", "SET @count = @@warning_count");
         assertThat(run(admin, "SELECT @count")).isEqualTo("0");

@@ -56,7 +56,7 @@ abstract class BackendPath {
         if (!beforeSend(request, backend)) {
             return;
         }
-        session.state().lastRole(role);
+        session.state().onCommandSent(role, request.command() == CommandCode.STMT_PREPARE);
         session.metrics()
                 .increment(
                         role == ConnectionRole.READER ? ProxyCounter.LOCAL_STATEMENTS : ProxyCounter.LEADER_STATEMENTS);

@@ -249,8 +249,8 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
                 .findFirst()
                 .map(name -> new Refusal(
                         name,
-                        "the node has sent a statement of its own since the previous statement, or that ran on another"
-                                + " engine connection; a transaction stays on one connection"));
+                        "the previous statement ran on another engine connection (send both in one transaction),"
+                                + " or the node has since sent a statement of its own"));
     }
 
     private void endSteps(Execution execution) {

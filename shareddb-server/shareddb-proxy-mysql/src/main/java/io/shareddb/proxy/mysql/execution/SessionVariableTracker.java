@@ -243,8 +243,8 @@ final class SessionVariableTracker {
     }
 
     /**
-     * Runs the next pending step: saves the warnings, queries a variable or a lock, runs a cleanup statement, restores session tracking, or
-     * finishes.
+     * Runs the next pending step: saves the warnings, queries a variable or a lock, runs a cleanup statement, restores
+     * session tracking, or finishes.
      */
     private void runNextStep() {
         boolean queries = !pendingVariables.isEmpty() || !pendingLocks.isEmpty() || !cleanup.isEmpty();

@@ -336,10 +336,11 @@ public final class SessionState {
         return lastRole;
     }
 
-    public void lastRole(ConnectionRole role) {
+    /** Records that a command goes to the backend with {@code role}. A prepare does not replace {@code ROW_COUNT()}. */
+    public void onCommandSent(ConnectionRole role, boolean prepares) {
+        rowCountLost = prepares && !knowsRowCount(role);
         lastRole = role;
         lastStatementLost = false;
-        rowCountLost = false;
         savedWarnings = null;
     }
 
