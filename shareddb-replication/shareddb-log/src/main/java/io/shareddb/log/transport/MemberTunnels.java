@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
 /**
@@ -54,19 +55,24 @@ public final class MemberTunnels implements AutoCloseable {
     public Future<Channel> open(EventLoop loop, NodeId node, String service) {
         Promise<Channel> opened = loop.newPromise();
         Optional<InetSocketAddress> address = settings.addresses().apply(node);
-        if (address.isEmpty() || resolver.isShutdown()) {
+        if (address.isEmpty()) {
             return opened.setFailure(new IOException("the address of " + node + " is unknown"));
         }
-        var unused = resolve(address.get())
-                .thenAcceptAsync(
-                        resolved -> {
-                            if (resolved.isUnresolved()) {
-                                opened.tryFailure(new UnknownHostException(resolved.getHostString()));
-                            } else if (!opened.isDone()) {
-                                Tunnel.open(loop, resolved, settings.tls(), qualify(node, service), opened);
-                            }
-                        },
-                        loop);
+        CompletableFuture<InetSocketAddress> lookup;
+        try {
+            lookup = resolve(address.get());
+        } catch (RejectedExecutionException e) {
+            return opened.setFailure(new IOException("this node is stopping", e));
+        }
+        var unused = lookup.thenAcceptAsync(
+                resolved -> {
+                    if (resolved.isUnresolved()) {
+                        opened.tryFailure(new UnknownHostException(resolved.getHostString()));
+                    } else if (!opened.isDone()) {
+                        Tunnel.open(loop, resolved, settings.tls(), qualify(node, service), opened);
+                    }
+                },
+                loop);
         return opened;
     }
 

@@ -1,6 +1,7 @@
 package io.shareddb.log.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.AbstractByteBufAllocator;
 import io.netty.buffer.ByteBuf;
@@ -127,6 +128,13 @@ class MultiplexerTest {
         End client = open();
         accept().send(new byte[] {1}).addListener(ChannelFutureListener.CLOSE);
         assertThat(client.awaitEnd()).containsExactly(1);
+    }
+
+    @Test
+    void streamFailsWithAReasonOnceTheNodeIsStopping() {
+        tunnels.close();
+
+        assertThatThrownBy(this::open).cause().isInstanceOf(IOException.class).hasMessage("this node is stopping");
     }
 
     @Test
