@@ -12,8 +12,8 @@ import java.util.Optional;
  *
  * <p>Only plain reads and DML without comments, variables, backslashes, double quotes and semicolons are normalized,
  * because numbers and strings do not affect their classification. The plain statements that begin and end a transaction
- * are cached by their text. A long statement is normalized only if most of it consists of {@link LiteralRows}. Do not
- * use this cache for sessions with {@code NO_BACKSLASH_ESCAPES}.
+ * are cached by their text. A long statement is normalized only if most of it consists of strings or
+ * {@link LiteralRows}. Do not use this cache for sessions with {@code NO_BACKSLASH_ESCAPES}.
  */
 public final class ClassificationCache {
     private static final int MAX_LENGTH = 2_000; // The unit is characters.
@@ -39,7 +39,9 @@ public final class ClassificationCache {
         StringBuilder normalizedSql = new StringBuilder(Math.min(length, MAX_LENGTH));
         int copied = 0; // The text before this offset has been copied.
         int position = 0;
-        int limit = MAX_LENGTH; // The limit grows once, by the length of the skipped rows.
+        int limit = MAX_LENGTH; // The limit grows by the length of the skipped strings and rows.
+        int backslash = -1; // The offset of the next backslash, which is searched only when a string begins.
+        boolean rowsSkipped = false;
         while (position < length && position < limit) {
             char c = sql.charAt(position);
             int start = position;
@@ -54,10 +56,11 @@ public final class ClassificationCache {
                 if (digits) {
                     normalizedSql.append(sql, copied, start).append(NUMBER);
                     copied = position;
-                } else if (length > MAX_LENGTH && limit == MAX_LENGTH && isWord(sql, start, position, "VALUES")) {
+                } else if (length > MAX_LENGTH && !rowsSkipped && isWord(sql, start, position, "VALUES")) {
                     int rowsEnd = LiteralRows.skip(sql, position);
                     if (rowsEnd > position) {
                         normalizedSql.append(sql, copied, position).append(ROWS);
+                        rowsSkipped = true;
                         limit += rowsEnd - position;
                         position = rowsEnd;
                         copied = position;
@@ -65,11 +68,15 @@ public final class ClassificationCache {
                 }
             } else if (c == '\'' || c == '`') {
                 position = sql.indexOf(c, position + 1) + 1;
-                if (position == 0 || (c == '\'' && hasBackslash(sql, start, position))) {
+                if (c == '\'' && backslash < start) {
+                    backslash = nextBackslash(sql, start);
+                }
+                if (position == 0 || (c == '\'' && backslash < position)) {
                     return Optional.empty();
                 }
                 if (c == '\'') {
                     normalizedSql.append(sql, copied, start).append(STRING);
+                    limit += position - start - STRING.length();
                     copied = position;
                 }
             } else if (preventsCaching(c, position + 1 < length ? sql.charAt(position + 1) : 0)) {
@@ -109,13 +116,9 @@ public final class ClassificationCache {
         return sql.regionMatches(true, start, word, 0, word.length());
     }
 
-    private static boolean hasBackslash(String sql, int start, int end) {
-        for (int i = start; i < end; i++) {
-            if (sql.charAt(i) == '\\') {
-                return true;
-            }
-        }
-        return false;
+    private static int nextBackslash(String sql, int start) {
+        int found = sql.indexOf('\\', start);
+        return found < 0 ? sql.length() : found;
     }
 
     /** Detects variables, comments, further statements, and text whose tokens depend on the session's SQL mode. */

@@ -174,6 +174,20 @@ class ClassificationCacheTest {
     }
 
     @Test
+    void longStringsAreRemovedUnlessTheyHaveABackslash() {
+        String text = "x".repeat(100_000);
+        assertThat(ClassificationCache.normalize(
+                        "UPDATE `a\\b` SET a = '" + text + "', b = '" + text + "' WHERE id = 7"))
+                .contains("UPDATE `a\\b` SET a = '', b = '' WHERE id = 0");
+        assertThat(ClassificationCache.normalize("SELECT '" + text + "', '" + text + "\\'; COMMIT; DO ''"))
+                .isEmpty();
+        assertThat(ClassificationCache.normalize("SELECT '" + text + "'; COMMIT"))
+                .isEmpty();
+        assertThat(ClassificationCache.normalize("SELECT '" + text + "'" + ", ''".repeat(1_000)))
+                .isEmpty();
+    }
+
+    @Test
     void statementsThatChangePinsAreNotCached() {
         assertThat(cached("s", "SELECT GET_LOCK('a', 1)")).isEmpty();
         assertThat(cached("s", "SELECT RELEASE_LOCK('a')")).isEmpty();
