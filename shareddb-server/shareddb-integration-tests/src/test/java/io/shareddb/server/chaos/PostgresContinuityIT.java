@@ -54,6 +54,8 @@ class PostgresContinuityIT extends ContinuityContract {
             machines.network().cut(third.index(), entry.index());
             killLeaderAndItsAnswers();
             leader.start();
+            // No majority exists until that node is back, and a login waits for a leader only for a few seconds.
+            Poll.until("a new leader", TIMEOUT, () -> leader.isLeader() || third.isLeader());
             try (Statement other = connect(third, false).createStatement()) {
                 Poll.until("the new leader has passed the ID", TIMEOUT, () -> Rows.number(other, NEXT_ID) > id);
                 reused = Rows.column(other, "SELECT pg_xact_status('" + id + "')")
