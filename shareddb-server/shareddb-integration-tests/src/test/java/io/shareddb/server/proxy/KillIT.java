@@ -345,7 +345,9 @@ class KillIT {
             assertThat(engine.queryValue("SELECT GROUP_CONCAT(column_name) FROM information_schema.columns WHERE"
                             + " table_name = 'slow'"))
                     .isEqualTo("id");
-            execute(killer, "DROP TABLE slow NOWAIT");
+            // DROP TABLE NOWAIT would also fail on the short locks of InnoDB's purge and statistics threads.
+            execute(killer, "LOCK TABLES slow WRITE NOWAIT");
+            execute(killer, "DROP TABLE slow");
         }
     }
 }

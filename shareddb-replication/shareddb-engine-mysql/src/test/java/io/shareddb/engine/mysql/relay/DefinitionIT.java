@@ -162,6 +162,26 @@ class DefinitionIT {
         }
     }
 
+    @Test
+    @Tag(Tags.MARIADB)
+    void rewrittenDdlWithNowaitFailsOnATableInUse() throws Exception {
+        try (TestEngine engine = TestEngine.started(directory)) {
+            engine.administration().openForWrites();
+            try (Connection session = engine.connectAsClient();
+                    Connection reader = engine.connectAsClient()) {
+                run(session, "SET sql_log_bin = 0", "CREATE DATABASE d", "USE d", "CREATE TABLE t (n INT)");
+                run(session, "INSERT INTO t VALUES (1)");
+                run(reader, "BEGIN", "SELECT * FROM d.t");
+                String alter = "ALTER TABLE t NOWAIT ADD u CHAR(36) DEFAULT (UUID())";
+                String rewritten =
+                        rewrite(EngineUnderTest.flavor().ddl(), session, alter).sql();
+
+                assertThat(rewritten).isNotEqualTo(alter);
+                assertThatThrownBy(() -> run(session, rewritten)).hasMessageContaining("Lock wait timeout");
+            }
+        }
+    }
+
     /** Runs a case, and returns its errors and the resulting tables. */
     private static List<String> runCase(ReplicationFixture fixture, TestEngine leader, String line, boolean replicated)
             throws SQLException {
