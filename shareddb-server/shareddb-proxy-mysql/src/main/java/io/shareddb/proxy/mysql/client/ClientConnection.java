@@ -33,6 +33,9 @@ public final class ClientConnection {
         /** Called when the response to the current command is complete and the connection stays open. */
         void commandAnswered();
 
+        /** Called just before the proxy answers a command with an error of its own. */
+        void commandFailed(ErrPacket error);
+
         /** Called just before the pending login fails. */
         void loginFailed();
 
@@ -265,6 +268,9 @@ public final class ClientConnection {
 
     /** Responds to the current command with {@code payload}. */
     public void reply(Payload payload) {
+        if (payload instanceof ErrPacket error) {
+            listener.commandFailed(error);
+        }
         write(payload, (commands.lastSequence() + 1) & 0xff);
         writer.flush();
         finish();

@@ -82,7 +82,7 @@ final class AutocommitWrapper {
 
     /** Returns the command that ends the transaction. The caller owns it. */
     ClientCommand commit() {
-        warnings = session.state().savedWarnings().orElse(null);
+        warnings = session.state().warnings().copy().orElse(null);
         ByteBuf packet = InternalQuery.queryPacket(session.channel().alloc(), "COMMIT", session.capabilities());
         commit = new ClientCommand(CommandCode.QUERY, COMMIT, ResponseType.RESULTS, packet).withText("COMMIT");
         return commit;
@@ -90,12 +90,13 @@ final class AutocommitWrapper {
 
     /** Passes the held response to the client. */
     void acknowledge() {
-        if (warnings != null && !session.state().hasDiagnostics()) { // The error of a failed commit replaces them.
-            session.state().saveWarnings(warnings);
+        // The error of a failed commit replaces the warnings.
+        if (warnings != null && !session.state().warnings().arePresent()) {
+            session.state().warnings().save(warnings);
         }
         end();
         session.client().releaseHeld();
-        session.state().forgetResults(ConnectionRole.WRITER); // The commit has replaced ROW_COUNT().
+        session.state().forgetCounts(ConnectionRole.WRITER); // The commit has replaced ROW_COUNT().
     }
 
     /** Drops the response of a lost transaction, and returns the client's command for another attempt. */

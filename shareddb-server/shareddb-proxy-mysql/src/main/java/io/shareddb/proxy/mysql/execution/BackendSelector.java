@@ -5,6 +5,7 @@ import io.shareddb.proxy.core.Router;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.sql.Statement.Kind;
 import io.shareddb.proxy.mysql.sql.Statement.Target;
 import org.jspecify.annotations.Nullable;
 
@@ -38,11 +39,12 @@ final class BackendSelector implements Router.RoutingContext {
             return Router.EngineRequirement.LEADER;
         }
         Target target = request.statement().target();
-        if (target == Target.NO_TABLES && session.state().hasDiagnostics() && hasLeaderConnection()) {
-            return Router.EngineRequirement.LAST_ENGINE; // On MariaDB, warnings outlast a statement without tables.
-        }
         if (target == Target.ANY || target == Target.NO_TABLES) {
-            return Router.EngineRequirement.ANY_ENGINE;
+            // Warnings can outlast a command without tables, and the client asks the last engine for them.
+            boolean noTables = target == Target.NO_TABLES || request.statement().kind() != Kind.READ;
+            return noTables && session.state().warnings().areOn(ConnectionRole.WRITER) && hasLeaderConnection()
+                    ? Router.EngineRequirement.LAST_ENGINE
+                    : Router.EngineRequirement.ANY_ENGINE;
         }
         return target == Target.LAST ? Router.EngineRequirement.LAST_ENGINE : Router.EngineRequirement.LEADER;
     }

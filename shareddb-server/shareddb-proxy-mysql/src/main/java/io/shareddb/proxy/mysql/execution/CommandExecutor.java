@@ -409,7 +409,7 @@ public final class CommandExecutor implements Backend.Owner {
             boolean open =
                     session.state().inTransaction() || session.state().lost().transactionLost();
             if (wrapper.isActive() && !wrapper.isCommitting() && (open || !response.failed())) {
-                WarningCopy.save(session, response.backend()).thenRun(() -> {
+                SessionWarnings.save(session, response.backend()).thenRun(() -> {
                     active.finish();
                     client.stopWithholding();
                     start(wrapper.commit());

@@ -10,7 +10,6 @@ import io.shareddb.log.transport.MemberAddress;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.OkPacket;
 import io.shareddb.protocol.packet.SqlException;
-import io.shareddb.protocol.packet.TextResult;
 import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.proxy.mysql.auth.Authentication;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
@@ -48,9 +47,6 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
     private static final Logger log = LoggerFactory.getLogger(ExecutionSteps.class);
     private static final long RETRY_MILLIS = 50;
     private static final int MAX_RETRY_FACTOR = 4;
-    private static final Refusal WARNINGS_LOST = new Refusal(
-            "this query of the warnings",
-            "the warnings of the previous statement are not on this engine connection; send only SHOW WARNINGS");
 
     /**
      * How long a former leader may take to report the outcome of a forwarded write. In a switchover, a follower can
@@ -192,6 +188,7 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
         if (request instanceof ClientCommand command) {
             BackendPath path = backend.route().local() ? enginePath : forwardingPath;
             if (!continuity.beginStep(execution, command, backend, this)
+                    && !SessionWarnings.beginStep(session, command, backend, this)
                     && !path.beginStep(execution, command, backend, this)) {
                 endSteps(execution);
                 sendOrAnswer(execution, command, backend, path);
@@ -206,20 +203,11 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
 
     /** Sends the command, unless it asks for a fact about its session which {@code backend} does not have. */
     private void sendOrAnswer(Execution execution, ClientCommand command, Backend backend, BackendPath path) {
-        SessionState state = session.state();
-        boolean warningsLost = state.hasDiagnostics()
-                && !state.knowsLastStatement(backend.route().role())
-                && command.command() != CommandCode.STMT_PREPARE;
-        if (!warningsLost || !SessionReferences.readsWarnings(command.executedText(), state.backslashEscapes())) {
+        if (!SessionWarnings.answer(session, command, backend, active)) {
             checkContext(execution, command, backend)
                     .ifPresentOrElse(
                             refusal -> active.fail(ProxyErrors.refused(refusal)),
                             () -> path.send(execution, command, backend));
-        } else if (WarningCopy.answers(command)) {
-            TextResult warnings = state.savedWarnings().orElse(WarningCopy.UNAVAILABLE);
-            session.client().reply(warnings.payloads(session.capabilities(), state.lastStatus()));
-        } else {
-            active.fail(ProxyErrors.refused(WARNINGS_LOST));
         }
     }
 
@@ -243,7 +231,6 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
                 .filter(name -> switch (name) {
                     case "FOUND_ROWS" -> !knowsSelect;
                     case "ROW_COUNT" -> !state.knowsRowCount(role);
-                    case "DIAGNOSTICS" -> !state.knowsLastStatement(role);
                     default -> false;
                 })
                 .findFirst()

@@ -8,7 +8,6 @@ import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.OkPacket;
 import io.shareddb.protocol.packet.SessionChange;
 import io.shareddb.protocol.relay.ResponseStream;
-import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.client.Session;
@@ -288,7 +287,7 @@ public abstract class ResponseListener implements ResponseStream.Listener {
         if (request.statement().hasOwnSettings()) {
             backend.expectSettingsRestore();
         }
-        session.state().hasDiagnostics(ok.warnings() > 0 || (session.state().hasDiagnostics() && keepsWarnings()));
+        SessionWarnings.onResult(session, request, backend.route().role(), ok.warnings());
         rowsChanged += ok.affectedRows();
         fullScan |= ok.status().has(StatusFlag.NO_INDEX_USED) || ok.status().has(StatusFlag.NO_GOOD_INDEX_USED);
         trackInsertId(ok);
@@ -417,12 +416,6 @@ public abstract class ResponseListener implements ResponseStream.Listener {
         return 0;
     }
 
-    /** Returns whether earlier warnings outlast the command. On MySQL, they outlast no statement. */
-    private boolean keepsWarnings() {
-        return request.statement().target() == Statement.Target.NO_TABLES
-                && (session.engine().isMariaDb() || (request.command() != CommandCode.QUERY && !request.isExecute()));
-    }
-
     @Override
     public boolean onError(ErrPacket error, boolean nothingForwarded) {
         if (digest != null) {
@@ -431,7 +424,7 @@ public abstract class ResponseListener implements ResponseStream.Listener {
         failed = true;
         interrupted = ProxyErrors.bypassesHandlers(error);
         events.failed(error);
-        session.state().hasDiagnostics(true);
+        session.state().warnings().onReplaced(backend.route().role());
         if (session.client().isKilled() && !session.isPeer()) {
             events.disconnect(this); // Engines also close a killed session without an error packet.
             return false;
@@ -439,6 +432,7 @@ public abstract class ResponseListener implements ResponseStream.Listener {
         if (interceptError(error, nothingForwarded)) {
             return false;
         }
+        session.state().warnings().onRaised(backend.route().role());
         // A routine can raise any error after it has changed the session.
         if (nothingForwarded
                 && error.number() == ProxyErrors.SYNTAX_ERROR
@@ -459,6 +453,7 @@ public abstract class ResponseListener implements ResponseStream.Listener {
 
     @Override
     public long onPrepared(long statementId, int parameters) {
+        SessionWarnings.onResult(session, request, backend.route().role(), 0);
         Statement statement = request.statementToPrepare();
         if (statement == null) {
             return statementId;

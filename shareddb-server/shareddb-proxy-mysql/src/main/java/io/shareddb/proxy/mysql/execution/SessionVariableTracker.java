@@ -251,7 +251,7 @@ final class SessionVariableTracker {
         if (queries && !warningsSaved) {
             warningsSaved = true;
             state.forgetCounts(backend.route().role());
-            WarningCopy.save(session, backend).thenRun(this::runNextStep);
+            SessionWarnings.save(session, backend).thenRun(this::runNextStep);
         } else if (!pendingVariables.isEmpty()) {
             queryVariable(pendingVariables.remove());
         } else if (!pendingLocks.isEmpty()) {

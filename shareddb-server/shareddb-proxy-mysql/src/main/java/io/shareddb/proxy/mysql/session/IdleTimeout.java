@@ -158,7 +158,7 @@ final class IdleTimeout {
     }
 
     private Duration releaseDelay(ProxyConfig.Timeouts timeouts, boolean underPressure) {
-        if (session.state().hasDiagnostics()) {
+        if (session.state().warnings().arePresent()) {
             return timeouts.engineIdle().multipliedBy(DIAGNOSTICS_FACTOR);
         }
         return underPressure && timeouts.engineIdle().compareTo(RELEASE_DELAY_UNDER_PRESSURE) > 0

@@ -28,6 +28,7 @@ import io.shareddb.proxy.mysql.client.SessionRegistry;
 import io.shareddb.proxy.mysql.execution.CommandExecutor;
 import io.shareddb.proxy.mysql.execution.LongStatement;
 import io.shareddb.proxy.mysql.execution.Request;
+import io.shareddb.proxy.mysql.execution.SessionWarnings;
 import io.shareddb.proxy.mysql.local.BinlogCommands;
 import io.shareddb.proxy.mysql.local.BinlogStatements;
 import io.shareddb.proxy.mysql.local.KillHandler;
@@ -215,6 +216,11 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
         }
 
         @Override
+        public void commandFailed(ErrPacket error) {
+            SessionWarnings.onOwnError(session, error);
+        }
+
+        @Override
         public void loginFailed() {
             executor.active().cancel();
         }
@@ -276,6 +282,7 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
         if (plan instanceof Plan.Forward forward) {
             executor.start(forward.command());
         } else if (plan instanceof Plan.Local local) {
+            SessionWarnings.onOwnStatement(session);
             local.reply().sendTo(session);
         } else if (plan instanceof Plan.Silent) {
             client.finish();
@@ -318,6 +325,9 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
      * {@code wait_timeout}.
      */
     private void ping() {
+        if (!session.isPeer()) { // A peer also pings its idle connections.
+            session.state().forgetRowCount();
+        }
         Runnable response = () -> client.reply(OkPacket.of(session.state().lastStatus()));
         Backend writer = session.backends().get(ConnectionRole.WRITER);
         if (writer == null || !session.state().isPinned() || !writer.isIdle()) {

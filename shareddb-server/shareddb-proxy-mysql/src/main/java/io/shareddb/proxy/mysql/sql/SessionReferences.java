@@ -65,7 +65,11 @@ public final class SessionReferences {
     private static final List<String> CONTEXT_FUNCTIONS =
             List.of("row_count", "found_rows", "diagnostics", "database", "schema");
     private static final HintScanner CONTEXT_HINTS = new HintScanner(CONTEXT_FUNCTIONS);
-    private static final HintScanner WARNING_HINTS = new HintScanner(List.of("warning", "error"));
+    private static final HintScanner WARNING_HINTS = new HintScanner(List.of("warning", "error", "diagnostics"));
+
+    /** The statements that use a table only if they name one after {@code FROM} or {@code TABLE}. */
+    private static final Set<String> USUALLY_WITHOUT_TABLES =
+            Set.of("SELECT", "DO", "SET", "USE", "BEGIN", "START", "COMMIT", "ROLLBACK", "SAVEPOINT", "RELEASE");
 
     private SessionReferences() {}
 
@@ -98,14 +102,36 @@ public final class SessionReferences {
         List<Token> tokens = Tokenizer.tokenize(sql, backslashEscapes).list();
         List<Token> first =
                 tokens.stream().takeWhile(token -> !token.isSymbol(";")).toList();
-        if (first.size() > 1 && first.get(0).isWord("SHOW")) {
-            Token subject = first.get(1);
-            return subject.isWord("WARNINGS") || subject.isWord("ERRORS") || subject.isWord("COUNT");
+        return isDiagnosticStatement(first)
+                || (!isDefinition(first)
+                        && first.stream()
+                                .anyMatch(token -> token.kind() == Token.Kind.SYSTEM_VARIABLE
+                                        && ReadRules.DIAGNOSTIC_VARIABLES.contains(token.text())));
+    }
+
+    /**
+     * Returns whether earlier warnings outlast {@code sql} if it raises none. On both engines, they outlast a statement
+     * that lists them. On MariaDB, they also outlast a statement without tables. An unknown statement gives false.
+     */
+    public static boolean keepsWarnings(String sql, boolean backslashEscapes, boolean mariaDb) {
+        List<Token> tokens = Tokenizer.tokenize(sql, backslashEscapes).list();
+        if (tokens.isEmpty() || tokens.stream().limit(tokens.size() - 1L).anyMatch(token -> token.isSymbol(";"))) {
+            return false;
         }
-        return !isDefinition(first)
-                && first.stream()
-                        .anyMatch(token -> token.kind() == Token.Kind.SYSTEM_VARIABLE
-                                && ReadRules.DIAGNOSTIC_VARIABLES.contains(token.text()));
+        return isDiagnosticStatement(tokens)
+                || (mariaDb
+                        && USUALLY_WITHOUT_TABLES.contains(tokens.get(0).text())
+                        && tokens.stream()
+                                .noneMatch(token ->
+                                        token.isWord("FROM") || token.isWord("TABLE") || token.isWord("STATEMENT")));
+    }
+
+    private static boolean isDiagnosticStatement(List<Token> tokens) {
+        if (tokens.size() < 2 || !tokens.get(0).isWord("SHOW")) {
+            return tokens.size() > 1 && tokens.get(0).isWord("GET");
+        }
+        Token subject = tokens.get(1);
+        return subject.isWord("WARNINGS") || subject.isWord("ERRORS") || subject.isWord("COUNT");
     }
 
     /** Returns whether {@code sql} is {@code SHOW WARNINGS} without a limit or further statements. */

@@ -4,7 +4,6 @@ import io.shareddb.engine.mysql.sql.ClientCharset;
 import io.shareddb.protocol.capability.CharacterSet;
 import io.shareddb.protocol.capability.ServerStatus;
 import io.shareddb.protocol.capability.StatusFlag;
-import io.shareddb.protocol.packet.TextResult;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.programs.ProgramState;
@@ -20,8 +19,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The state that the proxy keeps for a session between commands. Event loop only. */
 public final class SessionState {
-    private static final int BYTES_PER_WARNING = 1024;
-
     private final SessionSettings variables = new SessionSettings();
     private final PreparedStatements prepared = new PreparedStatements();
     private final TrackedChanges tracked = new TrackedChanges();
@@ -30,17 +27,15 @@ public final class SessionState {
     private final Pins pins = new Pins(variables);
     private final ReadPosition position = new ReadPosition();
     private final LostState lost = new LostState();
+    private final Warnings warnings = new Warnings();
     private CharacterSet characterSet = CharacterSet.UTF8;
     private ClientCharset charset = ClientCharset.PLAIN;
     private boolean hiddenState;
     private boolean peerSetting;
-    private boolean hasDiagnostics;
-    private @Nullable TextResult savedWarnings;
     private boolean insertIdUnknown;
     private BinlogSettings binlog = BinlogSettings.NONE;
     private @Nullable ConnectionRole lastRole;
     private @Nullable ConnectionRole selectRole;
-    private boolean lastStatementLost;
     private boolean rowCountLost;
     private boolean lastSelectLost;
     private @Nullable LoginDefaults loginDefaults;
@@ -200,25 +195,8 @@ public final class SessionState {
         peerSetting = true;
     }
 
-    /** Returns whether the last statement left an error or warnings that the client may query. */
-    public boolean hasDiagnostics() {
-        return hasDiagnostics;
-    }
-
-    public void hasDiagnostics(boolean present) {
-        hasDiagnostics = present;
-    }
-
-    /** Records that the engine loses the results of the last statement, whose warnings are {@code warnings}. */
-    public void saveWarnings(TextResult warnings) {
-        hasDiagnostics = true;
-        lastStatementLost = true;
-        savedWarnings = warnings;
-    }
-
-    /** Returns the copy of the last statement's warnings, if the engine no longer has them. */
-    public Optional<TextResult> savedWarnings() {
-        return Optional.ofNullable(savedWarnings);
+    public Warnings warnings() {
+        return warnings;
     }
 
     /** Returns whether only the connection to the leader knows the current {@code LAST_INSERT_ID()}. */
@@ -311,8 +289,7 @@ public final class SessionState {
 
     /** Returns an estimate of the heap that the client's statements, settings and names occupy, in bytes. */
     public long retainedBytes() {
-        long warnings = savedWarnings == null ? 0 : (long) savedWarnings.rows().size() * BYTES_PER_WARNING;
-        return prepared.retainedBytes() + variables.retainedBytes() + pins.retainedBytes() + warnings;
+        return prepared.retainedBytes() + variables.retainedBytes() + pins.retainedBytes() + warnings.retainedBytes();
     }
 
     /** Releases the prepared statements when the session is closed or reset. */
@@ -340,13 +317,11 @@ public final class SessionState {
     public void onCommandSent(ConnectionRole role, boolean prepares) {
         rowCountLost = prepares && !knowsRowCount(role);
         lastRole = role;
-        lastStatementLost = false;
-        savedWarnings = null;
     }
 
     /** Records that the backend with {@code role} is new, or has otherwise lost the results of earlier statements. */
     public void forgetResults(ConnectionRole role) {
-        lastStatementLost |= role == lastRole;
+        warnings.forget(role);
         forgetCounts(role);
     }
 
@@ -356,14 +331,14 @@ public final class SessionState {
         lastSelectLost |= role == selectRole;
     }
 
-    /** Returns whether the backend with {@code role} has the diagnostics of the session. */
-    public boolean knowsLastStatement(ConnectionRole role) {
-        return lastRole == null || (role == lastRole && !lastStatementLost);
+    /** Records that the proxy itself has answered a command, so that no backend has its {@code ROW_COUNT()}. */
+    public void forgetRowCount() {
+        rowCountLost = true;
     }
 
     /** Returns whether the backend with {@code role} has the {@code ROW_COUNT()} of the session. */
     public boolean knowsRowCount(ConnectionRole role) {
-        return knowsLastStatement(role) && !rowCountLost;
+        return (lastRole == null || role == lastRole) && !rowCountLost;
     }
 
     /** Returns whether the backend with {@code role} has the {@code FOUND_ROWS()} of the session. */

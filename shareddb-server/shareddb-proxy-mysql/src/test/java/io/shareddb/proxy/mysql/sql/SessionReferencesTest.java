@@ -77,6 +77,7 @@ class SessionReferencesTest {
                     SHOW COUNT(*) WARNINGS                        | true  | false
                     SELECT @@session.warning_count                | true  | false
                     SET @n = @@error_count                        | true  | false
+                    GET DIAGNOSTICS @n = NUMBER                   | true  | false
                     DO 1 / 0; SHOW WARNINGS                       | false | false
                     SHOW COLUMNS FROM warnings                    | false | false
                     SELECT warning_count, '@@error_count' FROM t  | false | false

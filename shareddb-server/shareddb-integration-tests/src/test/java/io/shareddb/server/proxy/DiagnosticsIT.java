@@ -1,0 +1,146 @@
+package io.shareddb.server.proxy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.protocol.capability.Capabilities;
+import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.protocol.wire.CommandCode;
+import io.shareddb.proxy.config.Consistency;
+import io.shareddb.server.proxy.CommandClient.ReceivedPacket;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Compares the diagnostics area of a session with that of a plain engine, after commands that the proxy answers itself
+ * or sends to different backends. The proxy may say that it cannot answer, but it must not answer differently.
+ */
+class DiagnosticsIT {
+    private static final String INIT_DB = "COM_INIT_DB";
+    private static final String PING = "COM_PING";
+    private static final String PREPARE = "COM_STMT_PREPARE ";
+    private static final String KILL_IDLE_QUERY = "KILL QUERY ";
+    private static final String SHOW_WARNINGS = "SHOW WARNINGS";
+    private static final String LOCAL_WARNING = "SELECT id / 0 FROM t";
+    private static final String LEADER_WARNING = "UPDATE IGNORE t SET n = '1x'";
+    private static final int MAX_REPORTED_DIFFERENCES = 25;
+
+    private static final List<String> FIRST = List.of("", LOCAL_WARNING, LEADER_WARNING);
+    private static final List<String> SECOND = List.of(
+            "", "KILL 4000000000", KILL_IDLE_QUERY, PING, SHOW_WARNINGS, "SELECT id FROM t", "UPDATE t SET n = 1");
+    private static final List<String> THIRD = List.of(
+            "",
+            "SELECT 1",
+            "SELECT CAST('1x' AS SIGNED)",
+            "SELECT LAST_INSERT_ID()",
+            "SELECT id FROM t",
+            "SET @a = 1",
+            "SET @a = (SELECT id FROM t)",
+            "SET time_zone = '+01:00'",
+            "BEGIN",
+            "USE test",
+            INIT_DB,
+            PREPARE + "SELECT 1",
+            PREPARE + "SELECT id FROM t");
+    private static final List<String> QUESTIONS =
+            List.of(SHOW_WARNINGS, "SHOW ERRORS", "SELECT @@warning_count", "SELECT ROW_COUNT()");
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void diagnosticsDescribeTheSameStatementAsOnAnEngine() throws Exception {
+        List<String> differences = new ArrayList<>();
+        try (ProxyEngine engine = ProxyEngine.started(directory);
+                TestProxy leader = TestProxy.startLeader(engine, TestProxy.config());
+                TestProxy follower = TestProxy.startFollower(
+                        leader, engine, TestProxy.config().with(Consistency.EVENTUAL));
+                Clients onEngine = Clients.connect(engine.port());
+                Clients onLeader = Clients.connect(leader.port());
+                Clients onFollower = Clients.connect(follower.port())) {
+            engine.execute("CREATE TABLE test.t (id INT PRIMARY KEY, n INT)", "INSERT INTO test.t VALUES (1, 1)");
+            for (List<String> commands : sequences()) {
+                String expected = onEngine.lastResponse(commands);
+                for (Clients clients : List.of(onLeader, onFollower)) {
+                    String actual = clients.lastResponse(commands);
+                    boolean viaFollower = clients == onFollower;
+                    if (!actual.equals(expected) && !isPermittedRefusal(commands, actual, viaFollower)) {
+                        differences.add("%s on the %s: %s instead of %s"
+                                .formatted(commands, viaFollower ? "follower" : "leader", actual, expected));
+                    }
+                }
+            }
+        }
+        assertThat(differences.stream().limit(MAX_REPORTED_DIFFERENCES).toList())
+                .as("%d differences", differences.size())
+                .isEmpty();
+    }
+
+    /** Only the warnings of a local read are lost to {@code SHOW WARNINGS}, if a later command needs the leader. */
+    private static boolean isPermittedRefusal(List<String> commands, String response, boolean follower) {
+        return commands.get(commands.size() - 1).equals(SHOW_WARNINGS)
+                ? follower && commands.contains(LOCAL_WARNING) && response.contains("no longer available")
+                : response.equals("error 1290");
+    }
+
+    private static List<List<String>> sequences() {
+        List<List<String>> sequences = new ArrayList<>();
+        for (String first : FIRST) {
+            for (String second : SECOND) {
+                for (String third : THIRD) {
+                    QUESTIONS.forEach(question -> sequences.add(List.of(first, second, third, question)));
+                }
+            }
+        }
+        return sequences;
+    }
+
+    /** A session on one server, and an idle one that {@code KILL QUERY} can name. */
+    private record Clients(CommandClient client, CommandClient idle) implements AutoCloseable {
+        static Clients connect(int port) throws IOException {
+            return new Clients(
+                    CommandClient.connect(port, Capabilities.NONE, Map.of()),
+                    CommandClient.connect(port, Capabilities.NONE, Map.of()));
+        }
+
+        /** Resets the session, sends the commands, and returns the rows or the error number of the last response. */
+        String lastResponse(List<String> commands) throws IOException {
+            List<ReceivedPacket> response = client.request(CommandCode.RESET_CONNECTION, "");
+            for (String command : commands) {
+                response = command.isEmpty() ? response : send(command);
+            }
+            if (ErrPacket.matches(response.get(0).buffer())) {
+                return "error " + ErrPacket.read(response.get(0).buffer()).number();
+            }
+            int columns = response.get(0).body().unsignedByteAt(0);
+            return response.subList(columns + 2, response.size() - 1).stream()
+                    .map(row ->
+                            row.buffer().toString(StandardCharsets.ISO_8859_1).replaceAll("\\p{Cntrl}", " "))
+                    .toList()
+                    .toString();
+        }
+
+        private List<ReceivedPacket> send(String command) throws IOException {
+            if (command.startsWith(PREPARE)) {
+                return client.request(CommandCode.STMT_PREPARE, command.substring(PREPARE.length()));
+            }
+            return switch (command) {
+                case KILL_IDLE_QUERY -> client.query(command + idle.id());
+                case INIT_DB -> client.request(CommandCode.INIT_DB, "test");
+                case PING -> client.request(CommandCode.PING, "");
+                default -> client.query(command);
+            };
+        }
+
+        @Override
+        public void close() throws IOException {
+            client.close();
+            idle.close();
+        }
+    }
+}
