@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -21,6 +22,9 @@ class CatalogAccessTest {
                     + "|\"SHOW CREATE (?!USER)"
                     + "|(?:FROM|JOIN) (?:pg_catalog\\.)?"
                     + "pg_(?:class|attribute|index|constraint|proc|trigger|tables)\\b");
+
+    /** Each match of the pattern contains one of these. The pattern alone takes 15 seconds for all sources. */
+    private static final Set<String> HINTS = Set.of("information_schema.", "show create ", " pg_");
 
     private static final Set<String> EXEMPT_FILES = Set.of(
             // These build conditions that the engine evaluates within a client's DDL statement.
@@ -38,7 +42,11 @@ class CatalogAccessTest {
     void onlyTheCatalogReadsSchemaObjects() throws IOException {
         Set<String> readers = new HashSet<>();
         for (Path file : Project.sources()) {
-            String code = COMMENT_LINE.matcher(Files.readString(file)).replaceAll("");
+            String text = Files.readString(file);
+            if (HINTS.stream().noneMatch(text.toLowerCase(Locale.ROOT)::contains)) {
+                continue;
+            }
+            String code = COMMENT_LINE.matcher(text).replaceAll("");
             if (Arrays.stream(Family.values()).noneMatch(family -> family.isInCatalog(file))
                     && SCHEMA_QUERY.matcher(code).find()) {
                 readers.add(String.valueOf(file.getFileName()));
