@@ -27,6 +27,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests that idle sessions release their backends without losing state, and that the proxy enforces its limits on
@@ -283,19 +285,22 @@ class IdleSessionsIT {
         }
     }
 
-    @Test
-    void clientsMayOutnumberTheEnginesMaxConnections() throws Exception {
+    /** The proxy has the default timeouts, so only the shortage of connections can release them in time. */
+    @ParameterizedTest
+    @ValueSource(strings = {"SELECT 1", "SELECT CAST('a warning' AS SIGNED)"})
+    void clientsMayOutnumberTheEnginesMaxConnections(String sql) throws Exception {
         List<Connection> connections = new ArrayList<>();
         // Connects first, because an engine at its limit would refuse the connection that restores the limit.
         try (Connection operator = engine.connectAsOperator();
-                Statement operatorStatement = operator.createStatement()) {
+                Statement operatorStatement = operator.createStatement();
+                TestProxy proxy = TestProxy.startLeader(engine, TestProxy.config())) {
             String before = ProxyEngine.queryValue(operator, "SELECT @@global.max_connections");
             operatorStatement.execute("SET GLOBAL max_connections = 15");
             try {
                 for (int i = 0; i < 40; i++) {
-                    Connection connection = leader.connect();
+                    Connection connection = proxy.connect();
                     connections.add(connection);
-                    ProxyEngine.queryValue(connection, "SELECT 1");
+                    ProxyEngine.queryValue(connection, sql);
                 }
                 for (Connection connection : connections) {
                     assertThat(ProxyEngine.queryValue(connection, "SELECT DATABASE()"))

@@ -25,8 +25,8 @@ final class IdleTimeout {
     private static final Logger log = LoggerFactory.getLogger(IdleTimeout.class);
 
     /**
-     * Multiplies the delay before backends are released if the last statement left warnings or an error, which the
-     * client may still query.
+     * Multiplies the delay before backends are released if one holds warnings or an error, which the client may still
+     * query. The factor does not apply while other sessions wait for a connection.
      */
     private static final int DIAGNOSTICS_FACTOR = 6;
 
@@ -158,12 +158,11 @@ final class IdleTimeout {
     }
 
     private Duration releaseDelay(ProxyConfig.Timeouts timeouts, boolean underPressure) {
-        if (session.state().warnings().arePresent()) {
-            return timeouts.engineIdle().multipliedBy(DIAGNOSTICS_FACTOR);
+        Duration delay = timeouts.engineIdle();
+        if (underPressure) {
+            return delay.compareTo(RELEASE_DELAY_UNDER_PRESSURE) > 0 ? RELEASE_DELAY_UNDER_PRESSURE : delay;
         }
-        return underPressure && timeouts.engineIdle().compareTo(RELEASE_DELAY_UNDER_PRESSURE) > 0
-                ? RELEASE_DELAY_UNDER_PRESSURE
-                : timeouts.engineIdle();
+        return session.state().warnings().areOnABackend() ? delay.multipliedBy(DIAGNOSTICS_FACTOR) : delay;
     }
 
     /**

@@ -31,6 +31,10 @@ public final class Warnings {
         return owner == role;
     }
 
+    public boolean areOnABackend() {
+        return owner != null;
+    }
+
     /** Returns whether the session has no warnings, but the backend with {@code role} may still list earlier ones. */
     public boolean areStaleOn(ConnectionRole role) {
         return !present && nonEmpty.contains(role);
@@ -53,6 +57,14 @@ public final class Warnings {
     public void onCleared(ConnectionRole role) {
         nonEmpty.remove(role);
         clear();
+    }
+
+    /** Records that a command on the backend with {@code role} may have emptied its list. Only that backend knows. */
+    public void onMaybeCleared(ConnectionRole role) {
+        if (owner != role) {
+            owner = null;
+            copy = null;
+        }
     }
 
     /** Records that the list on the backend with {@code role} has changed without the client's knowledge. */
