@@ -24,25 +24,28 @@ class DiagnosticsIT {
     private static final String INIT_DB = "COM_INIT_DB";
     private static final String PING = "COM_PING";
     private static final String PREPARE = "COM_STMT_PREPARE ";
+    private static final String KILL_UNKNOWN = "KILL 4000000000";
     private static final String KILL_IDLE_QUERY = "KILL QUERY ";
     private static final String SHOW_WARNINGS = "SHOW WARNINGS";
     private static final String LOCAL_WARNING = "SELECT id / 0 FROM t";
     private static final String LEADER_WARNING = "UPDATE IGNORE t SET n = '1x'";
+    private static final String CALL = "CALL p()";
     private static final int MAX_REPORTED_DIFFERENCES = 25;
 
     private static final List<String> FIRST = List.of("", LOCAL_WARNING, LEADER_WARNING);
-    private static final List<String> SECOND = List.of(
-            "", "KILL 4000000000", KILL_IDLE_QUERY, PING, SHOW_WARNINGS, "SELECT id FROM t", "UPDATE t SET n = 1");
+    private static final List<String> SECOND =
+            List.of("", KILL_UNKNOWN, KILL_IDLE_QUERY, PING, SHOW_WARNINGS, "SELECT id FROM t", "UPDATE t SET n = 1");
     private static final List<String> THIRD = List.of(
             "",
             "SELECT 1",
             "SELECT CAST('1x' AS SIGNED)",
-            "SELECT LAST_INSERT_ID()",
             "SELECT id FROM t",
             "SET @a = 1",
             "SET @a = (SELECT id FROM t)",
             "SET time_zone = '+01:00'",
             "BEGIN",
+            "SELECT LAST_INSERT_ID() FROM DUAL",
+            CALL,
             "USE test",
             INIT_DB,
             PREPARE + "SELECT 1",
@@ -64,6 +67,7 @@ class DiagnosticsIT {
                 Clients onLeader = Clients.connect(leader.port());
                 Clients onFollower = Clients.connect(follower.port())) {
             engine.execute("CREATE TABLE test.t (id INT PRIMARY KEY, n INT)", "INSERT INTO test.t VALUES (1, 1)");
+            engine.execute("CREATE PROCEDURE test.p() DO 1");
             for (List<String> commands : sequences()) {
                 String expected = onEngine.lastResponse(commands);
                 for (Clients clients : List.of(onLeader, onFollower)) {
@@ -81,10 +85,15 @@ class DiagnosticsIT {
                 .isEmpty();
     }
 
-    /** Only the warnings of a local read are lost to {@code SHOW WARNINGS}, if a later command needs the leader. */
+    /**
+     * {@code SHOW WARNINGS} may miss the warnings of a local read if a later command needs the leader. It may also miss
+     * the proxy's own error after a procedure, which on MariaDB clears the list only if it uses a table.
+     */
     private static boolean isPermittedRefusal(List<String> commands, String response, boolean follower) {
+        boolean mayBeLost = (follower && commands.contains(LOCAL_WARNING))
+                || (commands.contains(KILL_UNKNOWN) && commands.contains(CALL));
         return commands.get(commands.size() - 1).equals(SHOW_WARNINGS)
-                ? follower && commands.contains(LOCAL_WARNING) && response.contains("no longer available")
+                ? mayBeLost && response.contains("no longer available")
                 : response.equals("error 1290");
     }
 

@@ -12,6 +12,7 @@ import io.shareddb.proxy.mysql.backend.InternalQuery;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.sql.SessionReferences;
 import io.shareddb.proxy.mysql.sql.Statement;
+import io.shareddb.proxy.mysql.sql.WarningsEffect;
 import io.shareddb.proxy.mysql.state.Warnings;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import java.util.List;
@@ -21,9 +22,6 @@ import java.util.concurrent.CompletionStage;
 /**
  * Applies an engine's rules for the diagnostics area to the {@link Warnings} of a session, and answers
  * {@code SHOW WARNINGS} when no backend can. Event loop only.
- *
- * @see "MySQL Reference Manual: How the Diagnostics Area is Cleared and Populated"
- * @see "MariaDB Server Documentation: Diagnostics Area"
  */
 public final class SessionWarnings {
     private static final List<ColumnDefinition> COLUMNS =
@@ -73,8 +71,13 @@ public final class SessionWarnings {
         // MySQL answers other commands, such as COM_INIT_DB, with the count of the previous statement.
         if (count > 0 && (runsStatement(command) || command.command() == CommandCode.STMT_FETCH)) {
             warnings.onRaised(role);
-        } else if ((warnings.arePresent() || warnings.areStaleOn(role)) && !keepsWarnings(session, command)) {
-            warnings.onCleared(role);
+        } else if (warnings.arePresent() || warnings.areStaleOn(role)) {
+            WarningsEffect effect = effectOf(session, command);
+            if (effect == WarningsEffect.CLEARS) {
+                warnings.onCleared(role);
+            } else if (effect == WarningsEffect.UNKNOWN) {
+                warnings.onMaybeCleared(role);
+            }
         }
     }
 
@@ -82,19 +85,22 @@ public final class SessionWarnings {
         return command.command() == CommandCode.QUERY || command.isExecute();
     }
 
-    private static boolean keepsWarnings(Session session, ClientCommand command) {
-        boolean prepares = command.command() == CommandCode.STMT_PREPARE;
-        if (!runsStatement(command) && !prepares) {
-            return command.command() != CommandCode.FIELD_LIST;
-        }
-        Statement statement = command.statement();
+    private static WarningsEffect effectOf(Session session, ClientCommand command) {
         boolean mariaDb = session.engine().isMariaDb();
-        if (prepares || statement.target() == Statement.Target.NO_TABLES) {
-            return mariaDb && statement.target() == Statement.Target.NO_TABLES;
+        Statement prepared = command.statementToPrepare();
+        if (prepared != null) {
+            boolean readsTables = prepared.kind() == Statement.Kind.READ && prepared.target() == Statement.Target.ANY;
+            if (!mariaDb || prepared.changesRows() || readsTables) {
+                return WarningsEffect.CLEARS;
+            }
+            return prepared.target() == Statement.Target.NO_TABLES ? WarningsEffect.KEEPS : WarningsEffect.UNKNOWN;
         }
-        return !statement.changesRows()
-                && SessionReferences.keepsWarnings(
-                        command.executedText(), session.state().backslashEscapes(), mariaDb);
+        if (!runsStatement(command)) {
+            return command.command() == CommandCode.FIELD_LIST ? WarningsEffect.CLEARS : WarningsEffect.KEEPS;
+        }
+        return command.statement().changesRows()
+                ? WarningsEffect.CLEARS
+                : WarningsEffect.of(command.executedText(), session.state().backslashEscapes(), mariaDb);
     }
 
     /** Saves the warnings of the idle {@code backend}, before a statement of the proxy clears them on MySQL. */
@@ -115,7 +121,9 @@ public final class SessionWarnings {
     static boolean beginStep(Session session, ClientCommand command, Backend backend, Execution.StepListener step) {
         Warnings warnings = session.state().warnings();
         ConnectionRole role = backend.route().role();
-        if (!warnings.areStaleOn(role) || !readsWarnings(session, command)) {
+        // MySQL answers COM_INIT_DB with the count of earlier warnings, and appends its error to them.
+        if (!warnings.areStaleOn(role)
+                || (command.command() != CommandCode.INIT_DB && !readsWarnings(session, command))) {
             return false;
         }
         warnings.onCleared(role);

@@ -67,10 +67,6 @@ public final class SessionReferences {
     private static final HintScanner CONTEXT_HINTS = new HintScanner(CONTEXT_FUNCTIONS);
     private static final HintScanner WARNING_HINTS = new HintScanner(List.of("warning", "error", "diagnostics"));
 
-    /** The statements that use a table only if they name one after {@code FROM} or {@code TABLE}. */
-    private static final Set<String> USUALLY_WITHOUT_TABLES =
-            Set.of("SELECT", "DO", "SET", "USE", "BEGIN", "START", "COMMIT", "ROLLBACK", "SAVEPOINT", "RELEASE");
-
     private SessionReferences() {}
 
     /**
@@ -109,24 +105,8 @@ public final class SessionReferences {
                                         && ReadRules.DIAGNOSTIC_VARIABLES.contains(token.text())));
     }
 
-    /**
-     * Returns whether earlier warnings outlast {@code sql} if it raises none. On both engines, they outlast a statement
-     * that lists them. On MariaDB, they also outlast a statement without tables. An unknown statement gives false.
-     */
-    public static boolean keepsWarnings(String sql, boolean backslashEscapes, boolean mariaDb) {
-        List<Token> tokens = Tokenizer.tokenize(sql, backslashEscapes).list();
-        if (tokens.isEmpty() || tokens.stream().limit(tokens.size() - 1L).anyMatch(token -> token.isSymbol(";"))) {
-            return false;
-        }
-        return isDiagnosticStatement(tokens)
-                || (mariaDb
-                        && USUALLY_WITHOUT_TABLES.contains(tokens.get(0).text())
-                        && tokens.stream()
-                                .noneMatch(token ->
-                                        token.isWord("FROM") || token.isWord("TABLE") || token.isWord("STATEMENT")));
-    }
-
-    private static boolean isDiagnosticStatement(List<Token> tokens) {
+    /** Returns whether {@code tokens} begin with a statement that only lists or counts warnings. */
+    static boolean isDiagnosticStatement(List<Token> tokens) {
         if (tokens.size() < 2 || !tokens.get(0).isWord("SHOW")) {
             return tokens.size() > 1 && tokens.get(0).isWord("GET");
         }
