@@ -45,6 +45,8 @@ class DiagnosticsIT {
             "SET time_zone = '+01:00'",
             "BEGIN",
             "SELECT LAST_INSERT_ID() FROM DUAL",
+            "SHOW SESSION STATUS LIKE 'Uptime'",
+            "SHOW FULL TABLES",
             CALL,
             "USE test",
             INIT_DB,
@@ -72,7 +74,7 @@ class DiagnosticsIT {
                 String expected = onEngine.lastResponse(commands);
                 for (Clients clients : List.of(onLeader, onFollower)) {
                     String actual = clients.lastResponse(commands);
-                    boolean viaFollower = clients == onFollower;
+                    boolean viaFollower = clients.equals(onFollower);
                     if (!actual.equals(expected) && !isPermittedRefusal(commands, actual, viaFollower)) {
                         differences.add("%s on the %s: %s instead of %s"
                                 .formatted(commands, viaFollower ? "follower" : "leader", actual, expected));

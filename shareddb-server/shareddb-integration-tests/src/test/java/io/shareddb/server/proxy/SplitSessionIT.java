@@ -224,6 +224,15 @@ class SplitSessionIT {
     }
 
     @Test
+    void laterStatementOfAQuerySeesNoWarningsThatALocalReadHasCleared() throws SQLException {
+        Connection session = connect(ProxyEngine.CLIENT, "&allowMultiQueries=true");
+        assertThat(run(session, "INSERT IGNORE INTO t (id) VALUES ('1x')")).isEmpty();
+        assertThat(run(session, "SELECT id FROM t")).isEqualTo("1");
+        assertThat(run(session, "SET @a = 1; SET @count = @@warning_count")).isEmpty();
+        assertThat(run(session, "SELECT @count")).isEqualTo("0");
+    }
+
+    @Test
     void preparedStatementIsNeverParsedAgainWithAnotherMeaning() throws Exception {
         Connection session = connect(ProxyEngine.CLIENT, "&useServerPrepStmts=true");
         try (PreparedStatement select = session.prepareStatement("SELECT 1 || 2")) {

@@ -121,9 +121,7 @@ public final class SessionWarnings {
     static boolean beginStep(Session session, ClientCommand command, Backend backend, Execution.StepListener step) {
         Warnings warnings = session.state().warnings();
         ConnectionRole role = backend.route().role();
-        // MySQL answers COM_INIT_DB with the count of earlier warnings, and appends its error to them.
-        if (!warnings.areStaleOn(role)
-                || (command.command() != CommandCode.INIT_DB && !readsWarnings(session, command))) {
+        if (!warnings.areStaleOn(role) || !maySeeWarnings(session, command)) {
             return false;
         }
         warnings.onCleared(role);
@@ -149,6 +147,14 @@ public final class SessionWarnings {
             active.fail(OUT_OF_REACH);
         }
         return true;
+    }
+
+    /** MySQL answers {@code COM_INIT_DB} with the count of earlier warnings, and appends its error to them. */
+    private static boolean maySeeWarnings(Session session, ClientCommand command) {
+        boolean escapes = session.state().backslashEscapes();
+        return command.command() == CommandCode.INIT_DB
+                || (runsStatement(command)
+                        && SessionReferences.firstReaderOfWarnings(command.executedText(), escapes) >= 0);
     }
 
     private static boolean readsWarnings(Session session, ClientCommand command) {

@@ -92,17 +92,35 @@ public final class SessionReferences {
 
     /** Returns whether the first statement of {@code sql} lists or counts the warnings or errors of an earlier one. */
     public static boolean readsWarnings(String sql, boolean backslashEscapes) {
-        if (!WARNING_HINTS.occursIn(sql)) {
-            return false;
+        return firstReaderOfWarnings(sql, backslashEscapes) == 0;
+    }
+
+    /** Returns the index of the first statement in {@code sql} that lists or counts warnings or errors, or -1. */
+    public static int firstReaderOfWarnings(String sql, boolean backslashEscapes) {
+        List<Token> tokens = WARNING_HINTS.occursIn(sql)
+                ? Tokenizer.tokenize(sql, backslashEscapes).list()
+                : List.of();
+        int index = 0;
+        int start = 0;
+        for (int end = 1; end <= tokens.size(); end++) {
+            if (end == tokens.size() || tokens.get(end).isSymbol(";")) {
+                List<Token> statement = tokens.subList(start, end);
+                if (isDefinition(statement)) {
+                    return -1; // The statements that follow may be its body.
+                }
+                if (isDiagnosticStatement(statement)
+                        || statement.stream().anyMatch(SessionReferences::isDiagnosticVariable)) {
+                    return index;
+                }
+                index++;
+                start = end + 1;
+            }
         }
-        List<Token> tokens = Tokenizer.tokenize(sql, backslashEscapes).list();
-        List<Token> first =
-                tokens.stream().takeWhile(token -> !token.isSymbol(";")).toList();
-        return isDiagnosticStatement(first)
-                || (!isDefinition(first)
-                        && first.stream()
-                                .anyMatch(token -> token.kind() == Token.Kind.SYSTEM_VARIABLE
-                                        && ReadRules.DIAGNOSTIC_VARIABLES.contains(token.text())));
+        return -1;
+    }
+
+    private static boolean isDiagnosticVariable(Token token) {
+        return token.kind() == Token.Kind.SYSTEM_VARIABLE && ReadRules.DIAGNOSTIC_VARIABLES.contains(token.text());
     }
 
     /** Returns whether {@code tokens} begin with a statement that only lists or counts warnings. */

@@ -25,6 +25,11 @@ public enum WarningsEffect {
     /** The words that precede the name of a table or a sequence. */
     private static final Set<String> BEFORE_TABLE = Set.of("TABLE", "NEXTVAL", "LASTVAL", "SETVAL");
 
+    private static final Set<String> ON_A_TABLE = Set.of("TRUNCATE", "DESC", "DESCRIBE");
+
+    /** The subjects of {@code SHOW} that MariaDB reads from a table of {@code information_schema}. */
+    private static final Set<String> SHOWN_FROM_A_TABLE = Set.of("TABLES", "DATABASES", "VARIABLES", "STATUS");
+
     /** Returns the effect of the query text {@code sql}, which may hold several statements. */
     public static WarningsEffect of(String sql, boolean backslashEscapes, boolean mariaDb) {
         List<Token> tokens = Tokenizer.tokenize(sql, backslashEscapes).list();
@@ -32,13 +37,23 @@ public enum WarningsEffect {
         if (single && SessionReferences.isDiagnosticStatement(tokens)) {
             return KEEPS;
         }
-        if (!mariaDb || namesTable(tokens)) {
+        if (!mariaDb || impliesTable(tokens) || namesTable(tokens)) {
             return CLEARS;
         }
         boolean explicit = !tokens.isEmpty()
                 && EXPLICIT.contains(tokens.get(0).text())
                 && tokens.stream().noneMatch(token -> token.isWord("STATEMENT"));
         return single && explicit ? KEEPS : UNKNOWN;
+    }
+
+    private static boolean impliesTable(List<Token> tokens) {
+        if (tokens.size() < 2 || !tokens.get(0).isWord("SHOW")) {
+            return !tokens.isEmpty() && ON_A_TABLE.contains(tokens.get(0).text());
+        }
+        Token second = tokens.get(1);
+        boolean qualified = second.isWord("GLOBAL") || second.isWord("SESSION") || second.isWord("FULL");
+        return SHOWN_FROM_A_TABLE.contains(
+                tokens.get(qualified && tokens.size() > 2 ? 2 : 1).text());
     }
 
     private static boolean namesTable(List<Token> tokens) {

@@ -17,6 +17,9 @@ class WarningsEffectTest {
         SELECT NEXT VALUE FOR s                     | CLEARS  | CLEARS
         DROP TABLE t                                | CLEARS  | CLEARS
         SHOW WARNINGS; SELECT id FROM t             | CLEARS  | CLEARS
+        TRUNCATE t                                  | CLEARS  | CLEARS
+        SHOW GLOBAL VARIABLES                       | CLEARS  | CLEARS
+        SHOW MASTER STATUS                          | UNKNOWN | CLEARS
         CALL p()                                    | UNKNOWN | CLEARS
         BEGIN; CALL p()                             | UNKNOWN | CLEARS
         SET STATEMENT sql_mode = DEFAULT FOR CALL p | UNKNOWN | CLEARS
