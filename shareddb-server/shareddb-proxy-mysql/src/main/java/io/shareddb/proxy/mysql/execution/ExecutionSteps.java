@@ -188,7 +188,7 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
         if (request instanceof ClientCommand command) {
             BackendPath path = backend.route().local() ? enginePath : forwardingPath;
             if (!continuity.beginStep(execution, command, backend, this)
-                    && !SessionWarnings.beginStep(session, command, backend, this)
+                    && !SessionWarnings.beginStep(session, command, backend, this::stepCompleted)
                     && !path.beginStep(execution, command, backend, this)) {
                 endSteps(execution);
                 sendOrAnswer(execution, command, backend, path);
@@ -203,7 +203,7 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
 
     /** Sends the command, unless it asks for a fact about its session which {@code backend} does not have. */
     private void sendOrAnswer(Execution execution, ClientCommand command, Backend backend, BackendPath path) {
-        if (!SessionWarnings.answer(session, command, backend, active)) {
+        if (!SessionWarnings.answer(session, command, backend, active::fail)) {
             checkContext(execution, command, backend)
                     .ifPresentOrElse(
                             refusal -> active.fail(ProxyErrors.refused(refusal)),

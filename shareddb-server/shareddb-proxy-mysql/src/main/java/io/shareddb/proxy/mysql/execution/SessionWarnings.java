@@ -18,6 +18,7 @@ import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /**
  * Applies an engine's rules for the diagnostics area to the {@link Warnings} of a session, and answers
@@ -118,7 +119,7 @@ public final class SessionWarnings {
     }
 
     /** Clears stale warnings from {@code backend} if {@code command} would see them. Returns true if a step began. */
-    static boolean beginStep(Session session, ClientCommand command, Backend backend, Execution.StepListener step) {
+    static boolean beginStep(Session session, ClientCommand command, Backend backend, Runnable onCleared) {
         Warnings warnings = session.state().warnings();
         ConnectionRole role = backend.route().role();
         if (!warnings.areStaleOn(role) || !maySeeWarnings(session, command)) {
@@ -126,12 +127,12 @@ public final class SessionWarnings {
         }
         warnings.onCleared(role);
         session.state().forgetCounts(role);
-        InternalQuery.run(backend, CLEARING_QUERY).thenRun(step::stepCompleted);
+        InternalQuery.run(backend, CLEARING_QUERY).thenRun(onCleared);
         return true;
     }
 
     /** Answers or refuses {@code command} if it asks for warnings that {@code backend} lacks. Returns true if so. */
-    static boolean answer(Session session, ClientCommand command, Backend backend, CurrentExecution active) {
+    static boolean answer(Session session, ClientCommand command, Backend backend, Consumer<ErrPacket> refuse) {
         Warnings warnings = session.state().warnings();
         if (!warnings.arePresent() || warnings.areOn(backend.route().role()) || !readsWarnings(session, command)) {
             return false;
@@ -144,7 +145,7 @@ public final class SessionWarnings {
             session.client()
                     .reply(rows.payloads(session.capabilities(), session.state().lastStatus()));
         } else {
-            active.fail(OUT_OF_REACH);
+            refuse.accept(OUT_OF_REACH);
         }
         return true;
     }
