@@ -5,6 +5,15 @@ public final class Tags {
     /** Runs in {@code mvn verify}, and needs only a JDK and Maven. */
     public static final String SMOKE = "smoke";
 
+    /** Uses a short leader timeout, which a busy machine can exceed. {@code .ci/run} runs no other test beside it. */
+    public static final String FAULTS = "faults";
+
+    /** Is a slow variant of a scenario that {@code .ci/run} also tests. Runs in {@code .ci/nightly} and {@code -Pfull}. */
+    public static final String NIGHTLY = "nightly";
+
+    /** Runs on both MariaDB and MySQL in {@code .ci/run}, as the smoke tests do. */
+    public static final String BOTH_PRODUCTS = "both-products";
+
     /** Needs a container, another language's client or an external tool. Runs under {@code -Pcompat} only. */
     public static final String COMPAT = "compat";
 

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,7 +39,7 @@ final class ChaosRun {
     private static final int COMMITS_BETWEEN_FAULTS = 50;
 
     private final Settings settings;
-    private final FaultSchedule schedule;
+    private final Supplier<Fault> schedule;
     private final Report report = new Report();
     private long endNanos;
 
@@ -65,14 +66,32 @@ final class ChaosRun {
             boolean light,
             Path directory) {}
 
-    private ChaosRun(Settings settings) {
+    private ChaosRun(Settings settings, Supplier<Fault> schedule) {
         this.settings = settings;
-        this.schedule = new FaultSchedule(settings.seed(), settings.kinds());
+        this.schedule = schedule;
     }
 
     /** Executes a run and blocks until it has finished. */
     static Report run(Settings settings) throws IOException, SQLException, InterruptedException {
-        return new ChaosRun(settings).run();
+        return new ChaosRun(settings, new FaultSchedule(settings.seed(), settings.kinds())::next).run();
+    }
+
+    /** Injects {@code faults} in order into three nodes under a light load, and blocks until the run has finished. */
+    static Report run(ChaosFamily family, List<Fault> faults, Path directory)
+            throws IOException, SQLException, InterruptedException {
+        List<FaultKind> kinds = faults.stream().map(Fault::kind).toList();
+        Settings settings = new Settings(
+                family,
+                Optional.empty(),
+                faults.get(0).seed(),
+                Duration.ofHours(1),
+                faults.size(),
+                faults.size(),
+                kinds,
+                3,
+                true,
+                directory);
+        return new ChaosRun(settings, faults.iterator()::next).run();
     }
 
     private Report run() throws IOException, SQLException, InterruptedException {
@@ -157,7 +176,7 @@ final class ChaosRun {
                             && shouldContinue()
                             && history.violations().isEmpty();
                     i++) {
-                injectFault(machines, database, history, schedule.next());
+                injectFault(machines, database, history, schedule.get());
             }
             awaitRecovery(machines, history);
         }

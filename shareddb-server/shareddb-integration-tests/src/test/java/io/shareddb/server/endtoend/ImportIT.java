@@ -32,8 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Imports a running server with the launcher's commands. {@code .ci/install-tools compat} installs the sources. */
-@Tag(Tags.COMPAT)
+/** Imports a running server with the launcher's commands. {@code .ci/install-tools} installs the sources. */
+@Tag(Tags.MARIADB) // One run covers both products.
 @ExpectedLog(".") // The kill causes errors.
 class ImportIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -68,7 +68,6 @@ class ImportIT {
                         List.of("--log-bin=binlog", "--binlog-format=ROW"));
                 TestCluster cluster = TestCluster.builder()
                         .mode(NodeMode.PROCESS)
-                        .set(Setting.LEADER_TIMEOUT, "2s")
                         .set(Setting.ENGINE_BINARY, engine)
                         .start()) {
             source.start();
