@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 @Tag(Tags.MARIADB)
 @ExpectedLog(".") // The faults can cause any kind of error.
+@Tag(Tags.FAULTS)
 class MySqlContinuityIT extends ContinuityContract {
     private static final String COUNT_SETTINGS =
             "SELECT variable_value FROM information_schema.global_status WHERE variable_name = 'COM_SET_OPTION'";

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 @Tag(Tags.POSTGRESQL)
 @ExpectedLog(".") // The faults can cause any kind of error.
+@Tag(Tags.FAULTS)
 class PostgresContinuityIT extends ContinuityContract {
     private static final String NEXT_ID = "INSERT INTO orders (name) VALUES ('other') RETURNING xmin::text::bigint";
 

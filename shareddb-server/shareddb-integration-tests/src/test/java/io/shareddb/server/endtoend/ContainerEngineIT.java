@@ -32,6 +32,7 @@ import org.testcontainers.containers.wait.strategy.Wait;
 
 /** Runs nodes with engines in stock containers, as container platforms do. Requires Linux and a Docker daemon. */
 @Tag(Tags.COMPAT)
+@Tag(Tags.CONTAINER)
 class ContainerEngineIT {
     private static final int PORT = 3306;
     private static final Duration TIMEOUT = Duration.ofMinutes(3);

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Plants the hostile objects of MariaDB and MySQL, and tests the engine accounts of API tokens. */
 @OnFeatureCluster
+@Tag(Tags.BOTH_PRODUCTS)
 class HostileObjectsIT extends HostileObjectsContract {
     private static final String AWKWARD_NAME = "planted'\"`\\ */;;\nDO alarm();-- ?";
 

@@ -10,6 +10,7 @@ import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.node.config.Setting;
 import io.shareddb.testing.ExpectedLog;
+import io.shareddb.testing.Tags;
 import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -28,6 +30,7 @@ import org.junit.jupiter.api.Test;
  * recovered, and accepts new nodes.
  */
 @ExpectedLog({"was left behind", "reports that this cluster was recovered"})
+@Tag(Tags.FAULTS)
 class RecoveryIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String ROWS_QUERY = "SELECT number FROM drill.numbers ORDER BY number";

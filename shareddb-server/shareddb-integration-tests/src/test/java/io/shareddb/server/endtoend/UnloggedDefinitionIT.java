@@ -12,6 +12,7 @@ import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Processes;
 import io.shareddb.node.config.Setting;
+import io.shareddb.testing.Tags;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -21,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Kills the only node of a cluster after its engine has executed DDL that is not in the log yet. Only a managed MySQL
  * can roll back DDL, and no other node can supply a snapshot.
  */
+@Tag(Tags.FAULTS)
 class UnloggedDefinitionIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

@@ -9,16 +9,19 @@ import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.MySqlContent;
 import io.shareddb.node.config.Setting;
+import io.shareddb.testing.Tags;
 import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests a cluster of two nodes and a witness, which has no engine. The loss of either node must not lose an
  * acknowledged write.
  */
+@Tag(Tags.FAULTS)
 class WitnessIT {
 
     private static boolean isLeading(JsonNode status) {

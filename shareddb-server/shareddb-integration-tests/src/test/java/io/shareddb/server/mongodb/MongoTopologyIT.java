@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests losses and changes that need a cluster of their own. */
 @Tag(Tags.MONGODB)
+@Tag(Tags.FAULTS)
 class MongoTopologyIT {
     private static TestCluster.Builder builder() {
         return TestCluster.builder()

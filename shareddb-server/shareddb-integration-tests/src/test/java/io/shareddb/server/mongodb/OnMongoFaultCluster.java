@@ -19,4 +19,5 @@ import org.junit.jupiter.api.Tag;
 @SharedDbTest(
         mode = NodeMode.PROCESS,
         settings = {"ENGINE_FAMILY=mongodb", "LEADER_TIMEOUT=2s", "CLUSTER_TLS=off", "CLIENT_TLS=off"})
+@Tag(Tags.FAULTS)
 @interface OnMongoFaultCluster {}

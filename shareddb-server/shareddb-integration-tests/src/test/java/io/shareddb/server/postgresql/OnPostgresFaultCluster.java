@@ -26,4 +26,5 @@ import org.junit.jupiter.api.Tag;
             "CLUSTER_TLS=off",
             "CLIENT_TLS=off"
         })
+@Tag(Tags.FAULTS)
 @interface OnPostgresFaultCluster {}

@@ -32,6 +32,7 @@ import org.postgresql.replication.PGReplicationStream;
             "LEADER_TIMEOUT=2s",
             "ENGINE_OPTIONS=--wal_keep_size=0 --max_slot_wal_keep_size=256MB"
         })
+@Tag(Tags.FAULTS)
 class PostgresLogicalIT {
     private static final String REPLICATION = "&replication=database&preferQueryMode=simple&assumeMinServerVersion=17";
     private static final String NOTES =

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests clusters that need their own nodes: an installed engine, a single node, a witness and a lost quorum. */
 @Tag(Tags.POSTGRESQL)
+@Tag(Tags.FAULTS)
 class PostgresTopologyIT {
     private static final String DATABASE = "postgres";
 
