@@ -101,6 +101,7 @@
     <test.tags.excluded>mysql</test.tags.excluded> <!-- tests that need the other engine -->
     <test.engine/> <!-- mariadbd or mysqld, as a path or a name on the PATH; empty: the packaged MariaDB -->
     <test.reportSuffix/>
+    <test.agent/> <!-- a JVM flag for the unit tests, which .ci/coverage sets -->
     <test.lane>1</test.lane> <!-- Maven processes that run integration tests at once need different values -->
     <mysqld>mysqld</mysqld> <!-- the engine of the profiles "mysql" and "compat" -->
     <test.depth>short</test.depth> <!-- short, full or soak: how many schedules and rounds the tests run -->
@@ -539,7 +540,7 @@
           <version>3.6.1</version>
           <configuration>
             <skipTests>${skipUnitTests}</skipTests>
-            <argLine>${test.jvm.args}</argLine>
+            <argLine>${test.jvm.args} ${test.agent}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <systemPropertyVariables>
@@ -1066,38 +1067,56 @@
       </build>
     </profile>
     <profile>
-      <!-- Containers, other languages' clients and external tools, then MySQL in depth. -->
+      <!-- Containers, other languages' clients and external tools. -->
       <id>compat</id>
       <properties>
         <test.tags>compat &amp; !soak</test.tags>
         <test.timeout>10m</test.timeout>
         <skipUnitTests>true</skipUnitTests>
       </properties>
+    </profile>
+    <profile>
+      <!-- PIT mutates the code that decides roles, membership and commit outcomes, and runs the unit tests on it. -->
+      <id>mutations</id>
+      <properties>
+        <skipUnitTests>true</skipUnitTests>
+        <targetClasses>io.shareddb.cluster.role.*,io.shareddb.cluster.membership.*,io.shareddb.engine.history.outcome.*,*.OutcomeResolver,*.CommitGuard</targetClasses>
+        <targetTests>io.shareddb.*Test</targetTests>
+      </properties>
       <build>
         <plugins>
           <plugin>
-            <artifactId>maven-failsafe-plugin</artifactId>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <version>1.30.2</version>
+            <dependencies>
+              <dependency>
+                <groupId>org.pitest</groupId>
+                <artifactId>pitest-junit5-plugin</artifactId>
+                <version>1.2.3</version>
+              </dependency>
+            </dependencies>
+            <configuration>
+              <!-- A random schedule may kill a mutant today and miss it tomorrow. -->
+              <excludedTestClasses>*SimulationTest</excludedTestClasses>
+              <parseSurefireConfig>false</parseSurefireConfig>
+              <jvmArgs>-XX:TieredStopAtLevel=1,-XX:+UseSerialGC,-Xmx512m</jvmArgs>
+              <failWhenNoMutations>false</failWhenNoMutations>
+              <outputFormats>HTML,XML</outputFormats>
+            </configuration>
             <executions>
               <execution>
-                <id>mysql</id>
+                <phase>package</phase>
                 <goals>
-                  <goal>integration-test</goal>
+                  <goal>mutationCoverage</goal>
                 </goals>
-                <configuration>
-                  <groups>!compat &amp; !soak &amp; !browser</groups>
-                  <excludedGroups>mariadb | postgresql | mongodb</excludedGroups>
-                  <reportNameSuffix>mysql</reportNameSuffix>
-                  <systemPropertyVariables>
-                    <shareddb.engine>${mysqld}</shareddb.engine>
-                    <shareddb.test.mysql>true</shareddb.test.mysql>
-                  </systemPropertyVariables>
-                </configuration>
               </execution>
             </executions>
           </plugin>
         </plugins>
       </build>
     </profile>
+
     <profile>
       <!-- Long chaos runs, mounted disks, huge values, and the random tests with many rounds and new seeds. -->
       <id>soak</id>
