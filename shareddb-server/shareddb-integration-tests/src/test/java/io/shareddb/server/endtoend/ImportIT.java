@@ -78,6 +78,8 @@ class ImportIT {
                     "CREATE TABLE orders (id INT AUTO_INCREMENT PRIMARY KEY, item VARCHAR(20),"
                             + " photo BLOB, weight FLOAT)",
                     "CREATE TABLE journal (entry TEXT)",
+                    "CREATE TABLE customers (id BINARY(16) PRIMARY KEY)",
+                    "INSERT INTO customers VALUES (x'ff00c3285c27a0a1f0288cbc80fe0000')",
                     "CREATE TABLE lines_of (order_id INT, n INT, FOREIGN KEY (order_id) REFERENCES orders (id))",
                     "CREATE TRIGGER audit AFTER INSERT ON orders FOR EACH ROW INSERT INTO journal VALUES (NEW.item)",
                     "CREATE USER owner IDENTIFIED BY 'secret'",
@@ -188,6 +190,7 @@ class ImportIT {
                 for (String query : List.of(
                         "SELECT CONCAT_WS('/', id, item, HEX(photo), weight, UNIX_TIMESTAMP(at)) FROM shop.orders",
                         "SELECT * FROM shop.journal",
+                        "SELECT HEX(id) FROM shop.customers",
                         "SELECT index_name FROM information_schema.statistics WHERE table_name = 'orders' ORDER BY 1",
                         "SELECT * FROM shop.copy",
                         "SELECT * FROM shop.nested ORDER BY 1",

@@ -71,7 +71,7 @@ final class Contents {
         String bytes = "CAST(" + (column.dataType().equals("json") ? "CAST(CONCAT(" + name + ") AS JSON)" : name)
                 + " AS BINARY)";
         boolean large = column.dataType().matches(".*(text|blob|json|geom|string|polygon).*");
-        return "CAST(QUOTE(" + (large ? "SHA2(" + bytes + ", 256)" : bytes) + ") AS BINARY)";
+        return "COALESCE(" + (large ? "SHA2(" + bytes + ", 256)" : "HEX(" + bytes + ")") + ", 'NULL')";
     }
 
     /** Describes each object that differs. */
