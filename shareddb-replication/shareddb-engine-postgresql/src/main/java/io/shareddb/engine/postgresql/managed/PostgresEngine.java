@@ -343,7 +343,9 @@ final class PostgresEngine implements RelayEngine {
 
     /** Blocks until a quorum has all of this primary's WAL so far. Returns false if that is unknown. */
     private boolean confirmCommits() {
-        primary().ifPresent(current -> current.slots().update(false));
+        if (!primary().map(current -> current.slots().update(false)).orElse(true)) {
+            return false; // The client may have created a slot that the next leader would lack.
+        }
         try {
             long lsn = running().call(Sql::commitBarrier);
             WalPosition end = committed.end();

@@ -66,6 +66,7 @@ final class SlotRecorder {
     private @Nullable List<SlotImage> recorded; // Null until the table has been read, and after a failure.
     private OptionalLong horizon = OptionalLong.empty();
     private long dueNanos;
+    private boolean listsAllSlots; // As found by the current update, before it wrote.
     private volatile String warning = "";
 
     private record Horizon(long xid, long replacedNanos) {}
@@ -119,11 +120,17 @@ final class SlotRecorder {
         return warning;
     }
 
-    /** Records new and dropped slots at once, and positions at intervals unless {@code now}. Only logs a failure. */
-    synchronized void update(boolean now) {
+    /**
+     * Records new and dropped slots at once, and positions at intervals unless {@code now}. Only logs a failure.
+     *
+     * @return whether the table lists the slots that exist, although their positions may be older
+     */
+    synchronized boolean update(boolean now) {
+        listsAllSlots = false;
         for (int attempt = 0; attempt < MAX_ATTEMPTS && !tryUpdate(now); attempt++) { // Slots may change concurrently.
             recorded = null;
         }
+        return listsAllSlots || recorded != null;
     }
 
     private boolean tryUpdate(boolean now) {
@@ -178,6 +185,7 @@ final class SlotRecorder {
                     .toList()));
         }
         List<SlotImage> candidates = readSlots();
+        listsAllSlots |= identifiedNames(before).equals(identifiedNames(candidates));
         OptionalLong needed = oldestXid(candidates);
         retain(needed);
         List<SlotImage> slots = needed.isEmpty() ? candidates : readSlots(); // A slot may have advanced meanwhile.

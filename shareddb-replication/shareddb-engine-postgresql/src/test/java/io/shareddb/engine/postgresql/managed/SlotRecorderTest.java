@@ -185,6 +185,27 @@ class SlotRecorderTest {
     }
 
     @Test
+    void slotThatCouldNotBeStoredIsNotConfirmed() {
+        server.write = WriteResult.ROLLED_BACK;
+        setSlot("a", 700, 10);
+        assertThat(recorder.update(false)).isFalse();
+
+        server.write = WriteResult.COMMITTED;
+        assertThat(recorder.update(false)).isTrue();
+        assertThat(recorder.update(false)).isTrue();
+    }
+
+    @Test
+    void storedSlotIsConfirmedAlthoughItsNewPositionCouldNotBeStored() {
+        storeSlot("a", 700, 10);
+        server.write = WriteResult.ROLLED_BACK;
+        setSlot("a", 700, 20);
+
+        assertThat(recorder.update(true)).isTrue();
+        assertThat(recorder.update(true)).isTrue();
+    }
+
+    @Test
     void failedWriteKeepsTheRowsOfTheStoredImageAndIsRetried() {
         storeSlot("a", 700, 10);
         server.write = WriteResult.ROLLED_BACK;
