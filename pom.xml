@@ -1100,7 +1100,8 @@
               <!-- A random schedule may kill a mutant today and miss it tomorrow. -->
               <excludedTestClasses>*SimulationTest</excludedTestClasses>
               <parseSurefireConfig>false</parseSurefireConfig>
-              <jvmArgs>-XX:TieredStopAtLevel=1,-XX:+UseSerialGC,-Xmx512m</jvmArgs>
+              <!-- The check for leaked buffers would collect the garbage after each test. -->
+              <jvmArgs>-XX:TieredStopAtLevel=1,-Xmx512m,-Djunit.jupiter.extensions.autodetection.enabled=false</jvmArgs>
               <failWhenNoMutations>false</failWhenNoMutations>
               <outputFormats>HTML,XML</outputFormats>
             </configuration>

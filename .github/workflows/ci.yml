@@ -24,6 +24,8 @@ jobs:
       LANG: C.UTF-8
     steps:
       - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # The upgrade test needs the release tags.
       - name: Install the JDK and Maven
         run: |
           apt-get update -q
@@ -37,6 +39,7 @@ jobs:
           path: /root/.m2/repository
           key: maven-${{ hashFiles('**/pom.xml') }}
           restore-keys: maven-
+      - run: git config --global --add safe.directory "$PWD"
       - run: .ci/run
       - name: Keep the test reports
         if: failure()

@@ -13,32 +13,31 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # The stages "compat" and "soak" need Docker and mounts, which this container lacks.
-        stage: [simulation, drills, examples, mysql]
+        stage: [simulation, extended, drills, examples, mysql, compat, containers, soak]
     runs-on: ubuntu-24.04
-    # .ci/nightly installs Debian's packages as root. Ubuntu has Chromium only as a snap.
-    container:
-      image: node:22-bookworm
-      options: --init --shm-size=9g # --init reaps the engines that the tests kill
-    timeout-minutes: 180
-    env:
-      LANG: C.UTF-8
+    timeout-minutes: 360
     steps:
       - uses: actions/checkout@v5
-      - name: Install the JDK and Maven
-        run: |
-          apt-get update -q
-          apt-get install -q -y --no-install-recommends openjdk-17-jdk-headless maven procps
+        with:
+          fetch-depth: 0 # The upgrade test needs the release tags.
       - uses: mamba-org/setup-micromamba@v2
         with:
-          micromamba-binary-path: /usr/local/bin/micromamba
+          micromamba-binary-path: /tmp/bin/micromamba
           init-shell: none
-      - uses: actions/cache@v4
-        with:
-          path: /root/.m2/repository
-          key: maven-${{ hashFiles('**/pom.xml') }}
-          restore-keys: maven-
-      - run: .ci/nightly ${{ matrix.stage }}
+      # The tools come from Debian. The tests mount disks, and they share ports and files with the runner's containers.
+      - name: Run the stage in Debian
+        run: |
+          docker run --rm --init --privileged --network host -e LANG=C.UTF-8 -w "$PWD" -v "$PWD:$PWD" -v /tmp:/tmp \
+            -v /dev:/dev -v /tmp/bin/micromamba:/usr/local/bin/micromamba \
+            -v /var/run/docker.sock:/var/run/docker.sock -v /usr/bin/docker:/usr/bin/docker \
+            -v /usr/libexec/docker:/usr/libexec/docker node:22-bookworm sh -ec '
+              apt-get update -q
+              apt-get install -q -y --no-install-recommends openjdk-17-jdk-headless maven procps
+              git config --global --add safe.directory "*"
+              .ci/nightly ${{ matrix.stage }}'
+      - name: Make the test reports readable
+        if: failure()
+        run: sudo chown -R "$USER" .
       - name: Keep the test reports
         if: failure()
         uses: actions/upload-artifact@v4

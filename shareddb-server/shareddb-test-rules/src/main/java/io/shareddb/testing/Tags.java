@@ -8,7 +8,7 @@ public final class Tags {
     /** Uses a short leader timeout, which a busy machine can exceed. {@code .ci/run} runs no other test beside it. */
     public static final String FAULTS = "faults";
 
-    /** Is a slow variant of a scenario that {@code .ci/run} also tests. Runs in {@code .ci/nightly} and {@code -Pfull}. */
+    /** Is a slow variant of a scenario in {@code .ci/run}. Runs in {@code .ci/nightly} and under {@code -Pfull}. */
     public static final String NIGHTLY = "nightly";
 
     /** Runs on both MariaDB and MySQL in {@code .ci/run}, as the smoke tests do. */
