@@ -11,14 +11,15 @@ import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.FailureText;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,10 +43,11 @@ final class Archiver implements AutoCloseable {
     private final ArchiveStore store;
     private final ArchiveHost host;
     private final Duration delay;
+    private final InstantSource clock;
+    private final LongSupplier nanoTime;
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Thread thread;
-    private final ExecutorService barriers =
-            Executors.newSingleThreadExecutor(DaemonThreads.factory("archive-barrier"));
+    private final ExecutorService barriers;
     private volatile Status status = Status.IDLE;
 
     private @Nullable Session session; // This field and those below are confined to the archiver's thread.
@@ -67,12 +69,24 @@ final class Archiver implements AutoCloseable {
         static final Status IDLE = new Status(0, 0, null, "");
     }
 
-    /** Starts the archiver's thread. A commit reaches the target within {@code delay}. */
-    Archiver(ArchiveStore store, ArchiveHost host, Duration delay) {
+    /** Creates an archiver, which owns {@code barriers}. A commit reaches the target within {@code delay}. */
+    Archiver(
+            ArchiveStore store,
+            ArchiveHost host,
+            Duration delay,
+            InstantSource clock,
+            LongSupplier nanoTime,
+            ExecutorService barriers) {
         this.store = store;
         this.host = host;
         this.delay = delay;
+        this.clock = clock;
+        this.nanoTime = nanoTime;
+        this.barriers = barriers;
         this.thread = DaemonThreads.create("archiver", this::run);
+    }
+
+    void start() {
         thread.start();
     }
 
@@ -94,7 +108,8 @@ final class Archiver implements AutoCloseable {
         }
     }
 
-    private void step(boolean leading) throws InterruptedException {
+    /** Does the work that is due. After {@link #start}, only the archiver's thread may call this method. */
+    void step(boolean leading) throws InterruptedException {
         if (leading && !status.problem().isEmpty() && !hasElapsed(failedNanos, delay.dividedBy(4))) {
             return;
         }
@@ -108,7 +123,7 @@ final class Archiver implements AutoCloseable {
             }
         } catch (IOException | RuntimeException e) {
             problem = FailureText.of(e);
-            failedNanos = System.nanoTime();
+            failedNanos = nanoTime.getAsLong();
             if (leading && status.problem().isEmpty()) {
                 log.warn("cannot archive the log: {}", problem);
             }
@@ -156,7 +171,7 @@ final class Archiver implements AutoCloseable {
         List<Integer> generations = store.generations();
         int newest = generations.isEmpty() ? 0 : generations.get(0);
         if (newest == 0 || succeeds(cluster, generations)) {
-            store.claim(++newest, cluster.clusterId(), System.currentTimeMillis());
+            store.claim(++newest, cluster.clusterId(), clock.millis());
         }
         Owner owner = store.owner(newest);
         if (!owner.cluster().equals(cluster.clusterId())) {
@@ -207,11 +222,11 @@ final class Archiver implements AutoCloseable {
         // While this node could not read the target, the predecessor may have been unable to write to it.
         if (!head.equals(predecessorHead) || hasElapsed(predecessorPolledNanos, delay.plus(MAX_TICK))) {
             predecessorHead = head;
-            predecessorSeenNanos = System.nanoTime();
+            predecessorSeenNanos = nanoTime.getAsLong();
         }
-        predecessorPolledNanos = System.nanoTime();
+        predecessorPolledNanos = nanoTime.getAsLong();
         long silentMillis = SILENT_HEARTBEATS * head.heartbeatMillis();
-        if (System.nanoTime() - predecessorSeenNanos < TimeUnit.MILLISECONDS.toNanos(silentMillis)) {
+        if (nanoTime.getAsLong() - predecessorSeenNanos < TimeUnit.MILLISECONDS.toNanos(silentMillis)) {
             throw new IOException("this cluster takes over " + store.objects().name()
                     + " once the previous cluster has been silent for " + silentMillis / 1000 + " s");
         }
@@ -224,8 +239,8 @@ final class Archiver implements AutoCloseable {
         private final LogExporter exporter;
         private Head head;
         private boolean started;
-        private long headNanos = System.nanoTime() - delay.toNanos();
-        private long ownerCheckNanos = System.nanoTime();
+        private long headNanos = nanoTime.getAsLong() - delay.toNanos();
+        private long ownerCheckNanos = nanoTime.getAsLong();
 
         Session(Owner owner, int generation, LogExporter exporter, Head head) {
             this.owner = owner;
@@ -261,7 +276,7 @@ final class Archiver implements AutoCloseable {
                 writeHeadIfOlderThan(Duration.ZERO);
             }
             if (hasElapsed(ownerCheckNanos, OWNER_CHECK_INTERVAL)) {
-                ownerCheckNanos = System.nanoTime();
+                ownerCheckNanos = nanoTime.getAsLong();
                 var unused = ownGeneration(host.membership());
             }
         }
@@ -284,7 +299,7 @@ final class Archiver implements AutoCloseable {
 
         private void writeHeadIfOlderThan(Duration age) throws IOException {
             if (hasElapsed(headNanos, age)) {
-                headNanos = System.nanoTime();
+                headNanos = nanoTime.getAsLong();
                 store.putHead(generation, owner, head);
                 status = new Status(generation, status.starts() + (started ? 0 : 1), head, "");
                 started = true;
@@ -295,7 +310,7 @@ final class Archiver implements AutoCloseable {
     /** Returns a recent time before which the log has every acknowledged write, or 0 while the log lags behind. */
     private long capturedMillis() throws InterruptedException {
         if (barrier == null) {
-            long nowMillis = System.currentTimeMillis();
+            long nowMillis = clock.millis();
             barrier = barriers.submit(host::awaitCaptured, nowMillis);
         }
         try {
@@ -311,8 +326,8 @@ final class Archiver implements AutoCloseable {
         }
     }
 
-    private static boolean hasElapsed(long sinceNanos, Duration duration) {
-        return System.nanoTime() - sinceNanos >= duration.toNanos();
+    private boolean hasElapsed(long sinceNanos, Duration duration) {
+        return nanoTime.getAsLong() - sinceNanos >= duration.toNanos();
     }
 
     /** Uploads the rest of the log if this node was archiving, and waits a few seconds for that. Idempotent. */

@@ -7,15 +7,20 @@ import io.shareddb.api.admin.backup.store.TargetStore;
 import io.shareddb.api.admin.monitor.ArchiveStatus;
 import io.shareddb.log.archive.LogArchive;
 import io.shareddb.log.archive.LogExcerpt;
+import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.FailureText;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,16 +39,18 @@ public final class ContinuousArchive implements AutoCloseable {
     private final ArchiveStore store;
     private final ArchiveHost host;
     private final Duration delay;
+    private final InstantSource clock;
+    private final LongSupplier nanoTime;
     private final Archiver archiver;
     private volatile @Nullable Findings findings;
     private volatile List<String> damagedBackups = List.of();
 
     private volatile String surveyProblem = "";
-    private long inventoryNanos = System.nanoTime(); // This field and those below belong to the maintaining thread.
+    private long inventoryNanos; // This field and those below belong to the maintaining thread.
     private boolean backupRunning;
-    private long nextBackupNanos = System.nanoTime();
+    private long nextBackupNanos;
     private Duration retryDelay = MIN_RETRY_DELAY;
-    private Instant lastProtected = Instant.now();
+    private Instant lastProtected;
 
     /**
      * The result of a survey.
@@ -56,11 +63,38 @@ public final class ContinuousArchive implements AutoCloseable {
 
     /** Starts to archive. A commit reaches {@code target} within {@code delay}. */
     public ContinuousArchive(TargetStore target, BackupCodec codec, Duration delay, ArchiveHost host) {
-        this.target = target;
-        this.store = new ArchiveStore(target, codec);
+        this(
+                new ArchiveStore(target, codec),
+                host,
+                delay,
+                InstantSource.system(),
+                System::nanoTime,
+                Executors.newSingleThreadExecutor(DaemonThreads.factory("archive-barrier")));
+        archiver.start();
+    }
+
+    /** Creates an archive whose {@link #archiver} has not been started. */
+    ContinuousArchive(
+            ArchiveStore store,
+            ArchiveHost host,
+            Duration delay,
+            InstantSource clock,
+            LongSupplier nanoTime,
+            ExecutorService barriers) {
+        this.target = store.target();
+        this.store = store;
         this.host = host;
         this.delay = delay;
-        this.archiver = new Archiver(store, host, delay);
+        this.clock = clock;
+        this.nanoTime = nanoTime;
+        this.archiver = new Archiver(store, host, delay, clock, nanoTime, barriers);
+        this.inventoryNanos = nanoTime.getAsLong();
+        this.nextBackupNanos = inventoryNanos;
+        this.lastProtected = clock.instant();
+    }
+
+    Archiver archiver() {
+        return archiver;
     }
 
     /** Does the work that is due. Call this method about once per second. May block for minutes. */
@@ -82,12 +116,12 @@ public final class ContinuousArchive implements AutoCloseable {
                 || !surveyProblem.isEmpty()
                 || backupEnded
                 || current.starts() != status.starts()
-                || System.nanoTime() - current.nanos() > SURVEY_INTERVAL.toNanos()
+                || nanoTime.getAsLong() - current.nanos() > SURVEY_INTERVAL.toNanos()
                 || current.oldest().filter(oldest -> !leadsToPresent(oldest)).isPresent();
         Duration interval =
                 current != null && current.oldest().isPresent() ? INVENTORY_INTERVAL : UNPROTECTED_INVENTORY_INTERVAL;
-        if (outdated || System.nanoTime() - inventoryNanos > interval.toNanos()) {
-            inventoryNanos = System.nanoTime();
+        if (outdated || nanoTime.getAsLong() - inventoryNanos > interval.toNanos()) {
+            inventoryNanos = nanoTime.getAsLong();
             try {
                 survey(status, head, outdated ? null : current);
                 surveyProblem = "";
@@ -127,7 +161,7 @@ public final class ContinuousArchive implements AutoCloseable {
                 .filter(chain -> chain.last().lastIndex() >= neededIndex)
                 .count();
         Findings found = new Findings(
-                status.starts(), System.nanoTime(), Set.copyOf(backups), oldest, (int) Math.max(0, chains - 1));
+                status.starts(), nanoTime.getAsLong(), Set.copyOf(backups), oldest, (int) Math.max(0, chains - 1));
         findings = found;
         startBackupIfNeeded(found);
         // A backup that is unfinished, or whose manifest is damaged, may need older excerpts.
@@ -151,13 +185,13 @@ public final class ContinuousArchive implements AutoCloseable {
     private void startBackupIfNeeded(Findings current) {
         if (current.oldest().isPresent()) {
             retryDelay = MIN_RETRY_DELAY;
-            lastProtected = Instant.now();
-        } else if (!backupRunning && System.nanoTime() - nextBackupNanos >= 0) {
-            nextBackupNanos = System.nanoTime() + retryDelay.toNanos();
+            lastProtected = clock.instant();
+        } else if (!backupRunning && nanoTime.getAsLong() - nextBackupNanos >= 0) {
+            nextBackupNanos = nanoTime.getAsLong() + retryDelay.toNanos();
             if (host.startBaseBackup(lastProtected)) {
                 retryDelay = Collections.min(List.of(retryDelay.multipliedBy(2), MAX_RETRY_DELAY));
             } else {
-                nextBackupNanos = System.nanoTime();
+                nextBackupNanos = nanoTime.getAsLong();
             }
         }
     }
@@ -196,7 +230,7 @@ public final class ContinuousArchive implements AutoCloseable {
         }
         // The head of an idle cluster is written once per delay.
         Duration tolerance = delay.multipliedBy(2).plusSeconds(5);
-        return complete.plus(tolerance).isBefore(Instant.now())
+        return complete.plus(tolerance).isBefore(clock.instant())
                 ? "the archive is more than " + tolerance.toSeconds() + " s behind"
                 : damagedBackups.stream()
                         .findFirst()

@@ -8,11 +8,11 @@ import io.shareddb.api.admin.backup.store.BackupCodec;
 import io.shareddb.api.admin.backup.store.ObjectStore;
 import io.shareddb.api.admin.backup.store.TargetStore;
 import io.shareddb.cluster.member.RebuildPoint;
-import io.shareddb.engine.EngineFamily;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.log.archive.LogExcerpt;
 import io.shareddb.log.archive.LogExcerpt.Moment;
 import io.shareddb.log.archive.LogExcerpt.Span;
+import io.shareddb.log.position.PositionCodec;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -42,7 +42,7 @@ public final class RebuildSource {
 
     private final TargetStore target;
     private final ArchiveStore store;
-    private final List<EngineFamily> families;
+    private final List<? extends PositionCodec> families;
 
     /** The contents of one generation, and the problems that its listing has revealed. */
     record Contents(int generation, String cluster, Survey survey, List<String> problems) {
@@ -60,7 +60,7 @@ public final class RebuildSource {
         }
     }
 
-    public RebuildSource(ObjectStore objects, BackupCodec codec, List<EngineFamily> families) {
+    public RebuildSource(ObjectStore objects, BackupCodec codec, List<? extends PositionCodec> families) {
         this.target = new TargetStore(objects, codec);
         this.store = new ArchiveStore(target, codec);
         this.families = families;
@@ -250,7 +250,7 @@ public final class RebuildSource {
         return store;
     }
 
-    List<EngineFamily> families() {
+    List<? extends PositionCodec> families() {
         return families;
     }
 }
