@@ -63,6 +63,12 @@
         </dependency>
         <dependency>
           <groupId>io.shareddb</groupId>
+          <artifactId>shareddb-log</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.shareddb</groupId>
           <artifactId>shareddb-test-rules</artifactId>
           <scope>test</scope>
         </dependency>

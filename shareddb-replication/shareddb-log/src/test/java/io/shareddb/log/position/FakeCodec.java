@@ -5,6 +5,9 @@ package io.shareddb.log.position;
  * transactions of the history from 1. A position is the id of the last transaction.
  */
 public class FakeCodec implements PositionCodec {
+    /** The origin of the transactions that follow a gap in the engine's own log. */
+    public static final String AFTER_GAP = "afterGap";
+
     /** The id of the {@code number}th transaction. */
     public record Id(String origin, long number) implements TransactionId {
         @Override
@@ -17,6 +20,11 @@ public class FakeCodec implements PositionCodec {
         @Override
         public boolean contains(TransactionId transactionId) {
             return ((Id) transactionId).number() <= number;
+        }
+
+        @Override
+        public boolean leadsTo(EnginePosition later) {
+            return text.startsWith(AFTER_GAP) == later.text().startsWith(AFTER_GAP);
         }
 
         @Override
