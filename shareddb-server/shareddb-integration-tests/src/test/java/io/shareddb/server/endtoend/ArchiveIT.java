@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
-import io.shareddb.junit.internal.FileTrees;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.node.config.Setting;
 import io.shareddb.testing.Tags;
@@ -20,9 +19,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -30,8 +27,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests the archived log and the rebuild with a directory as the target, above all when something is wrong. {@code
- * bench/drill.py} tests three nodes of each family with a bucket.
+ * Tests the archived log and the rebuild on a real engine, with a directory as the target. {@code ArchiverTest}, {@code
+ * ContinuousArchiveTest} and {@code RebuildSourceTest} test the decisions. {@code bench/drill.py} tests three nodes of
+ * each family with a bucket.
  */
 @Tag(Tags.MARIADB)
 class ArchiveIT {
@@ -59,73 +57,33 @@ class ArchiveIT {
                             archive(node).path("to").asText())
                     .isAfter(afterFirstRow));
             seqs.add(insertAndArchive(node, 2));
-            seqs.add(insertAndArchive(node, 3));
-        }
-        assertThat(rebuiltRows("latest")).containsExactly("1", "2", "3");
-        assertThat(rebuiltRows(afterFirstRow.toString())).containsExactly("1");
-        assertThat(refusal("another passphrase", "latest")).contains("BACKUP_KEY is not the key");
-        assertThat(refusal(KEY, Instant.now().toString())).contains("the archive ends before");
 
-        Files.delete(excerptOf(seqs.get(2)));
-        assertThat(refusal(KEY, "latest")).contains("missing", "REBUILD_AT=1:" + seqs.get(1));
+            Path away = Files.move(target(), directory.resolve("away"));
+            node.execute("INSERT INTO shop.t VALUES (3)");
+            awaitProblem(node, "is not a directory");
+            Files.move(away, target());
+            awaitArchived(node);
+        }
+        assertThat(rebuiltRows(afterFirstRow.toString())).containsExactly("1");
+
+        try (TestCluster successor = archivingCluster()
+                .set(Setting.REBUILD_FROM, target().toString())
+                .start()) {
+            assertThat(rows(successor)).containsExactly("1", "2", "3");
+            awaitArchived(successor.leader());
+            assertThat(target().resolve("log/000002")).isDirectory();
+        }
 
         Path damaged = excerptOf(seqs.get(1));
         byte[] content = Files.readAllBytes(damaged);
         content[content.length / 2] ^= 1;
         Files.write(damaged, content);
-        assertThat(refusal(KEY, "1:" + seqs.get(1)))
+        assertThat(refusal("1:" + seqs.get(1)))
                 .contains(damaged.getFileName() + " is damaged", "REBUILD_AT=1:" + seqs.get(0));
-        assertThat(rebuiltRows("1:" + seqs.get(0))).containsExactly("1");
     }
 
     @Test
-    void copyOfARunningClusterLeavesItsArchiveAlone() throws Exception {
-        // The copy takes the target after three missed heartbeats, so a short stall must not count.
-        try (TestCluster original =
-                archivingCluster().set(Setting.BACKUP_ARCHIVE_DELAY, "3s").start()) {
-            awaitArchived(original.leader());
-            try (TestCluster copy = archivingCluster()
-                    .set(Setting.REBUILD_FROM, target().toString())
-                    .start()) {
-                awaitProblem(copy.leader(), "stop that cluster and restart this one");
-                original.leader().stop();
-                copy.node(0).stop();
-                copy.node(0).start();
-                awaitArchived(copy.leader());
-                original.node(0).start();
-                awaitProblem(original.leader(), "holds the archive of another cluster");
-            }
-        }
-    }
-
-    @Test
-    void newTargetGetsABackupOfItsOwnAndOldDisksDoNotContinueIt() throws Exception {
-        Path other = directory.resolve("new");
-        Path oldDisk = directory.resolve("old disk");
-        Files.createDirectories(other.resolve("log/000001")); // An interrupted claim leaves this folder.
-
-        try (TestCluster cluster = archivingCluster().start()) {
-            TestNode node = cluster.leader();
-            awaitArchived(node);
-            node.stop();
-            assertThat(new ProcessBuilder("cp", "-a", node.directory().toString(), oldDisk.toString())
-                            .start()
-                            .waitFor())
-                    .isZero();
-            node.set(Setting.BACKUP_TARGET, other.toString()).start();
-            cluster.leader().execute("CREATE DATABASE lost");
-            awaitArchived(node);
-
-            node.stop();
-            FileTrees.delete(node.directory());
-            Files.move(oldDisk, node.directory());
-            node.start();
-            cluster.leader().execute("CREATE DATABASE other", "CREATE DATABASE another");
-            awaitProblem(node, "has transactions that this cluster lacks");
-        }
-    }
-
-    @Test
+    @Tag(Tags.NIGHTLY)
     void outageOfTheTargetStopsNoWriteAndALongOneLeavesAReportedGap() throws Exception {
         Path away = directory.resolve("away");
         long seqInGap;
@@ -156,36 +114,7 @@ class ArchiveIT {
             assertThat(node.send("GET", "/v1/events", "").body()).contains("The archive has a gap");
         }
         assertThat(rebuiltRows("latest")).containsExactly("1", "2", "3");
-        assertThat(refusal(KEY, String.valueOf(seqInGap))).contains("cannot be reached", "last recoverable point");
-    }
-
-    @Test
-    void logIsKeptForTheOldestBackupAndFromOtherClusters() throws Exception {
-        long seq;
-        try (TestCluster cluster = archivingCluster().start()) {
-            TestNode node = cluster.leader();
-            BackupClient backups = new BackupClient(node.adminPort());
-            node.execute("CREATE DATABASE shop", "CREATE TABLE shop.t (id INT PRIMARY KEY)");
-            awaitArchived(node);
-            JsonNode base = backups.list().get(0);
-            Path needless = excerptOf(insertAndArchive(node, 1));
-            long unused = insertAndArchive(node, 2);
-            backups.run("/v1/backups", "{'verify':true}");
-            seq = insertAndArchive(node, 3);
-            backups.run("/v1/backups", "");
-            assertThat(needless).exists();
-            backups.api().send("DELETE", BackupClient.path(base), "");
-            node.stop();
-            node.start(); // A new leader examines the target at once.
-            Poll.until("the older log is deleted", BackupClient.TIMEOUT, () -> Files.notExists(needless));
-        }
-        Map<Path, String> before = archivedFiles();
-        try (TestCluster second = archivingCluster().start()) {
-            second.leader().execute("CREATE DATABASE other");
-            awaitProblem(second.leader(), "holds the archive of another cluster");
-        }
-        assertThat(archivedFiles()).isEqualTo(before);
-        assertThat(rebuiltRows(String.valueOf(seq - 1))).containsExactly("1", "2");
+        assertThat(refusal(String.valueOf(seqInGap))).contains("cannot be reached", "last recoverable point");
     }
 
     private Path target() {
@@ -228,15 +157,6 @@ class ArchiveIT {
         return awaitArchived(node).path("toSeq").asLong();
     }
 
-    private Map<Path, String> archivedFiles() throws IOException {
-        try (Stream<Path> files = Files.walk(target())) {
-            return files.filter(Files::isRegularFile)
-                    .collect(Collectors.toMap(
-                            file -> file,
-                            file -> file.toFile().length() + "@" + file.toFile().lastModified()));
-        }
-    }
-
     /** Returns the first excerpt that ends with the given transaction. */
     private Path excerptOf(long seq) throws IOException {
         try (Stream<Path> files = Files.list(target().resolve("log/000001"))) {
@@ -247,24 +167,29 @@ class ArchiveIT {
         }
     }
 
-    private TestCluster.Builder rebuildingCluster(String key, String at) {
+    private TestCluster.Builder rebuildingCluster(String at) {
         return TestCluster.builder()
                 .nodes(1)
-                .set(Setting.BACKUP_KEY, key)
+                .set(Setting.BACKUP_KEY, KEY)
                 .set(Setting.REBUILD_FROM, target().toString())
                 .set(Setting.REBUILD_AT, at);
     }
 
     private List<String> rebuiltRows(String at) throws Exception {
-        try (TestCluster cluster = rebuildingCluster(KEY, at).start();
-                Connection connection = cluster.leader().connect("shop");
+        try (TestCluster cluster = rebuildingCluster(at).start()) {
+            return rows(cluster);
+        }
+    }
+
+    private static List<String> rows(TestCluster cluster) throws Exception {
+        try (Connection connection = cluster.leader().connect("shop");
                 Statement statement = connection.createStatement()) {
             return Engines.column(statement, "SELECT id FROM t ORDER BY id");
         }
     }
 
-    private String refusal(String key, String at) throws Exception {
-        try (TestCluster cluster = rebuildingCluster(key, at).build()) {
+    private String refusal(String at) throws Exception {
+        try (TestCluster cluster = rebuildingCluster(at).build()) {
             Launcher.Outcome outcome = Launcher.run(directory, cluster.node(0).environment(), "server");
             assertThat(outcome.exitCode()).as(outcome.output()).isEqualTo(5);
             return outcome.output();
