@@ -59,13 +59,16 @@ prepare_lanes() {
 run_features() {
     nodes='**/endtoend/*IT'
     families='**/postgresql/**/*IT, **/mongodb/**/*IT'
-    moving='ImportIT, RollingUpgradeIT, TutorialIT, AdoptionIT'
-    start_suite features nodes -Dit.test="$nodes, $(except "$moving")" "$@"
+    moving='ImportIT, RollingUpgradeIT, AdoptionIT' # These classes and the next ones balance the lanes.
+    external='External*IT, RecreatedOperatorIT, TutorialIT'
+    start_suite features nodes -Dit.test="$nodes, $(except "$moving, $external")" "$@"
     start_suite features families -Dit.test="$families, $moving" "$@"
-    start_suite features components -Dit.test="**/*IT, $(except "$nodes, $families, $moving")" "$@"
+    start_suite features components -Dit.test="**/*IT, $(except "$nodes, $families, $moving, $external")" "$@"
     await components
     start_suite mysql-smoke mysql-smoke "$@"
-    await mysql-smoke families nodes
+    await mysql-smoke
+    start_suite features external -Dit.test="$external" "$@"
+    await external families nodes
 }
 
 except() {

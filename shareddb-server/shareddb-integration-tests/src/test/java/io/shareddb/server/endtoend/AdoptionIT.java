@@ -12,6 +12,7 @@ import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.MySqlContent;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.node.config.Setting;
+import io.shareddb.testing.Tags;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -124,6 +126,7 @@ class AdoptionIT {
     }
 
     @Test
+    @Tag(Tags.NIGHTLY)
     void twoEnginesWithDataFormNoClusterUntilOneIsChosen() throws Exception {
         EngineBinaries binaries = EngineUnderTest.binaries();
         Path template = ExternalServer.createTemplate(binaries, directory.resolve("template"));

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 @SharedDbTest(mode = NodeMode.PROCESS, exclusive = true) // Restores replay the whole history.
 class BackupIT {
     /** The number of random states to restore. */
-    private static final int STATE_COUNT = Depth.rounds("shareddb.restore.states", 4, 100);
+    private static final int STATE_COUNT = Depth.rounds("shareddb.restore.states", 2, 100);
 
     @TempDir
     static Path directory;

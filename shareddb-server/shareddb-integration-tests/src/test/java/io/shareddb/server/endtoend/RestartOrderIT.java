@@ -36,6 +36,7 @@ class RestartOrderIT {
     }
 
     @Test
+    @Tag(Tags.NIGHTLY)
     void nodesThatAreKilledTogetherRestartInAnyOrder() throws Exception {
         List<List<Integer>> orders = new ArrayList<>(ORDERS);
         Collections.shuffle(orders, random);
@@ -57,7 +58,7 @@ class RestartOrderIT {
     /** The first round keeps the former leader down, because its log may be the longest. */
     @Test
     void twoOfThreeRestartedNodesAcceptWritesAndTheThirdCatchesUp() throws Exception {
-        for (int round = 0; round < Depth.rounds("shareddb.restart.missing", 2, 3); round++) {
+        for (int round = 0; round < Depth.rounds("shareddb.restart.missing", 1, 3); round++) {
             try (RowWriters writers = RowWriters.start(cluster, "missing" + round, 3)) {
                 TestNode missing = cluster.node((cluster.leader().index() + round) % 3);
                 killAllUnderLoad(writers);

@@ -8,6 +8,7 @@ import io.shareddb.junit.internal.FileTrees;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Processes;
 import io.shareddb.testing.ExpectedLog;
+import io.shareddb.testing.Tags;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -193,6 +195,7 @@ class SelfHealingIT {
     }
 
     @Test
+    @Tag(Tags.NIGHTLY)
     void nodeThatWasOfflineForTooLongRejoinsWithANewId() throws Exception {
         TestNode suspended = cluster.follower();
         String formerId = memberId(suspended.index());

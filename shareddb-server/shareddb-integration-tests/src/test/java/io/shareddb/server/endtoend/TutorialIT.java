@@ -50,12 +50,14 @@ class TutorialIT {
     }
 
     @Test
+    @Tag(Tags.NIGHTLY)
     void postgresCommandsWorkAsWritten() throws Exception {
         runPages("docs/tutorial/postgresql.md");
     }
 
     @Test
     @Tag(Tags.MONGODB)
+    @Tag(Tags.NIGHTLY)
     void mongoCommandsWorkAsWritten() throws Exception {
         runPages("docs/tutorial/mongodb.md");
     }

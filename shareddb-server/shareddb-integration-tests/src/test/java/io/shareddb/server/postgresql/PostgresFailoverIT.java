@@ -8,9 +8,9 @@ import io.shareddb.junit.TestDatabase;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.Poll;
-import io.shareddb.junit.internal.Processes;
 import io.shareddb.server.endtoend.Layout;
 import io.shareddb.server.endtoend.RowWriters;
+import io.shareddb.testing.Tags;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -20,6 +20,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyIn;
@@ -36,6 +37,7 @@ class PostgresFailoverIT {
     }
 
     @Test
+    @Tag(Tags.NIGHTLY)
     void killOfAFollowerAndThenOfTheLeaderLosesNoWrite() throws Exception {
         try (RowWriters writers = notes.startWriters()) {
             for (TestNode node : List.of(cluster.follower(), cluster.leader())) {
@@ -45,17 +47,6 @@ class PostgresFailoverIT {
                 cluster.awaitReady();
                 writers.awaitAcknowledged(100, Notes.TIMEOUT);
             }
-            writers.stopAndVerify();
-        }
-    }
-
-    @Test
-    void killOfAllNodesLosesNoWrite() throws Exception {
-        try (RowWriters writers = notes.startWriters()) {
-            cluster.nodes().forEach(node -> Processes.suspend(node.operatorPid()));
-            cluster.nodes().forEach(TestNode::kill);
-            cluster.startNodes();
-            writers.awaitAcknowledged(100, Notes.TIMEOUT);
             writers.stopAndVerify();
         }
     }

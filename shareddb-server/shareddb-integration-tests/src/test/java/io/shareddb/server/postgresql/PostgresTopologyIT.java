@@ -26,7 +26,6 @@ import org.junit.jupiter.api.Test;
 
 /** Tests clusters that need their own nodes: an installed engine, a single node, a witness and a lost quorum. */
 @Tag(Tags.POSTGRESQL)
-@Tag(Tags.FAULTS)
 class PostgresTopologyIT {
     private static final String DATABASE = "postgres";
 
@@ -38,7 +37,13 @@ class PostgresTopologyIT {
                 .set(Setting.CLIENT_TLS, "off");
     }
 
+    /** A single node needs no failure detection, so its timeout tolerates a busy machine. */
+    private static TestCluster.Builder singleNode() {
+        return builder().nodes(1).set(Setting.LEADER_TIMEOUT, "10s");
+    }
+
     @Test
+    @Tag(Tags.FAULTS)
     void installedEngineRewindsAFormerLeaderButReseedsATwinTimeline() throws Exception {
         Path server = PostgresPrograms.find(PostgresPrograms.OLDEST, "postgres");
         try (TestCluster cluster =
@@ -69,7 +74,7 @@ class PostgresTopologyIT {
     /** The node has no donor, so it must resolve the WAL beyond its log by itself. */
     @Test
     void singleNodeLosesNoWriteWhenKilled() throws Exception {
-        try (TestCluster cluster = builder().nodes(1).start();
+        try (TestCluster cluster = singleNode().start();
                 RowWriters writers = Notes.create(cluster, DATABASE).startWriters()) {
             TestNode node = cluster.node(0);
             node.killEngine();
@@ -89,6 +94,7 @@ class PostgresTopologyIT {
     /** A standby pauses its replay at the record that raises a limit. One follower finds it in its own WAL. */
     @Test
     @ExpectedLog("has higher limits")
+    @Tag(Tags.FAULTS)
     void followersAdoptTheHigherLimitsOfANewLeader() throws Exception {
         try (TestCluster cluster = builder().start()) {
             Notes notes = Notes.create(cluster, DATABASE);
@@ -115,7 +121,7 @@ class PostgresTopologyIT {
     @Test
     void singleNodeRestoresADatabaseThatExceedsTheLogRetention() throws Exception {
         try (TestCluster cluster =
-                builder().nodes(1).set(Setting.HISTORY_RETENTION_SIZE, "16MB").start()) {
+                singleNode().set(Setting.HISTORY_RETENTION_SIZE, "16MB").start()) {
             Notes notes = Notes.create(cluster, DATABASE);
             TestNode node = cluster.node(0);
             notes.execute(
@@ -133,6 +139,8 @@ class PostgresTopologyIT {
     }
 
     @Test
+    @Tag(Tags.NIGHTLY)
+    @Tag(Tags.FAULTS)
     void witnessSuppliesTheCommitsOfALostLeader() throws Exception {
         try (TestCluster cluster = builder().build()) {
             TestNode witness = cluster.node(2).set(Setting.NODE_KIND, "witness");
@@ -156,6 +164,8 @@ class PostgresTopologyIT {
     }
 
     @Test
+    @Tag(Tags.NIGHTLY)
+    @Tag(Tags.FAULTS)
     void survivorRecoversFromQuorumLossAndSeedsNewNodes() throws Exception {
         try (TestCluster cluster = builder().start()) {
             Notes notes = Notes.create(cluster, DATABASE);
