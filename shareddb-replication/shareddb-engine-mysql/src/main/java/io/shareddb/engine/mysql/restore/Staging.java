@@ -77,8 +77,12 @@ final class Staging {
                 for (SchemaObject dependency :
                         Stream.concat(database, Stream.of(sequence)).toList()) {
                     if (diff.live().find(dependency).isEmpty() && createdIds.add(dependency.id())) {
-                        journal.addUndo(List.of(RestoreStep.drop(dependency)));
+                        // Clients can still write: they may have taken the name, and may add tables to the database.
+                        // An aborted restore therefore drops only a sequence that it has certainly created.
                         RestoreStep.create(dependency).execute(session);
+                        if (dependency.kind() == Kind.SEQUENCE) {
+                            journal.addUndo(List.of(RestoreStep.drop(dependency)));
+                        }
                     }
                 }
             }

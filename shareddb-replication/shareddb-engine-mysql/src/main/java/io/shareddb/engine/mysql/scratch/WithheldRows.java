@@ -32,7 +32,7 @@ public final class WithheldRows implements AutoCloseable {
         void execute(InputStream sql, long length) throws IOException;
     }
 
-    WithheldRows(Path directory) {
+    public WithheldRows(Path directory) {
         this.statements = new Spool(directory);
     }
 

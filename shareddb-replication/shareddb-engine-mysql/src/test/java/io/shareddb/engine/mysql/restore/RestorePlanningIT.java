@@ -1,0 +1,288 @@
+package io.shareddb.engine.mysql.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.shareddb.engine.backup.RestoreEngine.NotInvertibleException;
+import io.shareddb.engine.backup.TableChecksum;
+import io.shareddb.engine.backup.TaskContext;
+import io.shareddb.engine.mysql.TestEngine;
+import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.copy.TableCopy;
+import io.shareddb.engine.mysql.dump.Account;
+import io.shareddb.engine.mysql.dump.RowScan;
+import io.shareddb.engine.mysql.dump.Schema;
+import io.shareddb.engine.mysql.dump.SchemaObject;
+import io.shareddb.engine.mysql.dump.SchemaObject.Kind;
+import io.shareddb.engine.mysql.scratch.WithheldRows;
+import io.shareddb.protocol.binlog.row.RowColumn;
+import io.shareddb.protocol.binlog.row.RowValue;
+import io.shareddb.protocol.binlog.row.RowsEvent;
+import io.shareddb.protocol.binlog.row.TableMapEvent;
+import io.shareddb.protocol.capability.Collation;
+import io.shareddb.protocol.packet.ColumnType;
+import io.shareddb.testing.Tags;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests which objects a restore drops, and when it refuses. One engine provides both the old and the live state. */
+@Tag(Tags.MARIADB)
+class RestorePlanningIT {
+    private static final RestoreScope EVERYTHING = new RestoreScope(List.of(), true);
+
+    @TempDir
+    static Path directory;
+
+    @SuppressWarnings("NullAway.Init") // Set by start().
+    private static TestEngine engine;
+
+    private final TaskContext task = new TaskContext(directory, phase -> {});
+
+    @BeforeAll
+    static void start() throws InterruptedException {
+        engine = TestEngine.started(directory.resolve("engine"));
+    }
+
+    @AfterAll
+    static void stop() {
+        engine.close();
+    }
+
+    @BeforeEach
+    void createDatabase() throws SQLException {
+        engine.execute("CREATE OR REPLACE DATABASE shop", "CREATE TABLE shop.t (id INT PRIMARY KEY, n INT)");
+    }
+
+    @Test
+    void foreignDumpDropsOnlyAnObjectWhoseNameItNeeds() throws SQLException {
+        Schema source = schemaAfter();
+        Schema live = schemaAfter(
+                "RENAME TABLE t TO other",
+                "CREATE VIEW t AS SELECT 1",
+                "CREATE PROCEDURE t() DO 1",
+                "ALTER DATABASE shop CHARACTER SET ascii");
+
+        assertThat(diff(live, source, new RestoreScope(List.of(), false)).schemaChanges())
+                .containsExactly("drop view shop.t", "create table shop.t");
+    }
+
+    @Test
+    void replacedPackageGetsItsUnchangedBodyAgain() throws SQLException {
+        String body = "CREATE PACKAGE BODY p AS PROCEDURE a AS BEGIN NULL; END; END";
+        Schema source = schemaAfter("SET sql_mode = ORACLE", "CREATE PACKAGE p AS PROCEDURE a; END", body);
+        Schema live = schemaAfter("SET sql_mode = ORACLE", "CREATE OR REPLACE PACKAGE p AS END", body);
+
+        assertThat(diff(live, source, EVERYTHING).created())
+                .extracting(SchemaObject::kind)
+                .containsExactly(Kind.PACKAGE, Kind.PACKAGE_BODY);
+    }
+
+    @Test
+    void invalidViewDoesNotReplaceAValidOne() throws SQLException {
+        Schema source = schemaAfter("CREATE VIEW v AS SELECT n FROM t", "DROP TABLE t");
+        RestoreDiff diff = diff(schemaAfter("ALTER VIEW v AS SELECT 1"), source, EVERYTHING);
+
+        assertThat(diff.dropped()).isEmpty();
+        assertThat(checks(diff).warnings()).singleElement().asString().contains("is invalid in the source");
+    }
+
+    @Test
+    void tableThatTheSourceLacksIsNotDroppedByName() throws SQLException {
+        Schema source = schemaAfter();
+        Schema live = schemaAfter("CREATE TABLE newer (id INT)");
+
+        assertThatThrownBy(checks(diff(live, source, only("shop.newer")))::throwIfBlocked)
+                .hasMessageContaining("The source has no database or table shop.newer");
+    }
+
+    @Test
+    void partialRestoreDoesNotBreakOtherTables() throws SQLException {
+        Schema source = schemaAfter(
+                "CREATE TABLE child (id INT, FOREIGN KEY (id) REFERENCES t (id))",
+                "CREATE TRIGGER moved BEFORE INSERT ON t FOR EACH ROW DO 1");
+        for (String table : List.of("shop.t", "shop.child")) {
+            RestoreChecks checks = checks(diff(source, source, only(table)));
+            assertThat(checks.obstacles()).isEmpty();
+            assertThat(checks.warnings()).singleElement().asString().contains("may lose their parent rows");
+        }
+
+        Schema live = schemaAfter(
+                "ALTER TABLE t DROP n",
+                "DROP TRIGGER moved",
+                "CREATE TRIGGER moved BEFORE INSERT ON child FOR EACH ROW DO 1");
+
+        assertThatThrownBy(checks(diff(live, source, only("shop.t")))::throwIfBlocked)
+                .hasMessageContainingAll("belongs to the table child now", "Restore both, or drop that foreign key");
+    }
+
+    @Test
+    void objectIsNotReplacedIfItsDefinerIsMissing() throws SQLException {
+        Schema source = schemaAfter("CREATE DEFINER = gone@localhost PROCEDURE p() DO 1");
+        Schema live = schemaAfter("CREATE OR REPLACE PROCEDURE p() DO 2");
+
+        assertThatThrownBy(checks(diff(live, source, EVERYTHING))::throwIfBlocked)
+                .hasMessageContaining("Create that account");
+    }
+
+    @Test
+    void abortedRestoreKeepsTheTableThatAClientCreatedInARestoredDatabase() throws Exception {
+        RestoreDiff diff = diffAfterDroppingADatabaseWithASequence();
+
+        // Staging creates the database and the sequence, and then fails to read the source's rows.
+        assertThatThrownBy(() -> stage(diff)).hasMessageContaining("'shop.t' doesn't exist");
+        engine.execute("CREATE TABLE shop.orders SELECT 7 AS id");
+        undoStaging();
+
+        assertThat(engine.query("SHOW TABLES FROM shop")).containsExactly(List.of("orders"));
+    }
+
+    @Test
+    void abortedRestoreKeepsTheDatabaseAndTheSequenceThatAClientCreatedFirst() throws Exception {
+        RestoreDiff lacksDatabase = diffAfterDroppingADatabaseWithASequence();
+        engine.execute("CREATE DATABASE shop");
+        RestoreDiff lacksSequence = diff(schemaAfter(), lacksDatabase.source(), EVERYTHING);
+        engine.execute("CREATE SEQUENCE shop.ids");
+
+        for (RestoreDiff diff : List.of(lacksDatabase, lacksSequence)) {
+            assertThatThrownBy(() -> stage(diff)).hasMessageContaining("exists");
+            undoStaging();
+            assertThat(engine.query("SHOW TABLES FROM shop")).containsExactly(List.of("ids"));
+        }
+    }
+
+    @Test
+    void restoredRowsThatDifferFromTheSourceAreDetected() throws Exception {
+        Schema schema = schemaAfter("INSERT INTO t VALUES (1, 1)");
+        TableCopy table = schema.tableCopy(schema.objects(Kind.TABLE).get(0));
+        try (BulkConnection live =
+                RowScan.prepare(BulkConnection.open(engine.process().access()))) {
+            TableChecksum expected = RowScan.checksum(live, table, task);
+            engine.execute("UPDATE shop.t SET n = 2");
+
+            assertThatThrownBy(() -> RowPatch.verify(live, table, expected, task))
+                    .hasMessageContaining("differ from the source");
+        }
+    }
+
+    @Test
+    void updateThatMayHaveCascadedIsNotInverted() throws Exception {
+        try (LogInverse inverse =
+                inverseAfter("CREATE TABLE child (id INT, FOREIGN KEY (id) REFERENCES t (id) ON UPDATE CASCADE)")) {
+            update(inverse, List.of(1L, 1L), List.of(1L, 2L));
+
+            assertNotInverted(inverse, List.of(1L, 2L), List.of(9L, 2L), "may have cascaded");
+        }
+    }
+
+    @Test
+    void incompleteHistoryIsNotInverted() throws Exception {
+        try (LogInverse inverse = inverseAfter()) {
+            update(inverse, List.of(1L, 1L), List.of(2L, 1L));
+
+            assertNotInverted(inverse, List.of(1L, 1L), List.of(1L, 2L), "a row change is missing");
+            assertNotInverted(inverse, List.of(3L, RowValue.ABSENT), List.of(3L, 2L), "incomplete row image");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "id FLOAT PRIMARY KEY, n INT | cannot be patched",
+                "id INT, s DATE, e DATE, PERIOD FOR p (s, e), PRIMARY KEY (id, p WITHOUT OVERLAPS) | cannot be patched",
+                "id INT PRIMARY KEY, n INET6 | unsupported type",
+                "id INT PRIMARY KEY, n TEXT COMPRESSED | unsupported type",
+                "id INT PRIMARY KEY, renamed INT | unsupported type"
+            })
+    void tableWhoseRowsTheLogDoesNotDescribeExactlyIsNotInverted(String columns, String reason) throws Exception {
+        try (LogInverse inverse = inverseAfter("CREATE OR REPLACE TABLE t (" + columns + ")")) {
+            assertNotInverted(inverse, List.of(1L, 1L), List.of(1L, 2L), reason);
+        }
+    }
+
+    private static Schema schemaAfter(String... statements) throws SQLException {
+        engine.execute(
+                Stream.concat(Stream.of("USE shop"), Stream.of(statements)).toArray(String[]::new));
+        return Schema.read(engine.process().access().administration(), "shop"::equals);
+    }
+
+    private static RestoreDiff diffAfterDroppingADatabaseWithASequence() throws SQLException {
+        Schema source = schemaAfter("CREATE SEQUENCE ids", "ALTER TABLE t MODIFY n INT DEFAULT NEXTVAL(ids)");
+        return diff(schemaAfter("DROP DATABASE shop"), source, EVERYTHING);
+    }
+
+    private void stage(RestoreDiff diff) throws IOException {
+        try (BulkConnection session = openSession();
+                BulkConnection source = openSession();
+                WithheldRows withheld = new WithheldRows(directory)) {
+            RestoreJournal journal =
+                    new RestoreJournal(session, engine.process().access());
+            journal.create();
+            new Staging(session, source, withheld, journal, task).stage(diff);
+        }
+    }
+
+    private static void undoStaging() throws IOException {
+        try (BulkConnection session = openSession()) {
+            assertThat(new RestoreJournal(session, engine.process().access()).execute(true))
+                    .isEmpty();
+        }
+    }
+
+    private static BulkConnection openSession() throws IOException {
+        BulkConnection session = BulkConnection.open(engine.process().access());
+        session.execute("SET sql_log_bin = 0");
+        return session;
+    }
+
+    private static RestoreScope only(String table) {
+        return new RestoreScope(List.of(table), true);
+    }
+
+    private static RestoreDiff diff(Schema live, Schema source, RestoreScope scope) {
+        return new RestoreDiff(live, source, scope, table -> Optional.empty());
+    }
+
+    private static RestoreChecks checks(RestoreDiff diff) {
+        List<Account> accounts = Account.listAll(engine.process().access().administration());
+        return RestoreChecks.of(
+                diff, diff.created(), accounts, engine.process().flavor().statements());
+    }
+
+    private LogInverse inverseAfter(String... statements) throws SQLException {
+        Schema schema = schemaAfter(statements);
+        return new LogInverse(diff(schema, schema, EVERYTHING), task);
+    }
+
+    private static void update(LogInverse inverse, List<?> before, List<?> after) {
+        List<RowColumn> columns = Stream.of("id", "n")
+                .map(name -> new RowColumn(name, ColumnType.LONG, 0, false, Collation.BINARY, List.of()))
+                .toList();
+        inverse.onRow(
+                new TableMapEvent(1, "shop", "t", columns, List.of(0)),
+                new RowsEvent.Change(
+                        RowsEvent.Kind.UPDATE,
+                        new ArrayList<@Nullable Object>(before),
+                        new ArrayList<@Nullable Object>(after)));
+    }
+
+    private static void assertNotInverted(LogInverse inverse, List<?> before, List<?> after, String reason) {
+        assertThatThrownBy(() -> update(inverse, before, after))
+                .isInstanceOf(NotInvertibleException.class)
+                .hasMessageContaining(reason);
+    }
+}
