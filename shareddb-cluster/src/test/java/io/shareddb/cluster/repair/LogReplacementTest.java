@@ -149,4 +149,21 @@ class LogReplacementTest {
         replacement.tick();
         assertThat(replaced).hasSize(1);
     }
+
+    @Test
+    void logIsKeptUntilTheNewIdIsDurable() {
+        LogReplacement replacement = replacement();
+        replacement.request("no log");
+        disk.beforeWrite = name -> {
+            throw new StateException("node.json: cannot be written");
+        };
+
+        replacement.onRemoved();
+        assertThat(replaced).isEmpty();
+
+        disk.beforeWrite = name -> {};
+        replacement.onRemoved();
+        assertThat(replaced).hasSize(1);
+        assertThat(LocalNode.open(disk, "node1").id()).isNotEqualTo(local.id());
+    }
 }

@@ -1,6 +1,7 @@
 package io.shareddb.log.segment;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.log.LogCorruptException;
@@ -15,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
@@ -349,6 +351,120 @@ class SegmentLogTest {
             assertThatThrownBy(() -> read(log, 1))
                     .isInstanceOf(IOException.class)
                     .isNotInstanceOf(LogCorruptException.class);
+        }
+    }
+
+    @Test
+    void appendOrTruncationAtAWrongPositionChangesNothing() throws Exception {
+        try (SegmentLog log = open(disk)) {
+            append(log, 2, 100);
+            log.sync();
+            log.deleteUpTo(50);
+            long first = log.firstIndex();
+            List<String> before = read(log, first);
+
+            assertThatIllegalArgumentException().isThrownBy(() -> log.truncateFrom(first - 1));
+            assertThatIllegalArgumentException().isThrownBy(() -> log.truncateFrom(101));
+            assertThatIllegalArgumentException().isThrownBy(() -> log.append(100, 2, 1, bytes("same index")));
+            assertThatIllegalArgumentException().isThrownBy(() -> log.append(101, 1, 1, bytes("older term")));
+
+            log.sync();
+            assertThat(read(log, first)).isEqualTo(before);
+        }
+    }
+
+    @Test
+    void truncationDoesNotCutASegmentAtADamagedRecord() throws Exception {
+        try (SegmentLog log = open(disk)) {
+            append(log, 1, 5);
+            log.sync();
+            disk.flipBit(Segment.name(1), SegmentHeader.BYTES + RecordFormat.HEADER_BYTES);
+            byte[] before = disk.bytes(Segment.name(1));
+
+            assertThatThrownBy(() -> log.truncateFrom(4)).isInstanceOf(LogCorruptException.class);
+
+            assertThat(disk.bytes(Segment.name(1))).isEqualTo(before);
+        }
+    }
+
+    @Test
+    void truncationWithinALargeFileRemovesOnlyTheLaterRecords(@TempDir Path directory) throws Exception {
+        try (Disk real = DirectoryDisk.open(directory);
+                SegmentLog log =
+                        SegmentLog.open(real, 1 << 20, Runnable::run, Position.START, false, (entry, location) -> {})) {
+            for (int index = 1; index <= 8; index++) {
+                log.append(index, 1, 1, ByteBuffer.allocate(40_000));
+            }
+            log.sync();
+            log.truncateFrom(4);
+            append(log, 2, 2);
+            log.sync();
+
+            assertThat(Files.size(directory.resolve(Segment.name(1))))
+                    .isEqualTo(SegmentHeader.BYTES + 3L * RecordFormat.totalBytes(40_000));
+            assertThat(readRecord(log, 3).payload().remaining()).isEqualTo(40_000);
+            assertThat(read(log, 4)).containsExactly("entry 4 of term 2", "entry 5 of term 2");
+        }
+    }
+
+    @Test
+    void logWithoutTheFirstEntryAfterItsSnapshotIsCorrupt() throws Exception {
+        long first;
+        try (SegmentLog log = open(disk)) {
+            append(log, 1, 100);
+            log.sync();
+            log.deleteUpTo(50);
+            first = log.firstIndex();
+        }
+
+        assertThatThrownBy(() -> open(disk, new Position(1, first - 2), false))
+                .isInstanceOf(LogCorruptException.class)
+                .hasMessageContaining("starts at entry " + first);
+        try (SegmentLog log = open(disk, new Position(1, first - 1), false)) {
+            assertThat(log.lastIndex()).isEqualTo(100);
+        }
+    }
+
+    @Test
+    void contentOfAnotherLogIsNotTreatedAsTornTail() throws Exception {
+        MemoryDisk other = new MemoryDisk("other");
+        String newest;
+        try (SegmentLog log = open(disk);
+                SegmentLog foreign = open(other)) {
+            append(log, 1, 100);
+            log.sync();
+            append(foreign, 2, 100);
+            foreign.sync();
+            newest = Segment.name(Collections.max(firstIndexes(log)));
+        }
+
+        for (int offset : List.of(SegmentHeader.BYTES, 0)) { // First only the records, then the header too.
+            try (LogFile file = disk.open(newest)) {
+                file.write(ByteBuffer.wrap(other.bytes(newest)).position(offset), offset);
+            }
+            assertThatThrownBy(() -> open(disk))
+                    .isInstanceOf(LogCorruptException.class)
+                    .hasMessageContainingAll("at offset " + offset, "does not continue entry");
+        }
+    }
+
+    @Test
+    void damagedMetadataIsDetectedAndDeletesNothing() throws Exception {
+        try (SegmentLog log = open(disk)) {
+            append(log, 1, 3);
+            log.sync();
+        }
+
+        for (String file : List.of(Segment.name(1), NewestSegment.FILE_NAME)) {
+            for (int offset = 0; offset < Math.min(SegmentHeader.BYTES, disk.bytes(file).length); offset++) {
+                disk.flipBit(file, offset);
+                assertThatThrownBy(() -> open(disk), "%s at %d", file, offset).isInstanceOf(LogCorruptException.class);
+                disk.flipBit(file, offset);
+            }
+        }
+
+        try (SegmentLog log = open(disk)) {
+            assertThat(read(log, 1)).hasSize(3);
         }
     }
 
