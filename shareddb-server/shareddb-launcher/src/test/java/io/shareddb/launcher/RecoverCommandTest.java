@@ -12,6 +12,7 @@ import io.shareddb.cluster.member.FileStateStore;
 import io.shareddb.cluster.member.LocalNode;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
+import io.shareddb.cluster.member.RecoveryPlan;
 import io.shareddb.cluster.peer.AccountClient.AccountQuery;
 import io.shareddb.cluster.peer.AccountClient.AccountResponse;
 import io.shareddb.cluster.peer.AccountClient.PasswordRequest;
@@ -24,6 +25,7 @@ import io.shareddb.cluster.peer.OperationService.RemoveRequest;
 import io.shareddb.cluster.peer.OperationService.TransferRequest;
 import io.shareddb.cluster.peer.OperationService.TransferResult;
 import io.shareddb.cluster.peer.PeerReport;
+import io.shareddb.cluster.role.reconcile.ReplicaCopy;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.history.outcome.WriteFence;
@@ -40,6 +42,7 @@ import io.shareddb.log.tls.NodeTls;
 import io.shareddb.node.config.internal.NodeConfig;
 import io.shareddb.node.layout.FormatFile;
 import io.shareddb.node.layout.NodeLayout;
+import io.shareddb.node.layout.PidFile;
 import io.shareddb.node.tls.NodeTrust;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -136,6 +139,10 @@ class RecoverCommandTest {
     }
 
     private void stubPeerReport(Membership membership, int port) {
+        stubPeerReport(membership, port, 0);
+    }
+
+    private void stubPeerReport(Membership membership, int port, long committedSeq) {
         report = new PeerReport(
                 "shop",
                 3,
@@ -144,7 +151,7 @@ class RecoverCommandTest {
                 true,
                 null,
                 null,
-                NodeStatus.withoutEngine(NodeState.FOLLOWING, "", 1, null, 0),
+                NodeStatus.withoutEngine(NodeState.FOLLOWING, "", 1, null, committedSeq),
                 null,
                 membership.members(),
                 null,
@@ -249,6 +256,67 @@ class RecoverCommandTest {
 
         assertThat(recover("--yes").exitCode()).isEqualTo(ExitCodes.REFUSED);
         assertThat(nodeDirectory).doesNotExist();
+    }
+
+    @Test
+    void runningNodeWithMoreTransactionsPreventsTheRecovery() throws IOException {
+        int port = startSecondNode("kept by up");
+        Membership membership = createSurvivor(port);
+        stubPeerReport(membership, port, 7);
+        writeUpCredentials("kept by up");
+        NodeId self = membership.ids().get(0);
+        try (Disk disk = DirectoryDisk.open(new NodeLayout(nodeDirectory).log())) { // The running node does not vote.
+            TermStore.open(disk)
+                    .save(new TermStore.State(
+                            "c1", self, true, membership.ids(), List.of(self, LOST_NODE), 1, Optional.empty()));
+        }
+
+        assertRefused("is running and has transactions up to 7");
+    }
+
+    @Test
+    void directoryOfARunningNodeIsRefused() throws IOException {
+        createSurvivor(CLOSED_PORT);
+        PidFile lock = PidFile.acquire(new NodeLayout(nodeDirectory).operatorPid());
+
+        try (lock) {
+            assertRefused("Stop that node first");
+        }
+    }
+
+    @Test
+    void replicaSetMemberWithoutItsDatabaseIsRefused() throws IOException {
+        createSurvivor(CLOSED_PORT);
+        new ReplicaCopy(true).write(new FileStateStore(nodeDirectory));
+
+        assertRefused("holds no database");
+    }
+
+    @Test
+    void directoryOfAnUnknownFamilyIsNotChanged() throws IOException {
+        createSurvivor(CLOSED_PORT);
+        Files.writeString(new NodeLayout(nodeDirectory).format(), "1 other\n");
+
+        assertThat(recover("--yes", "--without-asking").err()).contains("unknown engine family");
+        assertThat(isUnchanged()).isTrue();
+    }
+
+    @Test
+    void confirmedRecoveryResumesWithItsOriginalPlan() throws IOException {
+        NodeId self = createSurvivor(CLOSED_PORT).ids().get(0);
+        FileStateStore store = new FileStateStore(nodeDirectory);
+        RecoveryPlan plan = new RecoveryPlan("c1", "c2", self, List.of(self), 2, "noon", false);
+        plan.write(store);
+
+        assertThat(recover("--yes").out()).contains("Resuming the unfinished recovery of noon");
+        assertThat(RecoveryPlan.read(store)).contains(plan.asFinished());
+    }
+
+    private void assertRefused(String reason) {
+        Outcome refused = recover("--yes", "--without-asking");
+        assertThat(refused.exitCode()).isEqualTo(ExitCodes.REFUSED);
+        assertThat(refused.err()).contains(reason);
+        assertThat(isUnchanged()).isTrue();
     }
 
     /** A cluster service that supports only status reports. */
