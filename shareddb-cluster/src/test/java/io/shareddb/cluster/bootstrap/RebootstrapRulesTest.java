@@ -1,11 +1,13 @@
 package io.shareddb.cluster.bootstrap;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.cluster.bootstrap.AdoptionDecision.Candidate;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
+import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.engine.EngineContent;
 import io.shareddb.engine.EngineProbeResult;
 import io.shareddb.engine.EngineProgress;
@@ -108,6 +110,54 @@ class RebootstrapRulesTest {
                         .orElseThrow())
                 .contains("ADOPT=new");
         assertThat(RebootstrapRules.findJoinProblem(member(1), previous, ownCluster.replacedBy("new"), "new"))
+                .isEmpty();
+    }
+
+    @Test
+    void engineWithForeignDataIsNeverReseeded() {
+        EngineProbeResult foreign = new EngineProbeResult(null, new EngineContent(List.of(), "40 MB"), null);
+
+        AdoptionDecision decision = choose("old1", engine("old1", 5, 0), foreign);
+
+        assertThat(decision.adopted()).isEmpty();
+        assertThat(decision.problem()).contains("node2", "holds data that does not come from the cluster");
+    }
+
+    @Test
+    void enginesOfTwoClustersRequireAdoptSetting() {
+        EngineProbeResult foreign =
+                engineOwnedBy(new PreviousOwner("other", "old3", VOTERS, progress(1, 0), true, false));
+
+        AdoptionDecision decision = choose("", engine("old1", 5, 0), engine("old2", 5, 0), foreign);
+
+        assertThat(decision.adopted()).isEmpty();
+        assertThat(decision.problem()).contains("different clusters", "ADOPT=old1 or ADOPT=old2 or ADOPT=old3");
+    }
+
+    @Test
+    void noClusterFormsWithoutACompleteEngine() {
+        EngineProbeResult partial =
+                engineOwnedBy(new PreviousOwner("old", "old1", VOTERS, progress(9, 0), false, false));
+
+        assertThat(choose("old1", partial).problem()).contains("no engine holds a complete copy", "interrupted reseed");
+    }
+
+    @Test
+    void nodeAcceptsPlanThatReplacesItsPreviousCluster() {
+        Membership plan = new Membership(
+                "new", "shop", List.of(member(1), member(2)), member(2).id(), List.of("old"));
+
+        assertThatCode(() -> new Candidate(member(1), engine("old1", 5, 0), "").validatePlan(plan))
+                .doesNotThrowAnyException();
+    }
+
+    @Test
+    void replicaJoinsARecoveredClusterWithoutAdoptSetting() {
+        Member replica = new Member(new NodeId("new4"), "node4", "10.0.0.4", 3307, 7071, 8008, NodeKind.REPLICA);
+        PreviousOwner previous = new PreviousOwner("old", "old4", VOTERS, progress(5, 0), true, false);
+        Membership recovered = new Membership("old", "shop", List.of(member(2))).replacedBy("new");
+
+        assertThat(RebootstrapRules.findJoinProblem(replica, previous, recovered, ""))
                 .isEmpty();
     }
 
