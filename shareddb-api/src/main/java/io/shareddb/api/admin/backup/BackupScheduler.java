@@ -80,8 +80,7 @@ final class BackupScheduler {
      * Deletes expired backups. The limits for backups in the target ignore backups that were not uploaded, so failed
      * uploads cannot empty the target.
      */
-    private static void deleteExpired(BackupSchedule schedule, List<StoredBackup> scheduled, Instant now)
-            throws IOException {
+    static void deleteExpired(BackupSchedule schedule, List<StoredBackup> scheduled, Instant now) throws IOException {
         Predicate<StoredBackup> inTarget = item -> item.stores().stream().anyMatch(TargetStore.class::isInstance);
         List<Backup> expiredOverall =
                 schedule.expired(scheduled.stream().map(StoredBackup::backup).toList(), now);

@@ -1,0 +1,107 @@
+package io.shareddb.api.admin.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.api.admin.backup.store.Backup;
+import io.shareddb.api.admin.backup.store.BackupCodec;
+import io.shareddb.api.admin.backup.store.DirectoryObjects;
+import io.shareddb.api.admin.backup.store.DirectoryStore;
+import io.shareddb.api.admin.backup.store.StoredBackup;
+import io.shareddb.api.admin.backup.store.TargetStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalTime;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the retention of scheduled backups, with a limit of one backup. Each test adds the newest backup first. */
+class BackupSchedulerTest {
+    private static final Instant NOW = Instant.parse("2026-03-01T04:00:00Z");
+
+    private final List<StoredBackup> backups = new ArrayList<>();
+    private final Path targetDirectory;
+    private final DirectoryStore local;
+    private final TargetStore target;
+
+    BackupSchedulerTest(@TempDir Path localDirectory, @TempDir Path targetDirectory) {
+        this.targetDirectory = targetDirectory;
+        this.local = new DirectoryStore("node1", localDirectory);
+        this.target = new TargetStore(new DirectoryObjects(targetDirectory, 0), new BackupCodec("key"));
+    }
+
+    @Test
+    void expiredBackupLeavesNoFileInAnyStore() throws IOException {
+        Backup newest = addOlder(".files", true);
+        Backup expired = addOlder(".files", true);
+
+        deleteExpired();
+
+        assertThat(local.list()).containsExactly(newest);
+        assertThat(target.list()).containsExactly(newest);
+        for (Path directory : List.of(local.directory(), targetDirectory)) {
+            assertThat(directory)
+                    .isDirectoryNotContaining(file -> file.toString().contains(expired.id()));
+        }
+    }
+
+    @Test
+    void failedUploadsDoNotEmptyTheTarget() throws IOException {
+        Backup newest = addOlder(".sql", false);
+        addOlder(".sql", false);
+        Backup lastUploaded = addOlder(".sql", true);
+
+        deleteExpired();
+
+        assertThat(local.list()).containsExactlyInAnyOrder(newest, lastUploaded);
+        assertThat(target.list()).containsExactly(lastUploaded);
+    }
+
+    @Test
+    void sqlDumpDoesNotDisplaceTheLastUploadedSeedOfARebuild() throws IOException {
+        Backup dump = addOlder(".sql", true);
+        addOlder(".files", false);
+        Backup seed = addOlder(".files", true);
+        addOlder(".files", true);
+
+        deleteExpired();
+
+        assertThat(target.list()).containsExactlyInAnyOrder(dump, seed);
+    }
+
+    private void deleteExpired() throws IOException {
+        BackupScheduler.deleteExpired(
+                new BackupSchedule(List.of(LocalTime.of(3, 0)), false, 1, Duration.ofDays(30), 1000), backups, NOW);
+    }
+
+    private Backup addOlder(String format, boolean uploaded) throws IOException {
+        Instant at = NOW.minus(Duration.ofDays(backups.size()));
+        String id = Backup.newId(at);
+        Backup backup = new Backup(
+                id,
+                "",
+                Backup.Kind.scheduled,
+                at.toString(),
+                "1",
+                new Backup.Source("c1", "MariaDB 11.4.5", "0-1-1"),
+                "",
+                id + format + ".gpg",
+                4,
+                "",
+                0,
+                "node1",
+                "",
+                Backup.Verification.NONE,
+                List.of());
+        local.add(backup, Files.writeString(local.newFile(), "rows"));
+        if (uploaded) {
+            target.add(backup, local.file(backup), Files.createFile(local.uploadJournal(backup)), offset -> {});
+        }
+        backups.add(new StoredBackup(backup, uploaded ? List.of(local, target) : List.of(local)));
+        return backup;
+    }
+}
