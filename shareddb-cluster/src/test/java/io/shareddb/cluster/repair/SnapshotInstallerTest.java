@@ -209,4 +209,16 @@ class SnapshotInstallerTest {
                 .hasMessageContaining("the disk is full");
         assertThat(loadCount).hasValue(1);
     }
+
+    @Test
+    void cancelledInstallerLeavesTheDataUntouched() {
+        SnapshotInstaller installer =
+                installerReceivingDonorNames(List.of(peer("first", NodeState.FOLLOWING, 0, true)));
+        RecordingTarget target = new RecordingTarget("first");
+
+        installer.cancel();
+
+        assertThatThrownBy(() -> installer.load(target, 0, line -> {})).hasMessageContaining("aborted");
+        assertThat(target.actions).isEmpty();
+    }
 }

@@ -7,6 +7,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -89,15 +90,22 @@ class FilesFormatTest {
 
     @Test
     void pathOutsideTheTargetDirectoryIsRejected() throws Exception {
-        for (String name : List.of("../stolen", "/tmp/stolen", "shop/../../stolen", "", ".")) {
-            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-            DataOutputStream block = new DataOutputStream(bytes);
-            block.writeByte(FilesWriter.HEADER);
-            new FilesHeader("mariadb", "11.4.5", "", List.of(), List.of(new FilesHeader.Entry(name, 1))).write(block);
-            ByteArrayOutputStream out = new ByteArrayOutputStream();
-            new BlockOutput(out, FilesWriter.MAGIC, FilesWriter.VERSION).write(bytes.toByteArray());
-            assertThatThrownBy(() -> read(out.toByteArray())).as(name).isInstanceOf(SnapshotFormatException.class);
+        Path outside = Files.writeString(folder.resolve("log"), "commits");
+        for (String name : List.of("../log", outside.toString(), "shop/../../log", "", ".", "a\0b")) {
+            assertThatThrownBy(() -> read(snapshotOfOneByte(name, 0, 1)))
+                    .isInstanceOf(SnapshotFormatException.class)
+                    .hasMessageStartingWith("'" + name + "' is ");
         }
+        assertThat(outside).hasContent("commits");
+    }
+
+    @Test
+    void blocksThatContradictTheHeaderAreRejected() throws Exception {
+        read(snapshotOfOneByte("t", 0, 1));
+
+        assertThatThrownBy(() -> read(snapshotOfOneByte("t", -1, 1))).hasMessageContaining("lies outside t");
+        assertThatThrownBy(() -> read(snapshotOfOneByte("t", 1, 1))).hasMessageContaining("lies outside t");
+        assertThatThrownBy(() -> read(snapshotOfOneByte("t", 0, 2))).hasMessageContaining("does not match its header");
     }
 
     @Test
@@ -105,6 +113,27 @@ class FilesFormatTest {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         new SnapshotWriter(out).write(new SnapshotFrame.End(0));
         assertThatThrownBy(() -> read(out.toByteArray())).hasMessageContaining("not a file copy");
+    }
+
+    /** Returns a complete snapshot with valid checksums, whose header lists one file of one byte. */
+    private static byte[] snapshotOfOneByte(String name, long chunkOffset, long totalBytes) throws IOException {
+        ByteArrayOutputStream header = new ByteArrayOutputStream();
+        header.write(FilesWriter.HEADER);
+        new FilesHeader("mariadb", "11.4.5", "", List.of(), List.of(new FilesHeader.Entry(name, 1)))
+                .write(new DataOutputStream(header));
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        BlockOutput blocks = new BlockOutput(out, FilesWriter.MAGIC, FilesWriter.VERSION);
+        blocks.write(header.toByteArray());
+        blocks.write(ByteBuffer.allocate(14)
+                .put((byte) FilesWriter.CHUNK)
+                .putInt(0)
+                .putLong(chunkOffset)
+                .array());
+        blocks.write(ByteBuffer.allocate(9)
+                .put((byte) FilesWriter.END)
+                .putLong(totalBytes)
+                .array());
+        return out.toByteArray();
     }
 
     /** Returns a snapshot without the large files. */

@@ -13,11 +13,14 @@ import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.engine.mysql.TestConnections;
 import io.shareddb.engine.mysql.TestEngine;
 import io.shareddb.engine.snapshot.SnapshotFormatException;
+import io.shareddb.engine.snapshot.SnapshotFrame;
 import io.shareddb.engine.snapshot.SnapshotProgress;
+import io.shareddb.engine.snapshot.SnapshotWriter;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.testing.Tags;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -88,6 +91,10 @@ class MariaDbSnapshotIT {
         assertThat(position).isEqualTo(leaderPosition());
         assertThat(progress).isNotEmpty();
         target.execute("CREATE DATABASE IF NOT EXISTS leftover", "CREATE USER IF NOT EXISTS leftover");
+        assertRefused("comes from mysql", new SnapshotFrame.Header("mysql", "8.4.3", "", 0));
+        assertRefused("the same series", new SnapshotFrame.Header("mariadb", "5.5.68", "", 0));
+        assertRefused("no header", new SnapshotFrame.Restart("DDL"), new SnapshotFrame.End(0));
+        assertThat(target.query("SHOW DATABASES")).contains(List.of("leftover"));
         assertThat(load(snapshot.toByteArray())).isEqualTo(position);
 
         assertThat(ContentCorpus.differences(target, leader)).isEmpty();
@@ -162,6 +169,10 @@ class MariaDbSnapshotIT {
         byte[] damaged = snapshot.toByteArray();
         damaged[damaged.length / 2] ^= 1;
         assertThatThrownBy(() -> load(damaged)).isInstanceOf(SnapshotFormatException.class);
+        assertRefused(
+                "has 0 rows (expected: 1)",
+                new SnapshotFrame.Header("mariadb", target.queryValue("SELECT VERSION()"), "", 0),
+                new SnapshotFrame.End(1));
         load(snapshot.toByteArray());
     }
 
@@ -187,6 +198,16 @@ class MariaDbSnapshotIT {
         } catch (SQLException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    private static void assertRefused(String reason, SnapshotFrame... frames) throws IOException {
+        ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+        SnapshotWriter writer = new SnapshotWriter(snapshot);
+        for (SnapshotFrame frame : frames) {
+            writer.write(frame);
+        }
+        writer.flush();
+        assertThatThrownBy(() -> load(snapshot.toByteArray())).hasMessageContaining(reason);
     }
 
     private static EnginePosition load(byte[] snapshot) throws Exception {
