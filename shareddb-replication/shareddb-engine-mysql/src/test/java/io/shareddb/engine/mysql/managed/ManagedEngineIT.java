@@ -106,6 +106,7 @@ class ManagedEngineIT {
                             List.of("shareddb_operator", "localhost"));
             assertThat(engine.administration().state().applied().text()).isEmpty();
             engine.execute(EngineUnderTest.isMySql() ? "SET GLOBAL super_read_only=0" : "DO 1", "CREATE DATABASE kept");
+            assertThatThrownBy(engine.process()::wipe).hasMessageContaining("its engine is running");
             try (Connection client = engine.connectAsClient()) {
                 assertThat(TestEngine.query(client, "SELECT CURRENT_USER()")).containsExactly(List.of("root@%"));
                 assertThat(TestEngine.query(client, "SHOW DATABASES"))

@@ -59,4 +59,20 @@ class PowerLossCheckTest {
         boot("first").syncDdl();
         assertThat(boot("second").beforeStart()).isEmpty();
     }
+
+    @Test
+    void intactSchemaFilesAndSystemTablesCauseNoReseed() throws IOException {
+        runEngineWith("t.frm", "\0definition");
+        Files.writeString(
+                Files.createDirectories(directory.resolve("data/mysql")).resolve("db.MAD"), "grants");
+
+        assertThat(boot("second").beforeStart()).isEmpty();
+    }
+
+    @Test
+    void schemaFileOfZerosIsDistrusted() throws IOException {
+        runEngineWith("t.frm", "\0".repeat(100));
+
+        assertThat(boot("second").beforeStart()).get().asString().contains("t.frm has lost its content");
+    }
 }

@@ -3,12 +3,15 @@ package io.shareddb.engine.mysql.flavor.mysql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.shareddb.protocol.binlog.EventHeader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -89,5 +92,30 @@ class BinlogTailTest {
         assertThat(truncate("")).isFalse();
         Files.write(dataDirectory.resolve("binlog.000009"), new byte[0]);
         assertThat(truncate("")).isFalse();
+    }
+
+    @Test
+    void fileInAnUnknownFormatIsUnchanged() throws IOException {
+        for (int offset : List.of(0, 8)) { // The magic number, and the type of the first event.
+            Path file = writeBinlog(true);
+            byte[] bytes = Files.readAllBytes(file);
+            bytes[offset] = (byte) 0xfd;
+            Files.write(file, bytes);
+
+            assertThat(truncate("")).isFalse();
+            assertThat(file).hasBinaryContent(bytes);
+        }
+    }
+
+    @Test
+    void zerosOrAnOversizedEventAfterTheLastCommitAreTruncated() throws IOException {
+        for (byte[] tail : List.of(new byte[512], ByteBufUtil.getBytes(event(33, 100_000, 0)))) {
+            Path file = writeBinlog(true);
+            byte[] committed = Files.readAllBytes(file);
+            Files.write(file, tail, StandardOpenOption.APPEND);
+
+            assertThat(truncate(UUID + ":1-7")).isTrue();
+            assertThat(file).hasBinaryContent(committed);
+        }
     }
 }
