@@ -7,11 +7,14 @@ import io.shareddb.launcher.CommandLineTest.Outcome;
 import io.shareddb.launcher.client.StubApiServer;
 import io.shareddb.launcher.terminal.ExitCodes;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -93,7 +96,15 @@ class ManagementCommandsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"node remove node2", "node reseed node2", "secret delete x"})
+    @ValueSource(
+            strings = {
+                "node remove node2",
+                "node reseed node2",
+                "secret delete x",
+                "backup delete x",
+                "branch delete x",
+                "cluster check --repair"
+            })
     void destructiveCommandRequiresConfirmation(String command) {
         Outcome outcome = run(command.split(" "));
 
@@ -230,5 +241,18 @@ class ManagementCommandsTest {
                         "its state after transaction 18",
                         "committed as transaction 22",
                         "shareddb cluster restore --at 21 --table shop");
+    }
+
+    @Test
+    void damagedDownloadDoesNotReplaceAnExistingFile(@TempDir Path directory) throws IOException {
+        Path existing = Files.writeString(directory.resolve("b.sql"), "an intact copy");
+        api.on("GET /v1/backups/b", 200, "{\"file\": \"b.sql\", \"bytes\": 4, \"sha256\": \"00\"}")
+                .on("GET /v1/backups/b/file", 200, "rows");
+
+        Outcome outcome = run("backup", "download", "b", "--to", directory.toString());
+
+        assertThat(outcome.err()).contains("does not match the backup's checksum");
+        assertThat(existing).hasContent("an intact copy");
+        assertThat(directory.resolve("b.sql.part")).doesNotExist();
     }
 }

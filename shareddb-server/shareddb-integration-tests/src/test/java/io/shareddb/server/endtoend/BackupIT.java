@@ -115,6 +115,11 @@ class BackupIT {
         backups.rollBack(seq, "physical");
 
         assertStateOnAllNodes("physical", intact);
+        assertThat(backups.api()
+                        .send("DELETE", BackupClient.path(backup) + "?dryRun=true", "")
+                        .status())
+                .isEqualTo(200);
+        assertThat(backups.api().get(BackupClient.path(backup)).status()).isEqualTo(200);
         backups.api().send("DELETE", BackupClient.path(backup), "");
     }
 
@@ -243,7 +248,9 @@ class BackupIT {
         String restore = BackupClient.path(backup) + "/restore";
         assertThat(backups.preview(restore, "{'only':['odd.child']}").toString())
                 .contains("\"allowed\":false", "foreign key `link`");
-        execute("CREATE VIEW held AS SELECT 1");
+        String options = "SELECT default_collation_name FROM information_schema.schemata WHERE schema_name = 'odd'";
+        String collation = queryValue(options);
+        execute("CREATE VIEW held AS SELECT 1", "ALTER DATABASE odd CHARACTER SET ascii");
         try (Connection reader = cluster.leader().connect("odd");
                 Statement idle = reader.createStatement()) {
             idle.execute("BEGIN");
@@ -252,6 +259,7 @@ class BackupIT {
         }
         execute("INSERT INTO plain (id) VALUES (2)");
         assertThat(queryValue("SELECT GROUP_CONCAT(HEX(b)) FROM merged")).isEqualTo("FF00275C,FF00275C");
+        assertThat(queryValue(options)).isEqualTo(collation);
         execute("DROP DATABASE odd");
     }
 
@@ -290,6 +298,10 @@ class BackupIT {
         try (Connection other = DriverManager.getConnection(
                         url, "branch", branch.path("password").asText());
                 Statement statement = other.createStatement()) {
+            assertThat(backups.api()
+                            .send("DELETE", "/v1/branches/" + branch.path("id").asText() + "?dryRun=true", "")
+                            .status())
+                    .isEqualTo(200);
             assertThat(statement.executeUpdate("UPDATE t SET n = 0")).isEqualTo(1000);
             backups.api().send("DELETE", "/v1/branches/" + branch.path("id").asText(), "");
             assertThat(other.isValid(5)).isFalse();
@@ -326,6 +338,9 @@ class BackupIT {
         assertThat(queryValue("SELECT COUNT(*) FROM seen, local, t")).isEqualTo("1000");
         assertThat(queryValue("SELECT COUNT(*) FROM mysql.user WHERE user = 'intruder'"))
                 .isEqualTo("0");
+        execute("UPDATE fresh SET id = 2"); // Only rows differ now, so one transaction restores them.
+        backups.run(BackupClient.path(dump) + "/restore", "{'only':['uploaded.fresh']}");
+        assertThat(queryValue("SELECT GROUP_CONCAT(id) FROM fresh")).isEqualTo("1");
         backups.api().send("POST", "/deletebackup", "{'filename':'old.sql'}");
         assertThat(backups.api().get("/getbackupfile/" + file).status()).isEqualTo(404);
     }

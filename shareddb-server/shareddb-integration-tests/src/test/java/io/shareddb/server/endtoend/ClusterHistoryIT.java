@@ -235,6 +235,29 @@ class ClusterHistoryIT {
     }
 
     @Test
+    void undoThatCannotBeExactChangesNothing() throws Exception {
+        try (Connection connection = cluster.leader().connect("");
+                Statement statement = connection.createStatement()) {
+            executeAll(
+                    statement,
+                    "CREATE DATABASE inexact",
+                    "USE inexact",
+                    "CREATE TABLE a (id INT PRIMARY KEY)",
+                    "CREATE TABLE b (id INT PRIMARY KEY, flags SET('', 'x'))");
+            String altered = commit(statement, List.of("INSERT INTO a VALUES (1)"));
+            executeAll(statement, "ALTER TABLE a ADD n INT DEFAULT 2");
+            String ambiguous = commit(statement, List.of("INSERT INTO b VALUES (1, 'x')"));
+            awaitTransaction(ambiguous);
+
+            assertThat(undo(altered, "overwrite", 409)).contains("its columns have changed");
+            assertThat(undo(ambiguous, "overwrite", 409)).contains("an empty label");
+
+            assertThat(RandomTransactions.state(statement)).containsExactly("a|1|2", "b|1|x");
+            executeAll(statement, "DROP DATABASE inexact");
+        }
+    }
+
+    @Test
     void undoOfAFormerLeadersRowEventsGetsAGtidOfTheCurrentLeader() throws Exception {
         TestNode formerLeader = cluster.leader();
         String mistake;

@@ -102,6 +102,12 @@ class DataApiIT {
                 leader.send("PATCH", row, "{'values': {'status': 'sent'}, 'expected': {'status': 'new'}}");
         assertProblem(staleUpdate, 409, "row-changed");
         assertThat(staleUpdate.json().path("current").path("status").asText()).isEqualTo("paid");
+        for (String stale : List.of("{'status': null}", "{'total': 1.2}")) {
+            assertProblem(
+                    leader.send("PATCH", row, "{'values': {'total': 0}, 'expected': " + stale + "}"),
+                    409,
+                    "row-changed");
+        }
         assertSuccess(follower.send("DELETE", row, ""));
         assertProblem(follower.send("DELETE", row, ""), 404, "no-such-row");
         assertProblem(leader.send("PATCH", row, "{'values': {'status': 'x'}}"), 404, "no-such-row");
