@@ -56,10 +56,8 @@ final class BackupScheduler {
         }
         lastSchedule = schedule;
         nextPoll = now.plus(POLL_INTERVAL);
-        List<StoredBackup> scheduled = catalog.list().items().stream()
-                .filter(item -> item.backup().kind() == Backup.Kind.scheduled
-                        && item.backup().belongsTo(monitor.view().id()))
-                .toList();
+        List<StoredBackup> scheduled =
+                scheduledBy(monitor.view().id(), catalog.list().items());
         if (scheduled.stream().anyMatch(item -> !item.backup().time().isBefore(due.get()))) {
             lastCompleted = due.get();
         }
@@ -74,6 +72,14 @@ final class BackupScheduler {
             nextPoll = now; // A small backup may be complete before the next tick.
         }
         deleteExpired(schedule, scheduled, now);
+    }
+
+    /** Returns the backups to which the schedule and its retention apply. */
+    static List<StoredBackup> scheduledBy(@Nullable String clusterId, List<StoredBackup> backups) {
+        return backups.stream()
+                .filter(item -> item.backup().kind() == Backup.Kind.scheduled
+                        && item.backup().belongsTo(clusterId))
+                .toList();
     }
 
     /**

@@ -73,21 +73,38 @@ class BackupSchedulerTest {
         assertThat(target.list()).containsExactlyInAnyOrder(dump, seed);
     }
 
+    @Test
+    void manualBackupsAndThoseOfAnotherClusterNeverExpire() throws IOException {
+        addOlder(".files", true);
+        addOlder(Backup.Kind.manual, "c1", ".files", true);
+        addOlder(Backup.Kind.scheduled, "lost", ".files", true);
+
+        deleteExpired();
+
+        assertThat(target.list()).hasSize(3);
+    }
+
     private void deleteExpired() throws IOException {
         BackupScheduler.deleteExpired(
-                new BackupSchedule(List.of(LocalTime.of(3, 0)), false, 1, Duration.ofDays(30), 1000), backups, NOW);
+                new BackupSchedule(List.of(LocalTime.of(3, 0)), false, 1, Duration.ofDays(30), 1000),
+                BackupScheduler.scheduledBy("c1", backups),
+                NOW);
     }
 
     private Backup addOlder(String format, boolean uploaded) throws IOException {
+        return addOlder(Backup.Kind.scheduled, "c1", format, uploaded);
+    }
+
+    private Backup addOlder(Backup.Kind kind, String cluster, String format, boolean uploaded) throws IOException {
         Instant at = NOW.minus(Duration.ofDays(backups.size()));
         String id = Backup.newId(at);
         Backup backup = new Backup(
                 id,
                 "",
-                Backup.Kind.scheduled,
+                kind,
                 at.toString(),
                 "1",
-                new Backup.Source("c1", "MariaDB 11.4.5", "0-1-1"),
+                new Backup.Source(cluster, "MariaDB 11.4.5", "0-1-1"),
                 "",
                 id + format + ".gpg",
                 4,
