@@ -229,6 +229,11 @@ class MongoBackupIT {
         run("{insert: 'unselected', documents: [{_id: 2}, {_id: 3}]}");
         run("{insert: 'a', documents: [{_id: 2}]}\n{insert: 'b', documents: [{_id: 2}]}");
         run("{drop: 'z'}");
+        Map<String, String> changed = content(cluster);
+        assertThat(api.awaitFailure(api.api().send("POST", "/v1/restore", request.replace(".z'", ".typo'"))))
+                .contains(".typo is not a database or collection", "Nothing was changed");
+        awaitRecovery();
+        assertThat(content(cluster)).isEqualTo(changed);
         TestNode leader = cluster.leader();
         try (MongoClient engine = Mongo.connectEngine(leader);
                 ClientSession aborted = client.startSession();
