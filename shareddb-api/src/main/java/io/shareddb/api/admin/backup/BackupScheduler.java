@@ -56,10 +56,8 @@ final class BackupScheduler {
         }
         lastSchedule = schedule;
         nextPoll = now.plus(POLL_INTERVAL);
-        List<StoredBackup> scheduled = catalog.list().items().stream()
-                .filter(item -> item.backup().kind() == Backup.Kind.scheduled
-                        && item.backup().belongsTo(monitor.view().id()))
-                .toList();
+        List<StoredBackup> scheduled =
+                scheduledBy(monitor.view().id(), catalog.list().items());
         if (scheduled.stream().anyMatch(item -> !item.backup().time().isBefore(due.get()))) {
             lastCompleted = due.get();
         }
@@ -76,12 +74,19 @@ final class BackupScheduler {
         deleteExpired(schedule, scheduled, now);
     }
 
+    /** Returns the backups to which the schedule and its retention apply. */
+    static List<StoredBackup> scheduledBy(@Nullable String clusterId, List<StoredBackup> backups) {
+        return backups.stream()
+                .filter(item -> item.backup().kind() == Backup.Kind.scheduled
+                        && item.backup().belongsTo(clusterId))
+                .toList();
+    }
+
     /**
      * Deletes expired backups. The limits for backups in the target ignore backups that were not uploaded, so failed
      * uploads cannot empty the target.
      */
-    private static void deleteExpired(BackupSchedule schedule, List<StoredBackup> scheduled, Instant now)
-            throws IOException {
+    static void deleteExpired(BackupSchedule schedule, List<StoredBackup> scheduled, Instant now) throws IOException {
         Predicate<StoredBackup> inTarget = item -> item.stores().stream().anyMatch(TargetStore.class::isInstance);
         List<Backup> expiredOverall =
                 schedule.expired(scheduled.stream().map(StoredBackup::backup).toList(), now);
