@@ -3,6 +3,7 @@ package io.shareddb.server.endtoend;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.engine.mysql.managed.EngineBinaries;
 import io.shareddb.junit.TestCluster;
@@ -14,6 +15,7 @@ import io.shareddb.junit.internal.Poll;
 import io.shareddb.node.config.Setting;
 import io.shareddb.testing.Tags;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -123,6 +125,23 @@ class AdoptionIT {
                     .containsExactly("GUINESS", "JÖRGENSEN", "WAHLBERG");
             assertThat(Engines.column(statement, "SHOW GRANTS FOR 'app'@'%'")).hasSize(2);
         }
+        assertFirstRestoreSavesTheAdoptedData();
+    }
+
+    /** The log does not contain adopted rows, so only a backup lets an administrator undo the restore. */
+    private void assertFirstRestoreSavesTheAdoptedData() throws Exception {
+        BackupClient backups = new BackupClient(cluster.leader().adminPort());
+        byte[] sql = "CREATE DATABASE other; USE other; CREATE TABLE t (id INT PRIMARY KEY);"
+                .getBytes(StandardCharsets.UTF_8);
+        JsonNode dump = backups.awaitSuccess(backups.upload(sql));
+        long before = cluster.leader().committedSeq();
+
+        backups.run(BackupClient.path(dump) + "/restore", "");
+
+        assertThat(backups.list())
+                .filteredOn(backup -> backup.path("name").asText().equals("before-restore"))
+                .singleElement()
+                .satisfies(backup -> assertThat(backup.path("seq").asLong()).isGreaterThanOrEqualTo(before));
     }
 
     @Test
