@@ -1,6 +1,7 @@
 package io.shareddb.server.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.mysql.cj.jdbc.JdbcConnection;
@@ -126,6 +127,14 @@ class EngineAccountsIT {
                     .failsWithin(Duration.ofSeconds(30))
                     .withThrowableThat()
                     .withMessageContaining("cannot check the login");
+            Accounts.Account root = new Accounts.Account("root", Optional.of("root@%"), false);
+            for (Accounts source : List.of(accounts, stale)) {
+                boolean upToDate = source.equals(accounts);
+                assertThat(source.mayKill(root, root).toCompletableFuture().join())
+                        .isEqualTo(upToDate);
+                assertThat(source.maySeeAllSessions(root).toCompletableFuture().join())
+                        .isEqualTo(upToDate);
+            }
             assertThat(stale.privileges(new Accounts.Account("alice", Optional.of("alice@%"), false)))
                     .failsWithin(Duration.ofSeconds(30))
                     .withThrowableThat()
@@ -301,6 +310,10 @@ class EngineAccountsIT {
         engine.execute("SET sql_log_bin = 0", "CREATE USER bob@'%' IDENTIFIED WITH " + method);
         assertThat(loginError(leader.port(), BOB, ""))
                 .startsWith("1045 Access denied for user 'bob'@'127.0.0.1': its authentication plugin " + method);
+        try (Connection connection = TestProxy.connect(leader.port(), ALICE, "")) {
+            assertThatThrownBy(() -> connection.unwrap(JdbcConnection.class).changeUser("bob", ""))
+                    .hasMessageContaining("its authentication plugin " + method);
+        }
     }
 
     @Test
@@ -319,5 +332,17 @@ class EngineAccountsIT {
     void clientsCannotLogInAsTheOperator() {
         Credentials operator = new Credentials("shareddb_operator", "");
         assertThat(loginError(leader.port(), operator, "")).startsWith("1045 ");
+    }
+
+    @Test
+    void clientsCannotUseTheStatementsOfPeers() throws SQLException {
+        for (TestProxy proxy : proxies()) {
+            try (Connection connection = TestProxy.connect(proxy.port(), ALICE, "")) {
+                for (String subject : List.of("SESSIONS", "WRITERS", "BARRIER", "VARIABLES 0")) {
+                    assertThatThrownBy(() -> ProxyEngine.queryValue(connection, "SHOW SHAREDDB " + subject))
+                            .hasMessageContaining("only the nodes of the cluster");
+                }
+            }
+        }
     }
 }

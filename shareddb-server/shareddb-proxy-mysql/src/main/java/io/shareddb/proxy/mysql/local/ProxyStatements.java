@@ -62,16 +62,16 @@ public final class ProxyStatements {
     public Optional<CompletionStage<Reply>> execute(ProxyStatement statement, String text) {
         boolean peer = session.isPeer();
         if (statement instanceof ProxyStatement.Barrier) {
-            return peer ? Optional.of(readIndex()) : Optional.empty();
+            return Optional.of(peer ? readIndex() : refusePeerStatement());
         }
         if (statement instanceof ProxyStatement.AdoptVariables adopt) {
-            return peer ? Optional.of(adoptVariables(adopt.seq())) : Optional.empty();
+            return Optional.of(peer ? adoptVariables(adopt.seq()) : refusePeerStatement());
         }
         if (statement instanceof ProxyStatement.Sessions) {
-            return peer ? Optional.of(sessions()) : Optional.empty();
+            return Optional.of(peer ? sessions() : refusePeerStatement());
         }
         if (statement instanceof ProxyStatement.Writers) {
-            return peer ? Optional.of(writers()) : Optional.empty();
+            return Optional.of(peer ? writers() : refusePeerStatement());
         }
         if (statement instanceof ProxyStatement.ShowProcessList query) {
             return peer ? Optional.empty() : Optional.of(showProcessList(text, query.full()));
@@ -216,6 +216,11 @@ public final class ProxyStatements {
                 .orTimeout(OneShotQueries.PEER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .handleAsync(
                         (done, failure) -> seqResult(seq), session.channel().eventLoop());
+    }
+
+    /** Refuses a client locally. If a follower forwarded the statement, the leader would receive it from a peer. */
+    private static CompletionStage<Reply> refusePeerStatement() {
+        return CompletableFuture.completedFuture(new Reply.Failure(ProxyErrors.peersOnly()));
     }
 
     /** Counts the clients of all nodes. */

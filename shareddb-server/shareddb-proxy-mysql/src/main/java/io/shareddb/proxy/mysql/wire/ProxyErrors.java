@@ -402,6 +402,10 @@ public final class ProxyErrors {
         return new ErrPacket(1095, "HY000", "You are not owner of thread " + id);
     }
 
+    public static ErrPacket peersOnly() {
+        return new ErrPacket(1227, "42000", "Access denied; only the nodes of the cluster may send this statement");
+    }
+
     public static ErrPacket killFailed(Throwable cause) {
         return new ErrPacket(
                 1105,
