@@ -199,7 +199,7 @@ public final class Classifier {
                 context = Context.ROLES;
                 findings.add(WRITE);
             }
-            case "create", "alter", "drop" -> onDefinition(verb, rest.next(), rest.next());
+            case "create", "alter", "drop" -> onDefinition(verb, rest);
             case "truncate" -> findings.add(Effect.WRITES);
             default -> findings.add(WRITE);
         }
@@ -252,8 +252,14 @@ public final class Classifier {
         }
     }
 
-    private void onDefinition(Token verb, Token object, Token name) {
-        context = Refusals.isRoleObject(object) && !name.is("mapping") ? Context.ROLES : Context.DEFINITION;
+    private void onDefinition(Token verb, Lexer rest) {
+        Token object = rest.next();
+        Token first = rest.next();
+        Token second = rest.next();
+        Token name = first.is("if") && second.is("exists") ? rest.next() : first;
+        // The word alone does not suffice, because a role may be named "mapping".
+        boolean userMapping = first.is("mapping") && (second.is("for") || second.is("if"));
+        context = Refusals.isRoleObject(object) && !userMapping ? Context.ROLES : Context.DEFINITION;
         findings.add(
                 verb.is("drop")
                         ? Effects.of(Effect.WRITES, Effect.RELEASES_STATE)

@@ -40,7 +40,7 @@ public final class Refusals {
         return null;
     }
 
-    /** Checks the first three tokens of {@code CREATE}, {@code ALTER} or {@code DROP}. */
+    /** Checks the object and its name in {@code CREATE}, {@code ALTER} or {@code DROP}. */
     static @Nullable ErrorResponse ofDefinition(Token verb, Token object, Token name) {
         return switch (verb.text() + " " + object.text()) {
             case "alter system" -> refuse("ALTER SYSTEM", "it would change only one node; use ENGINE_OPTIONS");

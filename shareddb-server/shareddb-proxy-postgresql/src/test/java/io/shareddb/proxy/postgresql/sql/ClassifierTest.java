@@ -62,10 +62,17 @@ class ClassifierTest {
     @ValueSource(
             strings = {
                 "DO $$ BEGIN EXECUTE 'GRANT pg_execute_server_program TO a'; END $$",
+                "CREATE USER mapping IN ROLE pg_execute_server_program",
+                "DROP ROLE mapping, shareddb_read",
                 "CREATE USER a IN ROLE pg_read_server_files",
                 "GRANT U&\"shareddb\\005fmetadata\" TO a",
                 "ALTER USER shareddb_metadata PASSWORD 'a'",
                 "COPY t TO PROGRAM 'cat'",
+                "DROP DATABASE shareddb",
+                "ALTER DATABASE \"shareddb\" OWNER TO a",
+                "DROP DATABASE IF EXISTS shareddb",
+                "CREATE TABLESPACE a LOCATION '/a'",
+                "ALTER SUBSCRIPTION a SET (synchronous_commit = off)",
                 "ALTER SYSTEM SET fsync = off",
                 "SELECT pg_promote()"
             })
@@ -78,6 +85,9 @@ class ClassifierTest {
             strings = {
                 "SET synchronous_commit = remote_apply",
                 "UPDATE servers SET synchronous_commit = 'off'",
+                "CREATE USER MAPPING FOR a SERVER shareddb_other",
+                "DROP USER MAPPING IF EXISTS FOR a SERVER shareddb_other",
+                "DROP DATABASE IF EXISTS shareddb_test",
                 "GRANT ALL ON DATABASE shareddb_test TO a",
                 "COPY (SELECT * FROM program) TO STDOUT"
             })
