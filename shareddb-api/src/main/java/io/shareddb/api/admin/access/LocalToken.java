@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemNotFoundException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -64,7 +65,7 @@ public record LocalToken(String text, Path file) {
             if (matcher.find()) {
                 try {
                     return Optional.of(Path.of(URI.create(matcher.group(1))));
-                } catch (IllegalArgumentException e) {
+                } catch (IllegalArgumentException | FileSystemNotFoundException e) {
                     return Optional.empty(); // The server is not a Shared DB node.
                 }
             }

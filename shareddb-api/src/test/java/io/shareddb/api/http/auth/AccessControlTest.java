@@ -9,11 +9,13 @@ import io.shareddb.api.admin.access.LocalToken;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.api.admin.remote.NodeRequests;
+import io.shareddb.api.admin.secret.SecretStore;
 import io.shareddb.api.http.HttpServer;
 import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.EndpointHandler;
 import io.shareddb.api.http.endpoint.Response;
 import io.shareddb.api.v1.security.LoginEndpoints;
+import io.shareddb.api.v1.security.SecretEndpoints;
 import io.shareddb.engine.admin.Caller;
 import io.shareddb.engine.admin.Freshness;
 import io.shareddb.engine.admin.Problem;
@@ -23,6 +25,7 @@ import io.shareddb.engine.metadata.MetadataStore;
 import io.shareddb.engine.mysql.metadata.MySqlMetadata;
 import io.shareddb.engine.sql.JdbcMetadataStore;
 import io.shareddb.log.NodeId;
+import io.undertow.util.Headers;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -53,6 +56,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests a two-node cluster whose database has the accounts {@code root} and {@code app}, both with the password
@@ -76,6 +80,7 @@ class AccessControlTest {
     private volatile boolean databaseAvailable = true;
     private volatile Freshness freshness = Freshness.CONFIRMED;
     private volatile String password = "right";
+    private volatile String clientHost = "127.0.0.1";
 
     /** A node that can forward requests to its peer. */
     private final class Node implements NodeRequests, AutoCloseable {
@@ -97,6 +102,8 @@ class AccessControlTest {
                     request -> Response.json(request.caller().name())));
             endpoints.add(Endpoint.of("POST", "/v1/write", Scope.WRITE, request -> Response.noContent()));
             endpoints.add(Endpoint.of("POST", "/v1/operate", Scope.OPERATE, request -> Response.noContent()));
+            SecretStore secrets = new SecretStore(metadata.secrets(), cipher, Clock.systemUTC());
+            endpoints.addAll(new SecretEndpoints(secrets, "192.0.2.7"::equals).endpoints());
             handler = new EndpointHandler(
                     endpoints,
                     access,
@@ -106,7 +113,10 @@ class AccessControlTest {
                         throw new ProblemException(Problem.notFound(exchange.getRequestPath()));
                     },
                     Duration.ofSeconds(20));
-            server = HttpServer.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), handler);
+            server = HttpServer.start(
+                    new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
+                    exchange ->
+                            handler.handleRequest(exchange.setSourceAddress(new InetSocketAddress(clientHost, 4711))));
         }
 
         private static int freePort() throws Exception {
@@ -398,5 +408,99 @@ class AccessControlTest {
                             .statusCode())
                     .isEqualTo(401);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"%spassword", "%smissing", "no URI", "http://example.com/token"})
+    void serverThatNamesAnotherFileReceivesNothing(String location) throws Exception {
+        Files.writeString(directory.resolve("password"), "hunter2");
+        String challenge = "Shareddb-Local file=\""
+                + location.replace("%s", directory.toUri().toString()) + "\"";
+        try (HttpServer rogueServer =
+                HttpServer.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), exchange -> {
+                    exchange.getResponseHeaders().put(Headers.WWW_AUTHENTICATE, challenge);
+                    exchange.setStatusCode(exchange.getRequestHeaders().contains("Authorization") ? 200 : 401);
+                })) {
+            URI uri = URI.create("http://127.0.0.1:" + rogueServer.address().getPort());
+            var response =
+                    LocalClient.send(http, HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.discarding());
+
+            assertThat(response.statusCode()).isEqualTo(401);
+        }
+    }
+
+    @Test
+    void remoteClientCanNeitherUseNorLocateTheLocalToken() throws Exception {
+        clientHost = "192.0.2.1";
+        String token =
+                "Bearer " + Files.readString(directory.resolve("1 token")).strip();
+
+        assertThat(status(nodes.get(0), "GET", "/v1/look", "Authorization", token))
+                .isEqualTo(401);
+        HttpResponse<String> challenge = send(nodes.get(0), "GET", "/v1/look", "");
+        assertThat(challenge.headers().allValues("WWW-Authenticate")).containsExactly("Bearer realm=\"Shared DB\"");
+        assertThat(challenge.body()).doesNotContain(directory.toString());
+    }
+
+    @Test
+    void trustedAddressMayOnlyReadSecrets() throws Exception {
+        Node node = nodes.get(0);
+        assertThat(status(node, "GET", "/v1/secrets/key")).isEqualTo(401);
+        assertThat(status(node, "GET", "/v1/secrets/key", "Authorization", basic("app", "right")))
+                .isEqualTo(403);
+
+        clientHost = "192.0.2.7";
+        assertThat(send(node, "GET", "/v1/secrets/key", "").body()).contains("no-such-secret");
+        assertThat(status(node, "GET", "/v1/secrets")).isEqualTo(401);
+        assertThat(status(node, "DELETE", "/v1/secrets/key")).isEqualTo(401);
+    }
+
+    @Test
+    void loginNeedsBothUserAndPassword() throws Exception {
+        for (String body : List.of("{\"user\":\"root\"}", "{\"password\":\"right\"}")) {
+            assertThat(send(nodes.get(0), "POST", "/v1/login", body).statusCode())
+                    .isEqualTo(400);
+        }
+    }
+
+    @Test
+    void cookiesAreSecureBehindAProxyThatAddsTls() throws Exception {
+        String body = "{\"user\":\"root\",\"password\":\"right\"}";
+        HttpResponse<String> response = send(nodes.get(0), "POST", "/v1/login", body, "X-Forwarded-Proto", "https");
+
+        assertThat(response.headers().allValues("Set-Cookie"))
+                .hasSize(2)
+                .allMatch(cookie -> cookie.contains("; Secure"));
+    }
+
+    @Test
+    void headRequestNeedsALoginButNoCsrfToken() throws Exception {
+        String session = "shareddb-session=" + cookies(login("root")).get("shareddb-session");
+
+        assertThat(status(nodes.get(0), "HEAD", "/v1/look")).isEqualTo(401);
+        assertThat(status(nodes.get(0), "HEAD", "/v1/look", "Cookie", session)).isEqualTo(200);
+    }
+
+    @Test
+    void dryRunDoesNotHideAFailedLoginFromTheAuditLog() throws Exception {
+        assertThat(status(nodes.get(0), "POST", "/v1/write?dryRun=true", "Authorization", basic("root", "guess")))
+                .isEqualTo(401);
+
+        assertThat(recordedRequests).containsExactly(" POST /v1/write unauthorized");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "text/plain", "application/x-www-form-urlencoded", "multipart/form-data"})
+    void chunkedBodyThatNeedsNoCorsPreflightIsRefused(String mediaType) throws Exception {
+        HttpRequest.Builder request = HttpRequest.newBuilder(nodes.get(0).uri("/v1/write"))
+                .header("Authorization", basic("root", "right"))
+                .POST(HttpRequest.BodyPublishers.fromPublisher(HttpRequest.BodyPublishers.ofString("{}")));
+        if (!mediaType.isEmpty()) {
+            request.header("Content-Type", mediaType);
+        }
+
+        assertThat(http.send(request.build(), HttpResponse.BodyHandlers.ofString())
+                        .body())
+                .contains("(expected: application/json)");
     }
 }
