@@ -3,13 +3,15 @@ package io.shareddb.api.http.endpoint;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
 import io.undertow.server.HttpServerExchange;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.xnio.IoUtils;
 import org.xnio.XnioExecutor;
 
 /** Closes a long-running exchange, such as an event stream, when a check of its credentials fails. Thread-safe. */
-record AccessRevocationWatcher(HttpServerExchange exchange, Authenticator authenticator, Scope requiredScope) {
-    private static final int INTERVAL_SECONDS = 10;
+record AccessRevocationWatcher(
+        HttpServerExchange exchange, Authenticator authenticator, Scope requiredScope, Duration interval) {
+    static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(10);
 
     /** Rechecks the credentials periodically until the exchange completes. */
     void start() {
@@ -24,8 +26,8 @@ record AccessRevocationWatcher(HttpServerExchange exchange, Authenticator authen
         return exchange.getIoThread()
                 .executeAfter(
                         () -> exchange.getConnection().getWorker().execute(this::check),
-                        INTERVAL_SECONDS,
-                        TimeUnit.SECONDS);
+                        interval.toMillis(),
+                        TimeUnit.MILLISECONDS);
     }
 
     private void check() {

@@ -132,7 +132,7 @@ public final class EndpointHandler implements HttpHandler {
             exchange.setPersistent(false);
         } else if (response instanceof Response.Detached || response instanceof Response.Streamed) {
             new AccessRevocationWatcher(
-                            exchange, authenticator, match.endpoint().scope())
+                            exchange, authenticator, match.endpoint().scope(), AccessRevocationWatcher.DEFAULT_INTERVAL)
                     .start();
         }
         send(exchange, response);
