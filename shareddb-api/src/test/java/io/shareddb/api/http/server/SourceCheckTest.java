@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.api.http.CrossSiteCheck;
 import io.shareddb.api.http.HttpServer;
+import io.undertow.util.Headers;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -83,6 +84,43 @@ class SourceCheckTest {
             assertThat(response.body()).contains(text);
             assertThat(response.headers().firstValue("Location"))
                     .isEqualTo(Optional.of("https" + urlWithoutScheme).filter(url -> status == 307));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            # client,  scheme, method, host,       origin,               Sec-Fetch-Site, status
+            192.0.2.1, https,  POST,   db.example, https://db.example,   same-origin,    200
+            192.0.2.1, http,   POST,   db.example, http://db.example,    same-origin,    200
+            192.0.2.1, https,  POST,   db.example, https://evil.example, same-origin,    403
+            192.0.2.1, https,  POST,   db.example, https://db.example,   cross-site,     403
+            192.0.2.1, https,  GET,    db.example, https://db.example,   cross-site,     200
+            127.0.0.1, http,   GET,    evil@db1,   http://evil@db1,      same-origin,    400
+            """)
+    void allowedClientIsCheckedForCrossSiteNavigation(
+            String client, String scheme, String method, String host, String origin, String site, int status)
+            throws Exception {
+        SourceCheck guard = new SourceCheck(
+                exchange -> exchange.endExchange(),
+                Set.of(),
+                other -> true,
+                scheme.equals("https"),
+                new CrossSiteCheck(() -> "db1"));
+        try (HttpServer server =
+                HttpServer.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), exchange -> {
+                    exchange.getRequestHeaders().put(Headers.HOST, host);
+                    exchange.setRequestScheme(scheme).setSourceAddress(new InetSocketAddress(client, 4711));
+                    guard.handleRequest(exchange);
+                })) {
+            URI uri = URI.create("http://127.0.0.1:" + server.address().getPort());
+            HttpRequest request = HttpRequest.newBuilder(uri)
+                    .method(method, HttpRequest.BodyPublishers.noBody())
+                    .headers("Origin", origin, "Sec-Fetch-Site", site)
+                    .headers("Sec-Fetch-Mode", "navigate", "Sec-Fetch-Dest", "document")
+                    .build();
+            var response = HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.discarding());
+
+            assertThat(response.statusCode()).isEqualTo(status);
         }
     }
 }

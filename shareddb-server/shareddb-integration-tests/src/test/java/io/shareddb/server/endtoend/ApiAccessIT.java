@@ -560,4 +560,26 @@ class ApiAccessIT {
         execute("LOAD DATA INFILE '" + allowed + "' INTO TABLE stolen.t");
         assertThat(countRows("stolen.t")).isEqualTo("1");
     }
+
+    @Test
+    void requestMayNeedAHigherScopeThanItsRoute() throws Exception {
+        execute("CREATE USER historian IDENTIFIED BY 'x'");
+        String pastQuery = "{\"sql\":\"SELECT 1\",\"atSeq\":\"1\"}";
+        assertForbidden("POST", "/v1/query", pastQuery, basicAuth("historian", "x"), "a point-in-time query");
+
+        JsonNode token = sendForJson(leader, "POST", "/v1/tokens", "{\"name\":\"duty\",\"scope\":\"operate\"}", ROOT);
+        String operator = "Bearer " + token.path("token").asText();
+        assertForbidden("POST", "/v1/query", "{\"sql\":\"SELECT 1\"}", operator, "a statement requires");
+        assertForbidden("POST", "/v1/backups", "{\"scheduled\":true}", operator, "a scheduled backup");
+        assertForbidden("GET", "/v1/transactions?table=mysql.user&key=1", "", operator, "only administrators");
+        assertForbidden("GET", "/v1/databases/mysql/tables/db/rows", "", operator, "the database mysql");
+        assertForbidden("GET", "/v1/secrets/any", "", operator, "not allowed to read secrets");
+    }
+
+    private static void assertForbidden(String method, String path, String body, String authorization, String reason)
+            throws Exception {
+        HttpResponse<String> response = send(leader, method, path, body, authorization);
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(403);
+        assertThat(response.body()).contains(reason);
+    }
 }

@@ -150,6 +150,15 @@ class MongoApiIT {
     }
 
     @Test
+    void internalAccountAndEmptyCredentialsCannotLogIn() throws Exception {
+        for (String login :
+                List.of(ApiClient.basic("__system", "x"), ApiClient.basic("", "x"), ApiClient.basic("blank", ""))) {
+            assertThat(new ApiClient(api.port(), login).get("/v1/login").status())
+                    .isEqualTo(401);
+        }
+    }
+
+    @Test
     void laggingFollowerDoesNotHonorARevokedPrivilege() throws Exception {
         ApiClient watcher = new ApiClient(api.port(), ApiClient.basic("watcher", "p"));
         try (MongoClient client = Mongo.connect(follower, "&appName=watched");

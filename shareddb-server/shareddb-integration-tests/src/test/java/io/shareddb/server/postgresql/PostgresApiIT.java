@@ -219,6 +219,8 @@ class PostgresApiIT {
         ApiClient clerk = new ApiClient(api.port(), ApiClient.basic("api_clerk", "secret"));
         assertThat(ok(api.get("/v1/login")).path("scope").asText()).isEqualTo("admin");
         assertThat(ok(clerk.get("/v1/login")).path("scope").asText()).isEqualTo("write");
+        assertProblem(new ApiClient(api.port(), ApiClient.basic("api_clerk", "")).get("/v1/login"), "wrong-password");
+        assertProblem(new ApiClient(api.port(), ApiClient.basic("", "secret")).get("/v1/login"), "wrong-password");
         assertProblem(clerk.get(table("t")), "no-such-table");
         execute("DROP ROLE api_clerk");
         Poll.until(

@@ -1,0 +1,78 @@
+package io.shareddb.api.admin.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.api.admin.access.BrowserSessions.BrowserSession;
+import io.shareddb.engine.admin.Caller;
+import io.shareddb.engine.admin.Freshness;
+import io.shareddb.engine.metadata.MetadataStore.LogoutRecords;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class BrowserSessionsTest {
+    private static final Caller.Login LOGIN = new Caller.Login("root", "hunter2");
+
+    private Instant now = Instant.parse("2030-01-01T00:00:00Z");
+    private final InstantSource time = () -> now;
+    private final Map<String, Long> storedLogouts = new HashMap<>();
+    private final BrowserSessions node = startNode();
+    private final BrowserSession session = node.create(LOGIN);
+
+    private BrowserSessions startNode() {
+        LogoutRecords logouts = new LogoutRecords() {
+            @Override
+            public void add(String sessionId, long expiresMillis, long nowMillis) {
+                storedLogouts.put(sessionId, expiresMillis);
+            }
+
+            @Override
+            public Map<String, Long> read(Freshness freshness) {
+                return Map.copyOf(storedLogouts);
+            }
+        };
+        return new BrowserSessions(new AeadCipher(List.of(new byte[32])), logouts, time.withZone(ZoneOffset.UTC));
+    }
+
+    @Test
+    void cookieExpiresAfterTwelveHours() {
+        String cookie = node.toCookie(session);
+        now = now.plus(Duration.ofHours(12)).minusMillis(1);
+        assertThat(node.fromCookie(cookie)).contains(session);
+
+        now = now.plusMillis(1);
+        assertThat(node.fromCookie(cookie)).isEmpty();
+    }
+
+    @Test
+    void checkWithoutALeaderDoesNotPostponeTheNextCheck() {
+        assertThat(node.isRevoked(session, Freshness.LOCAL)).isFalse();
+        startNode().revoke(session);
+
+        assertThat(node.isRevoked(session, Freshness.CONFIRMED)).isTrue();
+    }
+
+    @Test
+    void lostLogoutIsStoredAgainUnlessItsCookieHasExpired() {
+        node.revoke(session);
+        now = now.plus(Duration.ofHours(13));
+        BrowserSession recent = node.create(LOGIN);
+        node.revoke(recent);
+        storedLogouts.clear();
+
+        assertThat(node.isRevoked(node.create(LOGIN), Freshness.CONFIRMED)).isFalse();
+
+        assertThat(storedLogouts).containsOnlyKeys(recent.id());
+        assertThat(startNode().isRevoked(recent, Freshness.CONFIRMED)).isTrue();
+    }
+
+    @Test
+    void textForLogsContainsNoCredential() {
+        assertThat(session + " " + session.login()).doesNotContain("hunter2", session.csrfToken());
+    }
+}
