@@ -332,6 +332,21 @@ class NodeTlsTest {
                 .hasMessageContaining("is not signed by CN=Other CA");
     }
 
+    @Test
+    void missingOrNotYetValidCertificateIsRejected() {
+        KeyPair keys = CertificateIssuer.generateKeyPair();
+        Instant start = Instant.parse("2999-01-01T00:00:00Z");
+        X509Certificate early = CertificateIssuer.selfSigned(
+                keys, new CertificateIssuer.Content("n1", List.of(), start, start.plusSeconds(1)));
+        PeerTrust trust =
+                new PeerTrust(Set.of(new TrustAnchor(early.getIssuerX500Principal(), keys.getPublic(), null)));
+
+        assertThatThrownBy(() -> trust.checkClientTrusted(new X509Certificate[0], ""))
+                .hasMessage("it has no certificate");
+        assertThatThrownBy(() -> trust.checkServerTrusted(new X509Certificate[] {early}, ""))
+                .hasMessageEndingWith("is not valid before " + start);
+    }
+
     /** A trust manager that accepts every certificate. */
     private static final class TrustAllManager extends javax.net.ssl.X509ExtendedTrustManager {
         @Override

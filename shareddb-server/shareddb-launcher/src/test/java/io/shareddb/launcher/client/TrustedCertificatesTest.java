@@ -1,6 +1,7 @@
 package io.shareddb.launcher.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.api.http.HttpServer;
 import io.shareddb.node.tls.CertificateFiles;
@@ -13,6 +14,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
+import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +39,25 @@ class TrustedCertificatesTest {
             assertThat(client.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.discarding())
                             .statusCode())
                     .isEqualTo(204);
+        }
+    }
+
+    @Test
+    void refusesAnotherCertificateForTheSameHost() throws Exception {
+        CertificateFiles trusted = new CertificateFiles(directory.resolve("own.crt"), directory.resolve("own.key"));
+        CertificateFiles other = new CertificateFiles(directory.resolve("other.crt"), directory.resolve("other.key"));
+        ServerCertificate.selfSigned(trusted, "node", List.of("127.0.0.1")).close();
+        InetSocketAddress bind = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        try (ServerCertificate forged = ServerCertificate.selfSigned(other, "node", List.of("127.0.0.1"));
+                HttpServer server = HttpServer.start(bind, forged.jdkContext(), exchange -> {})) {
+            HttpClient client = HttpClient.newBuilder()
+                    .sslContext(TrustedCertificates.read(trusted.certificate()))
+                    .build();
+            URI uri = URI.create("https://127.0.0.1:" + server.address().getPort() + "/");
+
+            assertThatThrownBy(() ->
+                            client.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.discarding()))
+                    .isInstanceOf(SSLException.class);
         }
     }
 }
