@@ -1,6 +1,7 @@
 package io.shareddb.protocol.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.protocol.wire.Bytes;
 import java.net.InetSocketAddress;
@@ -29,5 +30,19 @@ class AuthWorkerTest {
 
         assertThat(other).isDone();
         assertThat(tasks).hasSize(1);
+    }
+
+    @Test
+    void backlogOfOneHostIsBounded() {
+        AuthWorker worker = new AuthWorker(task -> {});
+        Credential.Hash hash = new Credential.NativeHash(NativePassword.storedHash("secret"));
+        AuthWorker flooded = worker.forClient(new InetSocketAddress("10.0.0.1", 1));
+        for (int i = 0; i < 1000; i++) {
+            assertThat(flooded.verify(hash, "guess")).isNotDone();
+        }
+
+        assertThatThrownBy(() -> flooded.verify(hash, "guess")).hasMessageContaining("too many logins");
+        assertThat(worker.forClient(new InetSocketAddress("10.0.0.2", 1)).verify(hash, "secret"))
+                .isNotDone();
     }
 }

@@ -112,8 +112,37 @@ class ClusterAccountsIT {
         awaitLogin(ROOT, false);
         awaitLogin(ADMIN, true);
 
+        assertThat(resetPassword("root@%", ROOT.password())).isEqualTo(new PasswordInbox.ResetResponse(null, true));
+        awaitLogin(ROOT, true);
+    }
+
+    @Test
+    void passwordResetUnlocksAnAccountButGrantsItNothing() throws Exception {
+        execute(
+                cluster.leader().clientPort(),
+                ROOT,
+                "CREATE USER forgetful IDENTIFIED BY 'old' ACCOUNT LOCK",
+                "GRANT SELECT ON test.* TO forgetful");
+
+        assertThat(resetPassword("forgetful", "new")).isEqualTo(new PasswordInbox.ResetResponse(null, false));
+
+        Credentials account = new Credentials("forgetful", "new");
+        awaitLogin(account, true);
+        for (int port : ports()) {
+            SQLException refused =
+                    catchThrowableOfType(SQLException.class, () -> execute(port, account, "SHOW BINARY LOGS"));
+            assertThat(refused.getErrorCode()).isEqualTo(1227);
+        }
+    }
+
+    @Test
+    void passwordResetRefusesTheAccountOfTheOperator() throws Exception {
+        assertThat(resetPassword("shareddb_operator", "new").error()).contains("cannot reset the password");
+    }
+
+    private static PasswordInbox.ResetResponse resetPassword(String account, String password) throws Exception {
         PasswordInbox inbox = new PasswordInbox(Layout.of(cluster.node(0)));
-        inbox.submit(new PasswordRequest("root@%", ROOT.password()));
+        inbox.submit(new PasswordRequest(account, password));
         long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
         Optional<PasswordInbox.ResetResponse> response = inbox.pollResponse();
         while (response.isEmpty()) {
@@ -121,8 +150,7 @@ class ClusterAccountsIT {
             TimeUnit.MILLISECONDS.sleep(20);
             response = inbox.pollResponse();
         }
-        assertThat(response).contains(new PasswordInbox.ResetResponse(null, true));
-        awaitLogin(ROOT, true);
+        return response.get();
     }
 
     @Test

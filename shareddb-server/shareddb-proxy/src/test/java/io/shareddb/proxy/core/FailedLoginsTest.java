@@ -85,4 +85,13 @@ class FailedLoginsTest {
         clock.addAndGet(Duration.ofMillis(100).toNanos());
         assertThat(failures.acceptsOptionalProof(CLIENT, "root", true)).isTrue();
     }
+
+    @Test
+    void optionalProofDoesNotBypassTheDelayOfALogin() {
+        assertThat(delayMillis("root", false)).isZero();
+        assertThat(failures.acceptsOptionalProof(CLIENT, "root", true)).isFalse();
+
+        clock.addAndGet(Duration.ofMillis(100).toNanos());
+        assertThat(failures.acceptsOptionalProof(CLIENT, "root", true)).isTrue();
+    }
 }

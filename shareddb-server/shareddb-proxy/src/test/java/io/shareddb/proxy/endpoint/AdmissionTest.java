@@ -96,4 +96,14 @@ class AdmissionTest {
         assertThat(admission.logIn(0, Origin.CLIENT)).isPresent();
         assertThat(admission.clientCount()).isZero();
     }
+
+    @Test
+    void remoteAddressIsKnownOnlyIfItIsAllowed() throws UnknownHostException {
+        ProxyConfig config = ProxyConfig.of("127.0.0.1", 0, AddressAllowList.parse("10.0.0.1"));
+        Admission admission = new Admission(() -> config, new ProxyMetrics(List.of()));
+
+        assertThat(admission.isKnown(InetAddress.getByAddress(new byte[] {10, 0, 0, 1})))
+                .isTrue();
+        assertThat(admission.isKnown(unknown(2))).isFalse();
+    }
 }

@@ -1,7 +1,11 @@
 package io.shareddb.proxy.mongodb.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.shareddb.engine.mongodb.wire.Message;
 import java.nio.charset.StandardCharsets;
 import org.bson.BsonDocument;
@@ -18,6 +22,12 @@ class CommandTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             true  | replSetReconfig: {}
+            true  | shutdown: 1
+            true  | dropConnections: 1
+            true  | authenticate: 1, mechanism: 'MONGODB-X509'
+            true  | logout: 1
+            true  | fsyncUnlock: 1
+            false | fsync: 1
             true  | replSetStepDown: 5
             false | replSetGetStatus: 1
             true  | _configsvrAddShard: 1
@@ -124,5 +134,34 @@ class CommandTest {
         String deep = "{a: ".repeat(180) + 1 + "}".repeat(180);
         assertThat(isRefused(message("create: 'c', validator: " + deep))).isTrue();
         assertThat(isRefused(message("insert: 'c', documents: [" + deep + "]"))).isFalse();
+    }
+
+    @Test
+    void loginCannotHideItsResultFromTheProxy() {
+        byte[] request = message("saslContinue: 1").bytes().clone();
+        assertThat(isRefused(Message.readRequest(request))).isFalse();
+
+        request[Message.HEADER_BYTES] = 2; // The flag moreToCome suppresses the reply.
+        assertThat(isRefused(Message.readRequest(request))).isTrue();
+    }
+
+    @Test
+    void secondDatabaseFieldCannotHideTheTarget() {
+        String text = new String(message("drop: 'a', $db: 'shop', $xx: 'local'").bytes(), StandardCharsets.ISO_8859_1);
+        Message request = Message.readRequest(text.replace("$xx", "$db").getBytes(StandardCharsets.ISO_8859_1));
+
+        assertThatThrownBy(() -> Command.of(request)).hasMessageContaining("duplicate field $db");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, isMaster", "true, dropDatabase"})
+    void legacyQueryServesOnlyTheHandshake(boolean refused, String command) {
+        byte[] modern = message(command + ": 1").bytes();
+        int bodyOffset = Message.HEADER_BYTES + 5;
+        ByteBuf query = Unpooled.buffer().writeZero(12).writeIntLE(2004).writeIntLE(0); // OP_QUERY without flags
+        query.writeBytes("local.$cmd\0".getBytes(StandardCharsets.UTF_8)).writeZero(8);
+        query.writeBytes(modern, bodyOffset, modern.length - bodyOffset).setIntLE(0, query.readableBytes());
+
+        assertThat(isRefused(Message.readRequest(ByteBufUtil.getBytes(query)))).isEqualTo(refused);
     }
 }

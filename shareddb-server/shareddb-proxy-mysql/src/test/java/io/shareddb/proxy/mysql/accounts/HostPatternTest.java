@@ -34,6 +34,12 @@ class HostPatternTest {
                     10.0.0.0/24              | 10.0.0.255  | true
                     10.0.0.0/31              | 10.0.0.2    | false
                     10.0.0.0/0x8             | 10.0.0.2    | false
+                    0.0.0.0/0                | fd00::1     | false
+                    example.com/0            | 10.0.0.5    | false
+                    0.0.0.0/                 | 10.0.0.5    | false
+                    0.0.0.0/99999999999      | 10.0.0.5    | false
+                    10.0.0.\\%               | 10.0.0.5    | false
+                    10.0.0.5_                | 10.0.0.5    | false
                     10.0.0.0/33              | 10.0.0.0    | false
                     localhost                | 127.0.0.1   | true
                     LOCALHOST                | ::1         | true
@@ -71,6 +77,13 @@ class HostPatternTest {
         List<StoredAccount> accounts = List.of(account("%", "app"), account("10.0.0.%", ""));
         assertThat(EngineAccounts.choose(accounts, inet("10.0.0.5"))).contains(account("10.0.0.%", ""));
         assertThat(EngineAccounts.choose(accounts, inet("10.0.1.5"))).contains(account("%", "app"));
+    }
+
+    @Test
+    void exactAddressPrecedesASingleCharacterWildcard() throws UnknownHostException {
+        List<StoredAccount> accounts = List.of(account("10.0.0._", "app"), account("10.0.0.5", "app"));
+
+        assertThat(EngineAccounts.choose(accounts, inet("10.0.0.5"))).contains(account("10.0.0.5", "app"));
     }
 
     private static StoredAccount account(String host, String user) {

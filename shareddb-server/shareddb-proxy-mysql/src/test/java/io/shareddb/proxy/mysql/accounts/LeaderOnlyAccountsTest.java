@@ -50,4 +50,13 @@ class LeaderOnlyAccountsTest {
     void errorReportsThatNoLeaderIsKnown() {
         assertThatThrownBy(() -> find("root").join()).hasMessageContaining("no leader is known now, try again");
     }
+
+    @Test
+    void followerAdmitsCallersOfTheApi() {
+        assertThat(accounts.forAnyNode()
+                        .find("root", CLIENT)
+                        .toCompletableFuture()
+                        .join())
+                .isPresent();
+    }
 }

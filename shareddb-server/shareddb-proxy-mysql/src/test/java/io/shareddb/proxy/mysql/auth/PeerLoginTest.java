@@ -27,6 +27,10 @@ class PeerLoginTest {
 
     @Test
     void incompleteAttributesNameNoPrincipal() {
+        assertThat(PeerLogin.principal(Map.of("shareddb_account", "root", "shareddb_client_address", "::1")))
+                .isEmpty();
+        assertThat(PeerLogin.principal(Map.of("shareddb_account", "root", "shareddb_account_secret", "AQ==")))
+                .isEmpty();
         assertThat(PeerLogin.principal(Map.of())).isEmpty();
     }
 }

@@ -99,6 +99,8 @@ class SessionReferencesTest {
     void killIdMustBeASingleExpression() {
         assertThat(KillStatement.Computed.parse("KILL QUERY (@a + 1);"))
                 .contains(new KillStatement.Computed("(@a + 1)", true));
+        assertThat(List.of("KILL 1 -- a", "KILL 1 /* a */", "KILL '\\\\'", "KILL [a]"))
+                .allMatch(sql -> KillStatement.Computed.parse(sql).isEmpty());
         assertThat(KillStatement.Computed.parse("KILL 1) AS SIGNED) FROM t UNION SELECT ((1"))
                 .isEmpty();
     }

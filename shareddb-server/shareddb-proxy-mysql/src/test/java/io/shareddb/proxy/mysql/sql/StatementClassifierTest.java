@@ -381,6 +381,9 @@ class StatementClassifierTest {
         assertThat(KillStatement.parse("KILL 7")).isEqualTo(Optional.of(new KillStatement(7, false)));
         assertThat(KillStatement.parse("kill hard query 7;")).isEqualTo(Optional.of(new KillStatement(7, true)));
         assertThat(KillStatement.parse("KILL CONNECTION 7")).isEqualTo(Optional.of(new KillStatement(7, false)));
+        assertThat(KillStatement.parse("KILL SOFT CONNECTION_ID()"))
+                .contains(new KillStatement(KillStatement.CURRENT_SESSION, false));
+        assertThat(KillStatement.parse("KILL other_id()")).isEmpty();
         assertThat(KillStatement.parse("KILL USER root")).isEmpty();
         assertThat(KillStatement.parse("KILL QUERY ID 7")).isEmpty();
         assertThat(KillStatement.parse("KILL 99999999999999999999")).isEmpty();

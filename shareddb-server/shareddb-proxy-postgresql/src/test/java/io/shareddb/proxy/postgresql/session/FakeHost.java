@@ -31,12 +31,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /** A leading node with an empty history. The test controls its role and the confirmations of its engine. */
-final class FakeHost implements ProxyHost {
+public final class FakeHost implements ProxyHost {
     /** The unanswered calls of {@link PostgresServer#confirmCommits}, oldest first. */
     final Queue<CompletableFuture<Boolean>> confirmations = new ArrayDeque<>();
 
     long epoch = 1;
-    boolean writable = true;
+    public boolean writable = true;
     boolean engineRunning = true;
 
     @Override
@@ -97,7 +97,7 @@ final class FakeHost implements ProxyHost {
 
     @Override
     public Optional<InetSocketAddress> leaderEndpoint() {
-        throw new UnsupportedOperationException();
+        return Optional.empty();
     }
 
     @Override
