@@ -165,6 +165,8 @@ class PostgresLogicalIT {
                 "BASE_BACKUP",
                 "START_REPLICATION 0/0",
                 "CREATE_REPLICATION_SLOT logical PHYSICAL",
+                "ALTER SYSTEM SET fsync = off",
+                "SELECT pg_cancel_backend(1)",
                 "SET application_name = shareddb_quorum")) {
             try (Connection connection = cluster.follower().connect(notes.database(), REPLICATION)) {
                 assertThatThrownBy(() -> connection.createStatement().execute(command))
