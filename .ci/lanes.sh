@@ -38,7 +38,7 @@ await() {
 start_suite() {
     suite=$1 lane=$2
     shift 2
-    start "$lane" .ci/suite "$suite" -Dtest.lane="$lane" -Dmdep.skip -Dmaven.main.skip -Dmaven.resources.skip \
+    start "$lane" env LANE="$lane" .ci/suite "$suite" -Dmdep.skip -Dmaven.main.skip -Dmaven.resources.skip \
         -Dmaven.compiler.useIncrementalCompilation=false ${scratch:+"-Dtest.tmpdir=$scratch"} "$@"
 }
 
@@ -79,22 +79,32 @@ except() {
 # the stack traces. A log without a summary shows its errors instead.
 failures() {
     summary=$(sed -n '/^\[ERROR\] \(Failures\|Errors\): *$/,/^\[ERROR\] Tests run/p' "$1")
-    echo "${summary:-$(grep -a '^\[ERROR\]' "$1")}" | cut -c 1-700 | head -n 15
+    printf '%s\n' "${summary:-$(grep -a '^\[ERROR\]' "$1")}" | cut -c 1-700 | head -n 15
+}
+
+# Prints the given process id and those of its descendants.
+process_tree() {
+    echo "$1"
+    for child in $(pgrep -P "$1"); do
+        process_tree "$child"
+    done
 }
 
 # Stops the remaining lanes, and prints a summary.
 finish() {
+    status=$?
     for lane in $running; do
-        kill "${lane#*:}" 2>/dev/null || true
+        process_tree "${lane#*:}" | xargs kill 2>/dev/null || true
         tail -n 40 "target/${lane%:*}.log"
         failed="$failed ${lane%:*}"
     done
     wait
-    [ -z "$scratch" ] || rm -rf "$scratch"
+    [ -z "$scratch" ] || rm -rf "$scratch" || true
     .ci/slowest
     for lane in $failed; do
         failures "target/$lane.log"
     done
+    [ $status = 0 ] || failed=${failed:-" see the output above"}
     stage "end${failed:+; failed:$failed}"
 }
 

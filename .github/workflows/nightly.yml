@@ -46,3 +46,5 @@ jobs:
           retention-days: 14
           path: |
             **/target/*-reports/
+            **/target/chaos-it/*/report.*
+            **/target/chaos-it/*/history-*

@@ -70,7 +70,7 @@ class TutorialIT {
         assertThat(script.toFile().setExecutable(true)).isTrue();
         Path upOutput = directory.resolve("up.out");
         Process up = start(
-                "exec %s --admin-port %d --client-port %d --cluster-port %d"
+                "exec %s --admin-port %d --client-port %d --cluster-port %d --set LEADER_TIMEOUT=10s"
                         .formatted(upCommand(pages[0]), firstPort, firstPort + 3, firstPort + 6),
                 upOutput);
         try {

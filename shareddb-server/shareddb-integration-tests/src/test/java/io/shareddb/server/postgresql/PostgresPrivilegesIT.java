@@ -18,6 +18,7 @@ import io.shareddb.junit.internal.PostgresSocket;
 import io.shareddb.server.endtoend.ApiClient;
 import io.shareddb.server.endtoend.ApiClient.Response;
 import io.shareddb.testing.Seed;
+import io.shareddb.testing.Tags;
 import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,11 +33,13 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that the objects, settings and texts of a database's owner gain no rights from the node. */
 @OnPostgresCluster
+@Tag(Tags.RANDOM)
 class PostgresPrivilegesIT {
     private final TestCluster cluster;
     private final String database;
