@@ -1080,7 +1080,7 @@
       <id>mutations</id>
       <properties>
         <skipUnitTests>true</skipUnitTests>
-        <targetClasses>io.shareddb.cluster.role.*,io.shareddb.cluster.membership.*,io.shareddb.engine.history.outcome.*,*.OutcomeResolver,*.CommitGuard</targetClasses>
+        <targetClasses>io.shareddb.cluster.role.*,io.shareddb.cluster.membership.*,io.shareddb.engine.history.outcome.*,*.OutcomeResolver*,*.CommitGuard</targetClasses>
         <targetTests>io.shareddb.*Test</targetTests>
       </properties>
       <build>
