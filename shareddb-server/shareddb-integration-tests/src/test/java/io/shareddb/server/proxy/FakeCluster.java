@@ -3,9 +3,13 @@ package io.shareddb.server.proxy;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
+import io.shareddb.engine.history.outcome.EpochGeneration;
+import io.shareddb.engine.history.outcome.WriteFence;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
+import io.shareddb.log.archive.ArchiveFixture;
+import io.shareddb.log.archive.LogArchive;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.position.TransactionId;
 import io.shareddb.log.tls.NodeTls;
@@ -23,6 +27,7 @@ import io.shareddb.proxy.mysql.cluster.LocalEngine;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -65,6 +70,8 @@ final class FakeCluster implements ClusterAccess, CommitGate, AutoCloseable {
     private volatile Optional<LocalEngine> engine = Optional.empty();
     private final Set<String> unconfirmedGtids = ConcurrentHashMap.newKeySet();
     final FakeHistory history = new FakeHistory();
+    private volatile CompletableFuture<Void> variablesStored = CompletableFuture.completedFuture(null);
+    private volatile Optional<LogArchive> archive = Optional.empty();
     private volatile boolean gateOpen = true;
     private volatile Duration commitDelay = Duration.ZERO;
     private volatile Supplier<Optional<String>> refusal = Optional::empty;
@@ -164,6 +171,16 @@ final class FakeCluster implements ClusterAccess, CommitGate, AutoCloseable {
         return commitDelay.toNanos();
     }
 
+    /** Makes the replication of global variables end with {@code result}. */
+    void storeVariablesWith(CompletableFuture<Void> result) {
+        variablesStored = result;
+    }
+
+    @Override
+    public CompletionStage<Void> replicateVariables() {
+        return variablesStored;
+    }
+
     int waitingCommits() {
         return pendingCommits.size();
     }
@@ -248,6 +265,7 @@ final class FakeCluster implements ClusterAccess, CommitGate, AutoCloseable {
 
     @Override
     public void close() {
+        loseLog();
         tunnels.close();
         clusterPort.close();
     }
@@ -267,6 +285,27 @@ final class FakeCluster implements ClusterAccess, CommitGate, AutoCloseable {
         return gateOpen
                 ? CompletableFuture.completedFuture(true)
                 : pendingCommits.computeIfAbsent(gtid.text(), text -> new CompletableFuture<>());
+    }
+
+    /** Gives the node an empty log, which proves that every interrupted transaction is absent. */
+    void useEmptyLog(Path directory) {
+        archive = Optional.of(new ArchiveFixture(directory).archive);
+    }
+
+    /** Removes the log, so that a search ends at once without a proof. */
+    void loseLog() {
+        archive.ifPresent(LogArchive::close);
+        archive = Optional.empty();
+    }
+
+    @Override
+    public Optional<LogArchive> archive() {
+        return archive;
+    }
+
+    @Override
+    public CompletionStage<WriteFence> writeFence() {
+        return CompletableFuture.completedFuture(new WriteFence(new EpochGeneration(view.epoch(), 1), 0));
     }
 
     @Override

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -979,6 +980,160 @@ class FollowerProxyIT {
                             SQLException.class, e -> assertThat(e.getSQLState()).startsWith("08"));
             assertThatThrownBy(() -> statement.execute("SELECT 1")).isInstanceOf(SQLException.class);
         }
+    }
+
+    @Test
+    void wrappedWriteCommitsPlainlyIfTheLeaderCannotTraceIt() throws Exception {
+        try (Connection connection = connectWithReplay();
+                Statement statement = connection.createStatement()) {
+            leader.cluster.loseLog();
+
+            assertThat(statement.executeUpdate("INSERT INTO t (a) VALUES ('x')"))
+                    .isOne();
+            assertThat(leaderEngine.queryValue("SELECT COUNT(*) FROM test.t")).isEqualTo("1");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, was rolled back", "false, outcome unknown"})
+    void wrappedWriteThatLosesItsEngineIsRolledBackOnlyWithAProof(boolean hasLog, String error) throws Exception {
+        try (Connection connection = connectWithReplay();
+                Statement statement = connection.createStatement();
+                Connection blocker = leaderEngine.connectAsOperator()) {
+            CompletableFuture<Integer> insert = startBlockedInsert(statement, blocker);
+            if (!hasLog) {
+                follower.cluster.loseLog();
+            }
+
+            leader.cluster.becomeLeader(2);
+
+            assertThatThrownBy(() -> insert.get(10, TimeUnit.SECONDS)).hasMessageContaining(error);
+        }
+        assertThat(leaderEngine.queryValue("SELECT COUNT(*) FROM test.t")).isEqualTo("0");
+    }
+
+    @Test
+    void wrappedWriteIsRepeatedOnceAndThenRolledBack() throws Exception {
+        try (Connection connection = connectWithReplay();
+                Statement statement = connection.createStatement();
+                Connection blocker = leaderEngine.connectAsOperator()) {
+            CompletableFuture<Integer> insert = startBlockedInsert(statement, blocker);
+            String firstAttempt = awaitBlockedInsert("0");
+            follower.cluster.becomeFollower(2, FakeCluster.A, leader);
+            awaitBlockedInsert(firstAttempt);
+
+            follower.cluster.becomeFollower(3, FakeCluster.B, leader);
+
+            assertThatThrownBy(() -> insert.get(10, TimeUnit.SECONDS)).hasMessageContaining("was rolled back");
+        }
+        assertThat(leaderEngine.queryValue("SELECT COUNT(*) FROM test.t")).isEqualTo("0");
+    }
+
+    @Test
+    void tracedCommitHasAnUnknownOutcomeWithoutAProof() throws Exception {
+        try (Connection connection = connectWithReplay();
+                Statement statement = connection.createStatement()) {
+            leader.cluster.closeGate();
+            CompletableFuture<Integer> insert = insertAsync(statement, "held");
+            TestProxy.eventually(() -> leader.cluster.waitingCommits() == 1);
+            follower.cluster.loseLog();
+
+            follower.cluster.becomeFollower(2, FakeCluster.A, leader);
+
+            assertThatThrownBy(() -> insert.get(10, TimeUnit.SECONDS)).hasMessageContaining("outcome unknown");
+        }
+    }
+
+    @Test
+    void wrappedWriteWhoseCommitFailsReportsNoSuccess() throws Exception {
+        try (Connection connection = connectWithReplay();
+                Statement statement = connection.createStatement()) {
+            leader.cluster.loseLog();
+            leader.cluster.closeGate();
+            CompletableFuture<Integer> insert = insertAsync(statement, "held");
+            TestProxy.eventually(() -> leader.cluster.waitingCommits() == 1);
+
+            leader.cluster.completeCommits(false);
+            leader.cluster.becomeLeader(2);
+
+            assertThatThrownBy(() -> insert.get(10, TimeUnit.SECONDS)).hasMessageContaining("was rolled back");
+            assertThat(statement.executeUpdate("INSERT INTO t (a) VALUES ('next')"))
+                    .isOne();
+        }
+    }
+
+    @Test
+    void interruptedStatementOfATransactionIsRolledBack() throws Exception {
+        try (Connection connection = follower.connect();
+                Statement statement = connection.createStatement();
+                Connection blocker = leaderEngine.connectAsOperator()) {
+            connection.setAutoCommit(false);
+            CompletableFuture<Integer> insert = startBlockedInsert(statement, blocker);
+
+            follower.cluster.becomeFollower(2, FakeCluster.A, leader);
+
+            assertThatThrownBy(() -> insert.get(10, TimeUnit.SECONDS)).hasMessageContaining("was rolled back");
+        }
+    }
+
+    @Test
+    void rollbackOfALostTransactionSucceeds() throws Exception {
+        try (Connection connection = follower.connect();
+                Statement statement = connection.createStatement()) {
+            loseTransaction(connection, 2);
+
+            connection.rollback();
+
+            statement.executeUpdate("INSERT INTO t (a) VALUES ('next')");
+            connection.commit();
+        }
+        assertThat(leaderEngine.queryValue("SELECT GROUP_CONCAT(a) FROM test.t"))
+                .isEqualTo("next");
+    }
+
+    @Test
+    void fetchFromALostCursorReportsTheRollback() throws Exception {
+        try (Connection connection = follower.connect("&useCursorFetch=true");
+                PreparedStatement select = connection.prepareStatement("SELECT a FROM t FOR UPDATE")) {
+            leaderEngine.execute("INSERT INTO test.t (a) VALUES ('x'), ('y')");
+            connection.setAutoCommit(false);
+            select.setFetchSize(1);
+            ResultSet rows = select.executeQuery();
+            assertThat(rows.next()).isTrue();
+
+            follower.cluster.becomeFollower(2, FakeCluster.A, leader);
+
+            assertThatThrownBy(rows::next).hasMessageContaining("rolled back");
+        }
+    }
+
+    private Connection connectWithReplay() throws Exception {
+        leader.cluster.useEmptyLog(Files.createTempDirectory(directory, "log"));
+        follower.cluster.useEmptyLog(Files.createTempDirectory(directory, "log"));
+        Connection connection = follower.connect();
+        try (Statement statement = connection.createStatement()) {
+            statement.execute("SET shareddb_transaction_replay = ON");
+        }
+        return connection;
+    }
+
+    /** Starts an insert that waits in the leader's engine until {@code blocker} is closed. */
+    private static CompletableFuture<Integer> startBlockedInsert(Statement statement, Connection blocker)
+            throws SQLException {
+        try (Statement lock = blocker.createStatement()) {
+            lock.execute("LOCK TABLES test.t WRITE");
+        }
+        CompletableFuture<Integer> insert = insertAsync(statement, "blocked");
+        awaitBlockedInsert("0");
+        return insert;
+    }
+
+    /** Returns the ID of an engine connection other than {@code exceptId} once it runs the blocked insert. */
+    private static String awaitBlockedInsert(String exceptId) throws SQLException {
+        String sql = "SELECT COALESCE(MAX(id), 0) FROM information_schema.processlist"
+                + " WHERE info LIKE 'INSERT%blocked%' AND id <> " + exceptId;
+        TestProxy.eventually(() -> !leaderEngine.queryValue(sql).equals("0"));
+        return leaderEngine.queryValue(sql);
     }
 
     @Test

@@ -43,6 +43,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the proxy of the leader, which sends all statements to the local engine over one backend per session. */
 @SuppressWarnings("NullAway.Init") // Initialized by JUnit lifecycle methods.
 class LeaderProxyIT {
+    private static final String INSERT = "INSERT INTO t (a) VALUES ('x')";
+    private static final String CREATE_EVENT = "CREATE EVENT e ON SCHEDULE EVERY 1 DAY DISABLE DO DO 1";
+
     @TempDir
     static Path directory;
 
@@ -493,9 +496,13 @@ class LeaderProxyIT {
     }
 
     private static CompletableFuture<Integer> insertAsync(Statement statement) {
+        return updateAsync(statement, INSERT);
+    }
+
+    private static CompletableFuture<Integer> updateAsync(Statement statement, String sql) {
         return CompletableFuture.supplyAsync(() -> {
             try {
-                return statement.executeUpdate("INSERT INTO t (a) VALUES ('x')");
+                return statement.executeUpdate(sql);
             } catch (SQLException e) {
                 throw new IllegalStateException(e);
             }
@@ -540,6 +547,127 @@ class LeaderProxyIT {
             assertThat(ProxyEngine.queryValue(connection, "SELECT 1")).isEqualTo("1");
         }
         assertThat(proxy.proxy.metrics().count(ProxyCounter.UNKNOWN_OUTCOMES)).isZero();
+    }
+
+    @Test
+    void procedureWhoseLastCommitIsLostHasAnUnknownOutcome() throws Exception {
+        engine.execute("CREATE PROCEDURE test.twice() BEGIN " + INSERT + "; " + INSERT + "; END");
+        try (Connection connection = proxy.connect();
+                Statement statement = connection.createStatement()) {
+            CompletableFuture<Integer> call = startHeld(statement, "CALL twice()");
+
+            proxy.cluster.completeCommits(false); // The log has the first insert, which a retry would duplicate.
+            proxy.cluster.becomeLeader(2);
+
+            assertOutcomeUnknown(call);
+        }
+    }
+
+    @Test
+    void lostDdlDoesNotReportTheTransactionBeforeItAsRolledBack() throws Exception {
+        try (Connection connection = proxy.connect();
+                Statement statement = connection.createStatement()) {
+            statement.execute("BEGIN");
+            statement.execute(INSERT);
+            CompletableFuture<Integer> ddl = startHeld(statement, "ALTER TABLE t COMMENT 'commits the insert first'");
+
+            proxy.cluster.completeCommits(false);
+            proxy.cluster.becomeLeader(2);
+
+            assertOutcomeUnknown(ddl);
+        }
+    }
+
+    @Test
+    void multiStatementContinuesAfterAHeldCommit() throws Exception {
+        try (Connection connection = proxy.connect("&allowMultiQueries=true");
+                Statement statement = connection.createStatement()) {
+            CompletableFuture<Integer> inserts = startHeld(statement, INSERT + "; " + INSERT);
+
+            proxy.cluster.completeCommits(true);
+
+            assertThat(inserts.get(10, TimeUnit.SECONDS)).isOne();
+            assertThat(ProxyEngine.queryValue(connection, "SELECT COUNT(*) FROM t"))
+                    .isEqualTo("2");
+        }
+    }
+
+    @Test
+    void restOfAMultiStatementHasAnUnknownOutcomeAfterAResolvedCommit() throws Exception {
+        try (Connection blocker = engine.connectAsOperator();
+                Connection connection = proxy.connect("&allowMultiQueries=true");
+                Statement statement = connection.createStatement()) {
+            assertThat(ProxyEngine.queryValue(blocker, "SELECT GET_LOCK('rest', 10)"))
+                    .isEqualTo("1");
+            CompletableFuture<Integer> script = startHeld(statement, INSERT + "; DO GET_LOCK('rest', 60)");
+
+            proxy.cluster.completeCommits(false);
+            proxy.cluster.confirmLostCommits();
+
+            assertOutcomeUnknown(script);
+        }
+    }
+
+    @Test
+    void leaderAcknowledgesAnEventWhoseStateItWillStoreLater() throws Exception {
+        try (Connection connection = proxy.connect();
+                Statement statement = connection.createStatement()) {
+            CompletableFuture<Void> stored = new CompletableFuture<>();
+            proxy.cluster.storeVariablesWith(stored);
+            CompletableFuture<Integer> create = startHeld(statement, CREATE_EVENT);
+            proxy.cluster.completeCommits(true);
+            TestProxy.eventually(() -> stored.getNumberOfDependents() > 0);
+            assertThat(create).isNotDone();
+
+            stored.completeExceptionally(new TimeoutException());
+
+            assertThat(create.get(10, TimeUnit.SECONDS)).isZero();
+        } finally {
+            engine.execute("DROP EVENT IF EXISTS test.e");
+        }
+    }
+
+    @Test
+    void eventWhoseStateWasNotStoredInItsEpochHasAnUnknownOutcome() throws Exception {
+        try (Connection connection = proxy.connect();
+                Statement statement = connection.createStatement()) {
+            CompletableFuture<Integer> create = startHeld(statement, CREATE_EVENT);
+
+            proxy.cluster.completeCommits(false);
+            proxy.cluster.confirmLostCommits();
+
+            assertOutcomeUnknown(create);
+        } finally {
+            engine.execute("DROP EVENT IF EXISTS test.e");
+        }
+    }
+
+    @Test
+    void proxyWithoutALogRefusesCommitTokens() throws Exception {
+        try (Connection connection = proxy.connect();
+                Statement statement = connection.createStatement()) {
+            for (String sql : List.of("SELECT @@shareddb_transaction", "SHOW SHAREDDB OUTCOME 'any'")) {
+                assertThatThrownBy(() -> statement.execute(sql))
+                        .hasMessageContaining("commit tokens are not supported");
+            }
+        }
+    }
+
+    /** Starts {@code sql}, and returns when the proxy holds its first OK packet. */
+    private CompletableFuture<Integer> startHeld(Statement statement, String sql) {
+        proxy.cluster.closeGate();
+        CompletableFuture<Integer> result = updateAsync(statement, sql);
+        TestProxy.eventually(() -> proxy.cluster.waitingCommits() == 1);
+        return result;
+    }
+
+    private void assertOutcomeUnknown(CompletableFuture<Integer> result) {
+        assertThatThrownBy(() -> result.get(10, TimeUnit.SECONDS))
+                .cause()
+                .cause()
+                .isInstanceOfSatisfying(
+                        SQLException.class, e -> assertThat(e.getSQLState()).startsWith("08"));
+        assertThat(proxy.proxy.metrics().count(ProxyCounter.UNKNOWN_OUTCOMES)).isOne();
     }
 
     @Test

@@ -301,7 +301,9 @@ final class EngineResponseListener extends ResponseListener {
                     events.abandon(this, Outcome.UNKNOWN);
                 }
             }
-            case DROPPED -> events.abandon(this, Outcome.ROLLED_BACK);
+            // The engine reports only the last GTID of a statement, and the log may have the earlier ones.
+            case DROPPED ->
+                events.abandon(this, request.statement().mayCommitRepeatedly() ? Outcome.UNKNOWN : Outcome.ROLLED_BACK);
             case UNKNOWN -> events.abandon(this, Outcome.UNKNOWN);
         }
     }

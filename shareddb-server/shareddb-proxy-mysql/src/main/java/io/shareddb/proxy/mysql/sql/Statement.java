@@ -205,6 +205,11 @@ public record Statement(
                 .toList();
     }
 
+    /** Returns whether the text may commit several transactions, as a procedure, DDL or a multi-statement can. */
+    public boolean mayCommitRepeatedly() {
+        return kind == Kind.MAINTENANCE || kind == Kind.OTHER;
+    }
+
     /**
      * Returns whether the engine may commit while it executes this statement. If it cannot, a lost connection implies a
      * rollback.
