@@ -2,6 +2,7 @@ package io.shareddb.proxy.postgresql.session;
 
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
+import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.util.concurrent.Future;
 import io.shareddb.engine.DataDirectory;
 import io.shareddb.engine.Engine;
@@ -23,6 +24,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -38,11 +40,15 @@ final class FakeHost implements ProxyHost {
     long epoch = 1;
     boolean writable = true;
     boolean engineRunning = true;
+    Optional<NodeId> leader = Optional.empty();
+
+    /** The streams that were opened to the leader, oldest first. */
+    final List<EmbeddedChannel> streams = new ArrayList<>();
 
     @Override
     public RoleView role() {
         return new RoleView(
-                writable ? NodeState.LEADING : NodeState.FOLLOWING, "", epoch, Optional.empty(), writable, true, false);
+                writable ? NodeState.LEADING : NodeState.FOLLOWING, "", epoch, leader, writable, true, false);
     }
 
     @Override
@@ -62,7 +68,7 @@ final class FakeHost implements ProxyHost {
 
     @Override
     public Optional<MemberAddress> leaderAddress() {
-        throw new UnsupportedOperationException();
+        return leader.map(MemberAddress::new);
     }
 
     @Override
@@ -72,7 +78,9 @@ final class FakeHost implements ProxyHost {
 
     @Override
     public Future<Channel> openStream(EventLoop loop, MemberAddress address) {
-        throw new UnsupportedOperationException();
+        EmbeddedChannel stream = new EmbeddedChannel();
+        streams.add(stream);
+        return loop.newSucceededFuture(stream);
     }
 
     @Override
@@ -82,7 +90,7 @@ final class FakeHost implements ProxyHost {
 
     @Override
     public Optional<String> writeRefusalReason() {
-        throw new UnsupportedOperationException();
+        return Optional.empty();
     }
 
     @Override

@@ -1,0 +1,462 @@
+package io.shareddb.proxy.postgresql.session;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.shareddb.engine.postgresql.wire.BackendMessages;
+import io.shareddb.engine.postgresql.wire.ErrorResponse;
+import io.shareddb.engine.postgresql.wire.Fields;
+import io.shareddb.engine.postgresql.wire.FrontendMessages;
+import io.shareddb.engine.postgresql.wire.Message;
+import io.shareddb.engine.postgresql.wire.MessageWriter;
+import io.shareddb.engine.postgresql.wire.StartupPacket;
+import io.shareddb.engine.postgresql.wire.TransactionStatus;
+import io.shareddb.log.NodeId;
+import io.shareddb.proxy.WireProtocol;
+import io.shareddb.proxy.config.AddressAllowList;
+import io.shareddb.proxy.config.ProxyConfig;
+import io.shareddb.proxy.endpoint.Pump;
+import io.shareddb.proxy.postgresql.auth.Login;
+import io.shareddb.proxy.postgresql.link.FatalException;
+import io.shareddb.proxy.postgresql.link.LeaderReport;
+import io.shareddb.proxy.postgresql.link.Link;
+import io.shareddb.proxy.postgresql.link.ProxyErrors;
+import io.shareddb.proxy.postgresql.link.WritingTransaction;
+import io.shareddb.proxy.postgresql.node.Connector;
+import io.shareddb.proxy.postgresql.node.ProxyNode;
+import io.shareddb.proxy.postgresql.sql.Effects;
+import io.shareddb.proxy.stats.ProxyMetrics;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Checks the outcome that a follower reports to its client. The test plays the client and the leader's proxy. */
+class LostLeaderTest {
+    private static final String INSERT = "INSERT INTO t VALUES (1)";
+    private static final NodeId LEADER = new NodeId("leader");
+
+    private final EmbeddedChannel client = new EmbeddedChannel();
+    private final FakeHost host = new FakeHost();
+    private final List<EmbeddedChannel> streams = host.streams;
+    private ProxyConfig config = ProxyConfig.of("127.0.0.1", 0, AddressAllowList.parse("127.0.0.1"));
+    private final ProxyNode node = ProxyNode.create(
+            () -> config,
+            new WireProtocol.LoginPolicy(user -> true, false, "", () -> true, List.of()),
+            host,
+            new ProxyMetrics(List.of()),
+            client.eventLoop());
+    private final Link link = new Link(client);
+    private final Pump pump = new Pump(client.eventLoop(), this::advance);
+    private final ProxySession session = new ProxySession(
+            node,
+            new Principal(Login.of(Map.of("user", "app")), Principal.Origin.CLIENT, new InetSocketAddress(0), 0, ""),
+            1,
+            link,
+            pump);
+
+    @BeforeEach
+    void logIn() {
+        client.freezeTime();
+        host.writable = false;
+        host.leader = Optional.of(LEADER);
+        setLeaderWait(Duration.ofHours(1));
+        link.onEvent(pump::run);
+        pump.run();
+        respond(TransactionStatus.IDLE.write(Unpooled.buffer()));
+        assertThat(read(client)).endsWith("IDLE");
+    }
+
+    @AfterEach
+    void close() {
+        link.close();
+        session.close();
+        streams.forEach(EmbeddedChannel::finishAndReleaseAll);
+        client.finishAndReleaseAll();
+        node.close();
+    }
+
+    @Test
+    void lostAutocommitWriteHasAnUnknownOutcome() {
+        send(INSERT);
+        loseLeader();
+
+        assertThat(read(client)).containsExactly("ERROR 08007", "IDLE");
+    }
+
+    @ParameterizedTest // The status of an aborted block would claim a rollback.
+    @ValueSource(strings = {"COMMIT AND CHAIN", "COMMIT; BEGIN", INSERT + "; COMMIT"})
+    void unknownOutcomeEndsASessionThatMayStillBeInABlock(String sql) {
+        beginAndWrite();
+        send(sql);
+        loseLeader();
+
+        assertThat(read(client)).containsExactly("FATAL 08007");
+    }
+
+    @Test
+    void lostCommitOfAnUnidentifiedWriterHasAnUnknownOutcome() {
+        beginAndWrite();
+        send("COMMIT");
+        loseLeader();
+
+        assertThat(read(client)).containsExactly("ERROR 08007", "IDLE");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SELECT 1, ERROR 40001", "NOTIFY channel, ERROR 08007"})
+    void lostCommitWithoutWritesIsRolledBackUnlessTheCommitItselfMayWrite(String sql, String expected) {
+        runInBlock("BEGIN");
+        runInBlock(sql);
+        send("COMMIT");
+        loseLeader();
+
+        assertThat(read(client)).containsExactly(expected, "IDLE");
+    }
+
+    @Test
+    void commitThatTheFormerLeaderRefusedIsRolledBack() {
+        beginAndWrite();
+        send("COMMIT");
+        respond(ProxyErrors.NOT_LEADER.write(Unpooled.buffer()));
+
+        assertThat(read(client)).containsExactly("ERROR 40001", "IDLE");
+    }
+
+    @Test
+    void refusedWriteIsReportedAsNotExecutedIfNoLeaderFollows() {
+        setLeaderWait(Duration.ZERO);
+        send(INSERT);
+        respond(ProxyErrors.NOT_LEADER.write(Unpooled.buffer()));
+
+        assertThat(read(client)).containsExactly("ERROR 57P03", "IDLE");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"53200, '', 08007", "08P01, '', 08P01", "57P05, '', 57P05", "57P01, ProcessInterrupts, 57P01"})
+    void lastErrorDuringACommitNeverClaimsARollback(String sqlState, String routine, String expected) {
+        send(INSERT);
+
+        assertThat(session.farewell(new ErrorResponse("FATAL", sqlState, "failed", routine)))
+                .map(ErrorResponse::sqlState)
+                .contains(expected);
+    }
+
+    @Test
+    void noErrorFollowsAPartOfAMessage() {
+        send(INSERT + " RETURNING *");
+        respond(BackendMessages.dataRow(Unpooled.buffer(), List.of("x".repeat(100_000)))
+                .writerIndex(50_000));
+        assertThat(session.farewell(ProxyErrors.SHUTDOWN)).isEmpty();
+
+        loseLeader();
+
+        assertThat(link.isOpen()).isFalse();
+    }
+
+    @Test
+    void wrappedWriteIsAnsweredOnlyAfterItsCommit() {
+        sendWrappedCommit();
+        assertThat(read(client)).isEmpty();
+        assertThat(session.farewell(ProxyErrors.SHUTDOWN))
+                .map(ErrorResponse::sqlState)
+                .contains("08007");
+
+        complete("COMMIT", TransactionStatus.IDLE);
+
+        assertThat(read(client)).containsExactly("INSERT 0 1", "IDLE");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {10, 2 * Link.HEAD_BYTES})
+    void wrappedWriteWhoseCommitFailsReportsNoSuccess(int messageBytes) {
+        sendWrappedCommit();
+
+        respond(TransactionStatus.IDLE.write(
+                ErrorResponse.error("23503", "x".repeat(messageBytes)).write(Unpooled.buffer())));
+
+        assertThat(read(client)).containsExactly("ERROR 23503", "IDLE");
+    }
+
+    @Test
+    void wrappedWriteWhoseCommitIsLostReportsNoSuccess() {
+        sendWrappedCommit();
+        loseLeader();
+
+        assertThat(read(client)).containsExactly("ERROR 08007", "IDLE");
+    }
+
+    @Test
+    void wrappedWriteThatCrashedTheEngineIsRolledBack() {
+        sendWrappedWrite();
+        respond(ProxyErrors.ENGINE_CRASHED.write(Unpooled.buffer()));
+
+        assertThat(read(client)).containsExactly("ERROR 40001", "IDLE");
+    }
+
+    @Test
+    void writeThatIsCanceledWhileItsBlockOpensIsNotSent() {
+        config = config.withTransactionReplay(true);
+        send(INSERT);
+        assertThat(session.cancel()).isCompleted();
+        complete("BEGIN", TransactionStatus.IN_TRANSACTION);
+        awaitRetry();
+
+        assertThat(read(client)).containsExactly("ERROR 57014", "IDLE");
+        assertThat(read(streams.get(0))).doesNotContain(INSERT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"different answer", "second failure", "timeout"})
+    void failedReplayRollsBackInsteadOfCommitting(String failure) {
+        config = config.withTransactionReplay(true);
+        beginAndWrite();
+        loseLeader();
+        send("COMMIT");
+        acceptConnection();
+        respond(BackendMessages.dataRow(Unpooled.buffer(), List.of("f"))); // No effect can escape the database.
+        complete("SELECT 1", TransactionStatus.IDLE);
+        complete("OK", TransactionStatus.IN_TRANSACTION);
+        assertThat(read(leader())).endsWith("BEGIN", INSERT);
+
+        switch (failure) {
+            case "different answer" -> complete("INSERT 0 0", TransactionStatus.IN_TRANSACTION);
+            case "second failure" -> loseLeader();
+            default -> client.advanceTimeBy(1, TimeUnit.HOURS);
+        }
+
+        assertThat(read(client)).containsExactly("ERROR 40001", "IDLE");
+        assertThat(read(leader())).doesNotContain("COMMIT");
+        assertThat(leader().isOpen()).isFalse();
+    }
+
+    @Test
+    void rollbackOfALostTransactionSucceedsWithoutAReplay() {
+        config = config.withTransactionReplay(true);
+        beginAndWrite();
+        loseLeader();
+        send("ROLLBACK");
+        acceptConnection();
+        complete("BEGIN", TransactionStatus.FAILED);
+        complete("ROLLBACK", TransactionStatus.IDLE);
+
+        assertThat(read(client)).containsExactly("ROLLBACK", "IDLE");
+        assertThat(read(leader())).doesNotContain(INSERT);
+    }
+
+    @Test
+    void transactionWithAnAdvisoryLockIsNotReplayed() {
+        config = config.withTransactionReplay(true);
+        beginAndWrite();
+        send("SELECT pg_advisory_xact_lock(1)");
+        loseLeader();
+
+        assertThat(read(client)).startsWith("ERROR 40001");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"COMMIT, 08007", "BEGIN, 57P01"})
+    void leaderTellsItsPeerWhetherTheLostEngineMayHaveCommitted(String sql, String sqlState) {
+        link.onEvent(() -> {});
+        host.writable = true;
+        Session peer = new Session(
+                node,
+                new Principal(session.principal().login(), Principal.Origin.PEER, new InetSocketAddress(0), 0, ""),
+                2,
+                link,
+                new Pump(client.eventLoop(), () -> {}));
+        streams.add(new EmbeddedChannel());
+        Backend engine = new Backend(
+                Backend.Kind.PRIMARY,
+                host.role(),
+                Optional.empty(),
+                new Connector.Connected(
+                        new Link(leader()), new StartupPacket.CancelRequest(Integer.MAX_VALUE, 0), new HashMap<>()));
+        engine.commits(Backend.Commits.RELIABLE);
+        peer.attach(engine);
+        send(sql);
+        Batch batch = new Batch(peer, new RequestReader(peer));
+        assertThat(batch.gather()).isTrue();
+        Execution execution = new Execution(peer, batch);
+        assertThat(execution.advance()).as("dispatches").isTrue();
+        assertThat(execution.advance()).as("sends, and waits for the answer").isFalse();
+
+        loseLeader();
+
+        assertThatThrownBy(execution::advance).isInstanceOfSatisfying(FatalException.class, e -> assertThat(
+                        e.error().sqlState())
+                .isEqualTo(sqlState));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 3 1 t n 2 n COMMIT", "2, t n 2 n COMMIT", "6, COMMIT"})
+    void provenCommitGetsTheResponsesThatTheClientStillLacks(int alreadySent, String expected) {
+        link.onEvent(() -> {});
+        Session resolving = new Session(node, session.principal(), 2, link, pump);
+        ByteBuf requests = Unpooled.buffer();
+        MessageWriter.begin(requests, FrontendMessages.CLOSE)
+                .int8('S')
+                .string("old")
+                .end();
+        MessageWriter.begin(requests, FrontendMessages.PARSE)
+                .string("new")
+                .string("COMMIT")
+                .int16(0)
+                .end();
+        MessageWriter.begin(requests, FrontendMessages.DESCRIBE)
+                .int8('S')
+                .string("new")
+                .end();
+        MessageWriter.begin(requests, FrontendMessages.BIND)
+                .string("")
+                .string("new")
+                .int16(0)
+                .int16(0)
+                .int16(0)
+                .end();
+        MessageWriter.begin(requests, FrontendMessages.DESCRIBE)
+                .int8('P')
+                .string("")
+                .end();
+        MessageWriter.begin(requests, FrontendMessages.EXECUTE)
+                .string("")
+                .int32(0)
+                .end();
+        client.writeInbound(MessageWriter.begin(requests, FrontendMessages.SYNC).end());
+        Batch batch = new Batch(resolving, new RequestReader(resolving));
+        assertThat(batch.gather()).isTrue();
+        assertThat(batch.isCommit()).isTrue();
+
+        batch.acknowledgeCommit(alreadySent);
+        link.flush();
+
+        assertThat(String.join(" ", read(client))).isEqualTo(expected);
+        assertThat(resolving.state().prepared("new")).isNotNull();
+    }
+
+    private void advance() {
+        try {
+            if (link.isOpen()) {
+                session.advance();
+            }
+        } catch (FatalException e) {
+            session.farewell(e.error()).ifPresent(error -> error.write(link.output()));
+            link.flush();
+            link.close();
+        }
+    }
+
+    private void setLeaderWait(Duration wait) {
+        Duration hour = Duration.ofHours(1);
+        config = config.with(new ProxyConfig.Timeouts(hour, hour, hour, hour, hour, wait, hour));
+    }
+
+    private void beginAndWrite() {
+        runInBlock("BEGIN");
+        runInBlock(INSERT);
+        reportUnidentifiedWriter();
+    }
+
+    private void runInBlock(String sql) {
+        send(sql);
+        complete("OK", TransactionStatus.IN_TRANSACTION);
+        assertThat(read(client)).containsExactly("OK", "IN_TRANSACTION");
+    }
+
+    private void sendWrappedWrite() {
+        config = config.withTransactionReplay(true);
+        send(INSERT);
+        complete("BEGIN", TransactionStatus.IN_TRANSACTION);
+    }
+
+    private void sendWrappedCommit() {
+        sendWrappedWrite();
+        reportUnidentifiedWriter();
+        complete("INSERT 0 1", TransactionStatus.IN_TRANSACTION);
+        assertThat(read(leader())).containsExactly("BEGIN", INSERT, "COMMIT");
+    }
+
+    private void reportUnidentifiedWriter() {
+        ByteBuf report = Unpooled.buffer();
+        new LeaderReport(0, 0, Effects.NONE, WritingTransaction.UNIDENTIFIED).write(report);
+        respond(report);
+    }
+
+    /** Answers the login of a new stream, and the query that restores the session. */
+    private void acceptConnection() {
+        leader().releaseOutbound();
+        respond(TransactionStatus.IDLE.write(Unpooled.buffer()));
+        complete("SELECT 1", TransactionStatus.IDLE);
+    }
+
+    private void awaitRetry() {
+        client.advanceTimeBy(1, TimeUnit.SECONDS);
+        client.runPendingTasks();
+    }
+
+    private EmbeddedChannel leader() {
+        return streams.get(streams.size() - 1);
+    }
+
+    private void loseLeader() {
+        leader().close().syncUninterruptibly();
+        client.runPendingTasks();
+    }
+
+    private void send(String sql) {
+        leader().releaseOutbound();
+        client.writeInbound(FrontendMessages.query(Unpooled.buffer(), sql));
+    }
+
+    private void complete(String tag, TransactionStatus status) {
+        respond(status.write(BackendMessages.commandComplete(Unpooled.buffer(), tag)));
+    }
+
+    private void respond(ByteBuf messages) {
+        leader().writeInbound(messages);
+        client.runPendingTasks();
+    }
+
+    /** Consumes and describes the messages that the session has written to {@code channel}. */
+    private static List<String> read(EmbeddedChannel channel) {
+        channel.runPendingTasks();
+        ByteBuf bytes = Unpooled.buffer();
+        for (ByteBuf part = channel.readOutbound(); part != null; part = channel.readOutbound()) {
+            bytes.writeBytes(part);
+            part.release();
+        }
+        List<String> messages = new ArrayList<>();
+        while (bytes.isReadable()) {
+            messages.add(describe(requireNonNull(Message.poll(bytes, Message.MAX_BODY_BYTES))));
+        }
+        return messages;
+    }
+
+    private static String describe(Message message) {
+        return switch (message.type()) {
+            case FrontendMessages.QUERY, BackendMessages.COMMAND_COMPLETE -> Fields.string(message.body(), UTF_8);
+            case BackendMessages.READY_FOR_QUERY ->
+                TransactionStatus.read(message.body()).name();
+            case BackendMessages.ERROR_RESPONSE -> {
+                ErrorResponse error = ErrorResponse.read(message.body());
+                yield error.severity() + " " + error.sqlState();
+            }
+            default -> Character.toString(message.type());
+        };
+    }
+}
