@@ -158,6 +158,22 @@ class EpochWriterTest {
     }
 
     @Test
+    void batchOfASupersededWriterIsNotAcknowledged() {
+        EpochWriter<String> superseded = writer(1, 1 << 20);
+        assertThat(open(superseded, 4, position(""))).isCompleted();
+        EpochWriter<String> current = writer(1, 1 << 20);
+        assertThat(open(current, 4, position(""))).isCompleted();
+        add(current, 1, 1);
+        current.flush();
+
+        add(superseded, 2, 2);
+        superseded.flush();
+
+        assertThat(notifications).containsExactly("committed t1", "ended IllegalStateException");
+        assertThat(node.archive.committed().seq()).isOne();
+    }
+
+    @Test
     void queueReportsFullUntilItIsHalfEmpty() {
         EpochWriter<String> writer = writer(1, 1000);
         assertThat(open(writer, 4, position(""))).isCompleted();

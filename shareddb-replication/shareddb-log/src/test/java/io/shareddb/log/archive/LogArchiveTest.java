@@ -19,6 +19,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,6 +65,30 @@ class LogArchiveTest {
         node.appendBatch(2, 1, singleFragment("0-2-2"));
         assertThat(node.readHistory(1)).containsExactly("1:0-1-1=events of 0-1-1", "2:0-2-2=events of 0-2-2");
         assertThat(node.archive.committed().position()).isEqualTo(position("0-2-2"));
+    }
+
+    @Test
+    void commitOfTheOpenEpochIsConfirmedAfterItHasLeftTheRecentIds() {
+        ArchiveFixture node = new ArchiveFixture(directory);
+        node.openEpoch(1, "");
+        node.appendBatch(1, 1, singleFragment("0-1-1"));
+        node.openEpoch(2, "0-1-1");
+        for (int batch = 0; batch < 1100; batch++) {
+            int first = 2 + batch * 60;
+            node.appendBatch(
+                    2,
+                    batch + 1L,
+                    IntStream.range(first, first + 60)
+                            .mapToObj(number -> singleFragment("0-2-" + number))
+                            .toArray(Fragment[]::new));
+        }
+
+        assertThat(node.archive.whenCommitted(transactionId("0-2-2"))).isCompletedWithValue(true);
+        assertThat(node.archive.isCommitted(transactionId("0-2-66001"))).isTrue();
+        assertThat(node.archive.isCommitted(transactionId("0-2-66002"))).isFalse();
+        assertThat(node.archive.isCommitted(transactionId("0-3-1")))
+                .as("lost before this epoch")
+                .isFalse();
     }
 
     @Test
