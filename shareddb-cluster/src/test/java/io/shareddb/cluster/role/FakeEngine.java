@@ -213,7 +213,7 @@ final class FakeEngine implements EngineProcess, DataDirectory, RelayEngine, Cap
             sessionsLost = false;
             throw new EngineException("No operations allowed after connection closed");
         }
-        return new EngineInfo("MariaDB", "11.4.5-MariaDB-log", 4711, 3306);
+        return new EngineInfo("MariaDB", "11.4.5-MariaDB-log", 3306);
     }
 
     @Override

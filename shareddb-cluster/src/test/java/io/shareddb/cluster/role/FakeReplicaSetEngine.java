@@ -137,7 +137,7 @@ final class FakeReplicaSetEngine implements ReplicaSetProcess, DataDirectory, Re
 
     @Override
     public EngineInfo info() {
-        return new EngineInfo("Toy", "1.0.0", pid(), 1);
+        return new EngineInfo("Toy", "1.0.0", 1);
     }
 
     @Override

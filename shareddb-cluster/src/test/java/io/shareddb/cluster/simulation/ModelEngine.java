@@ -422,7 +422,7 @@ final class ModelEngine implements EngineProcess, DataDirectory, RelayEngine {
     @Override
     public EngineInfo info() {
         requireResponse();
-        return new EngineInfo(family.product(), "1.0.0", 4711, 3306);
+        return new EngineInfo(family.product(), "1.0.0", 3306);
     }
 
     @Override

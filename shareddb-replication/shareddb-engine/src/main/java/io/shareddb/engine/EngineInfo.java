@@ -5,7 +5,6 @@ package io.shareddb.engine;
  *
  * @param product the display name, for example {@code MariaDB}
  * @param version the version in a form that {@link EngineVersion#parse} accepts, such as {@code 11.4.5-MariaDB-log}
- * @param pid the process id, or 0 if the operator does not manage the process
  * @param port the TCP port
  */
-public record EngineInfo(String product, String version, long pid, int port) {}
+public record EngineInfo(String product, String version, int port) {}

@@ -28,13 +28,12 @@ final class RemainingNodes implements AutoCloseable {
     /**
      * The result of probing one member.
      *
-     * @param member the member's identity and address; null if unknown
      * @param status the status that the member reported; null if it did not respond as a member of this cluster
      * @param problem the reason for a missing status; otherwise empty
      * @param mayBeRunning whether the member may be running despite the missing status, because it was not contacted or
      *     rejected the caller's credentials
      */
-    record ProbeResult(@Nullable Member member, @Nullable NodeStatus status, String problem, boolean mayBeRunning) {}
+    record ProbeResult(@Nullable NodeStatus status, String problem, boolean mayBeRunning) {}
 
     private final @Nullable HttpPeerClient client;
     private final String notContactedReason;
@@ -78,25 +77,23 @@ final class RemainingNodes implements AutoCloseable {
             Member member = membersById.get(id);
             if (client == null || member == null) {
                 String reason = client == null ? "not contacted" : "its address is unknown";
-                results.put(id, new ProbeResult(member, null, reason, true));
+                results.put(id, new ProbeResult(null, reason, true));
             } else {
                 requests.put(id, client.fetchReport(member.clusterAddress()).toCompletableFuture());
             }
         }
-        requests.forEach((id, request) -> results.put(id, awaitResult(id, membersById.get(id), clusterId, request)));
+        requests.forEach((id, request) -> results.put(id, awaitResult(id, clusterId, request)));
     }
 
-    private static ProbeResult awaitResult(
-            NodeId id, @Nullable Member member, String clusterId, CompletableFuture<PeerReport> request) {
+    private static ProbeResult awaitResult(NodeId id, String clusterId, CompletableFuture<PeerReport> request) {
         try {
             PeerReport report = request.join();
             boolean isExpectedMember = report.member().id().equals(id)
                     && report.agreed() != null
                     && report.agreed().clusterId().equals(clusterId);
             return isExpectedMember
-                    ? new ProbeResult(member, report.status(), "", false)
+                    ? new ProbeResult(report.status(), "", false)
                     : new ProbeResult(
-                            member,
                             null,
                             "another node has its address: " + report.member().describe(),
                             false);
@@ -104,7 +101,7 @@ final class RemainingNodes implements AutoCloseable {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             boolean unreachable =
                     cause instanceof PeerException peer && peer.reason() == PeerException.Reason.UNREACHABLE;
-            return new ProbeResult(member, null, String.valueOf(cause.getMessage()), !unreachable);
+            return new ProbeResult(null, String.valueOf(cause.getMessage()), !unreachable);
         }
     }
 

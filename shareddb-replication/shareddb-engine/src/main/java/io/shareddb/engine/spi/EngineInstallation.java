@@ -81,9 +81,7 @@ public interface EngineInstallation {
      * @param resources resources whose directory is empty, and lies in the directory of the scratch engines
      * @throws DumpException if the backup is damaged
      */
-    default void rebuild(EngineConfig config, Resources resources, Seed seed) throws IOException, InterruptedException {
-        throw new EngineException(kind().product() + " cannot be rebuilt from an archive");
-    }
+    void rebuild(EngineConfig config, Resources resources, Seed seed) throws IOException, InterruptedException;
 
     /** Returns false if only one node rebuilds, because the other engines must copy the data by their own means. */
     default boolean rebuildsEveryNode() {

@@ -34,9 +34,7 @@ public interface SqlDialect {
     }
 
     /** Prepares a session to read or change rows, or else returns the only account that can safely do so. */
-    default Optional<String> prepareRowAccess(Connection connection, TableStructure table) throws SQLException {
-        return Optional.empty();
-    }
+    Optional<String> prepareRowAccess(Connection connection, TableStructure table) throws SQLException;
 
     /** Reads the foreign keys of a table, ordered by name. */
     List<TableStructure.ForeignKey> readForeignKeys(Connection connection, TableStructure table) throws SQLException;

@@ -1,15 +1,11 @@
 package io.shareddb.api.admin.backup.store;
 
 import java.io.IOException;
-import java.util.List;
 
 /** A location that stores backups. Thread-safe; methods block. */
 public interface BackupStore {
     /** Returns a node's name, or the location of the backup target. */
     String name();
-
-    /** Returns the manifests of all backups, without their table checksums. */
-    List<Backup> list() throws IOException;
 
     /** Returns the manifest of a backup, including its table checksums. */
     Backup manifest(String id) throws IOException;

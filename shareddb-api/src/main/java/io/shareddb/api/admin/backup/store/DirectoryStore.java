@@ -74,7 +74,7 @@ public record DirectoryStore(String name, Path directory) implements BackupStore
         return directory.resolve("." + backup.id() + ".upload");
     }
 
-    @Override
+    /** Returns the manifests of all backups, without their table checksums. */
     public List<Backup> list() throws IOException {
         List<Backup> all = new ArrayList<>();
         if (Files.isDirectory(directory)) {

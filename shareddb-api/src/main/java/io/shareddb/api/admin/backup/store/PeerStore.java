@@ -15,11 +15,6 @@ import java.util.concurrent.CompletionException;
 /** The backup directory of another node, accessed through that node's backup endpoints. */
 public record PeerStore(String name, NodeId node, NodeRequests nodes) implements BackupStore {
 
-    @Override
-    public List<Backup> list() throws IOException {
-        return awaitList(nodes.send(node, listRequest()).toCompletableFuture());
-    }
-
     static ForwardedRequest listRequest() {
         return request("GET", "", Map.of(ForwardedRequest.LOCAL_ONLY, "true"));
     }

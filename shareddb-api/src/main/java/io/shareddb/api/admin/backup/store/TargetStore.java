@@ -137,7 +137,7 @@ public final class TargetStore implements BackupStore {
         return content;
     }
 
-    @Override
+    /** Returns the manifests of all backups, without their table checksums. */
     public List<Backup> list() throws IOException {
         return readManifests(listObjects(), problem -> log.warn("skipping a backup: {}", problem));
     }

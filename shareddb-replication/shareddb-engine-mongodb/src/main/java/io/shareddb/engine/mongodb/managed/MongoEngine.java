@@ -58,7 +58,6 @@ final class MongoEngine implements ReplicaSetEngine {
         return new EngineInfo(
                 MongodProgram.PRODUCT,
                 server.home().program().version().toString(),
-                server.process().pid(),
                 server.home().port());
     }
 

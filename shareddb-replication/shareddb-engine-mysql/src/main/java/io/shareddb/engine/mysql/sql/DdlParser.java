@@ -309,11 +309,10 @@ public final class DdlParser {
      * The statement source of {@code PREPARE} or {@code EXECUTE IMMEDIATE}, which is a string literal or an expression.
      *
      * @param begin the offset at which the source begins
-     * @param end the offset after the source
      * @param expression the expression as written; empty for a string literal
      * @param text the value of the string literal; empty for an expression
      */
-    public record Prepared(int begin, int end, String expression, String text) {}
+    public record Prepared(int begin, String expression, String text) {}
 
     /**
      * Returns the source of the {@code PREPARE} or {@code EXECUTE IMMEDIATE} that {@code sql} begins with. Returns
@@ -329,8 +328,8 @@ public final class DdlParser {
         StatementTokens.Token first = tokens.get(from);
         return Optional.of(
                 to == from + 1 && first.kind() == SqlTokens.Kind.STRING
-                        ? new Prepared(first.begin(), first.end(), "", first.text())
-                        : new Prepared(first.begin(), tokens.get(to - 1).end(), tokens.text(from, to), ""));
+                        ? new Prepared(first.begin(), "", first.text())
+                        : new Prepared(first.begin(), tokens.text(from, to), ""));
     }
 
     private static boolean isPartOfConcatenation(StatementTokens tokens, int index) {

@@ -375,7 +375,7 @@ final class PostgresEngine implements RelayEngine {
 
     @Override
     public EngineInfo info() {
-        return new EngineInfo(Programs.PRODUCT, home.programs().version().toString(), pid(), settings.port());
+        return new EngineInfo(Programs.PRODUCT, home.programs().version().toString(), settings.port());
     }
 
     @Override

@@ -49,11 +49,6 @@ public record Message(byte type, ByteBuf body) {
         return bodyBytes(in.getInt(in.readerIndex() + 1), maxBodyBytes);
     }
 
-    /** Appends this message with the unread part of its body. */
-    public ByteBuf write(ByteBuf out) {
-        return MessageWriter.begin(out, type).bytes(body).end();
-    }
-
     static ByteBuf readBody(DataInput in, int maxBodyBytes) throws IOException {
         byte[] body = new byte[bodyBytes(in.readInt(), maxBodyBytes)];
         in.readFully(body);
