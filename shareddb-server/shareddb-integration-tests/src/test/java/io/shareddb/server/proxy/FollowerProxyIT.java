@@ -1092,6 +1092,20 @@ class FollowerProxyIT {
     }
 
     @Test
+    void largeWriteThatAFormerLeaderRefusesIsRolledBack() throws Exception {
+        try (Connection connection = follower.connect("&useServerPrepStmts=true");
+                PreparedStatement insert = connection.prepareStatement("INSERT INTO t (a) VALUES (?)")) {
+            insert.setString(1, "small");
+            insert.executeUpdate();
+            leader.cluster.loseLeader(true);
+            TestProxy.eventually(() -> leaderEngine.clientCount() == 0);
+            insert.setString(1, "x".repeat(17 << 20));
+
+            assertThatThrownBy(insert::executeUpdate).hasMessageContaining("was rolled back");
+        }
+    }
+
+    @Test
     void fetchFromALostCursorReportsTheRollback() throws Exception {
         try (Connection connection = follower.connect("&useCursorFetch=true");
                 PreparedStatement select = connection.prepareStatement("SELECT a FROM t FOR UPDATE")) {

@@ -551,7 +551,9 @@ class LeaderProxyIT {
 
     @Test
     void procedureWhoseLastCommitIsLostHasAnUnknownOutcome() throws Exception {
-        engine.execute("CREATE PROCEDURE test.twice() BEGIN " + INSERT + "; " + INSERT + "; END");
+        engine.execute(
+                "DROP PROCEDURE IF EXISTS test.twice",
+                "CREATE PROCEDURE test.twice() BEGIN " + INSERT + "; " + INSERT + "; END");
         try (Connection connection = proxy.connect();
                 Statement statement = connection.createStatement()) {
             CompletableFuture<Integer> call = startHeld(statement, "CALL twice()");

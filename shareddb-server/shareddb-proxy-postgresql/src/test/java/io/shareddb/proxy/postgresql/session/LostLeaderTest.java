@@ -202,6 +202,21 @@ class LostLeaderTest {
     }
 
     @Test
+    void wrappedWriteWithALongAnswerStillHoldsItsTag() {
+        sendWrappedWrite();
+        for (int i = 0; i < 3; i++) {
+            respond(BackendMessages.dataRow(Unpooled.buffer(), List.of("x".repeat(10_000))));
+        }
+        reportUnidentifiedWriter();
+        complete("INSERT 0 3", TransactionStatus.IN_TRANSACTION);
+
+        loseLeader();
+
+        assertThat(read(client)).containsOnly("D");
+        assertThat(link.isOpen()).isFalse();
+    }
+
+    @Test
     void wrappedWriteThatCrashedTheEngineIsRolledBack() {
         sendWrappedWrite();
         respond(ProxyErrors.ENGINE_CRASHED.write(Unpooled.buffer()));
@@ -272,35 +287,54 @@ class LostLeaderTest {
     @ParameterizedTest
     @CsvSource({"COMMIT, 08007", "BEGIN, 57P01"})
     void leaderTellsItsPeerWhetherTheLostEngineMayHaveCommitted(String sql, String sqlState) {
-        link.onEvent(() -> {});
-        host.writable = true;
-        Session peer = new Session(
-                node,
-                new Principal(session.principal().login(), Principal.Origin.PEER, new InetSocketAddress(0), 0, ""),
-                2,
-                link,
-                new Pump(client.eventLoop(), () -> {}));
-        streams.add(new EmbeddedChannel());
-        Backend engine = new Backend(
-                Backend.Kind.PRIMARY,
-                host.role(),
-                Optional.empty(),
-                new Connector.Connected(
-                        new Link(leader()), new StartupPacket.CancelRequest(Integer.MAX_VALUE, 0), new HashMap<>()));
-        engine.commits(Backend.Commits.RELIABLE);
-        peer.attach(engine);
-        send(sql);
-        Batch batch = new Batch(peer, new RequestReader(peer));
-        assertThat(batch.gather()).isTrue();
-        Execution execution = new Execution(peer, batch);
-        assertThat(execution.advance()).as("dispatches").isTrue();
-        assertThat(execution.advance()).as("sends, and waits for the answer").isFalse();
+        Execution execution = executeForPeer(sql);
 
         loseLeader();
 
         assertThatThrownBy(execution::advance).isInstanceOfSatisfying(FatalException.class, e -> assertThat(
                         e.error().sqlState())
                 .isEqualTo(sqlState));
+    }
+
+    @Test
+    void leaderDoesNotReportAnOpenTransactionWhoseEngineIsLost() {
+        Execution execution = executeForPeer("BEGIN");
+        complete("BEGIN", TransactionStatus.IN_TRANSACTION);
+        assertThat(execution.advance()).isTrue();
+
+        loseLeader();
+
+        assertThatThrownBy(execution::advance).hasMessage(ProxyErrors.SHUTDOWN.message());
+    }
+
+    @Test
+    void transactionWhoseEffectsMayEscapeIsRolledBack() {
+        config = config.withTransactionReplay(true);
+        beginAndWrite();
+        loseLeader();
+        send("COMMIT");
+        acceptConnection();
+        respond(BackendMessages.dataRow(Unpooled.buffer(), List.of("t"))); // The database has a foreign server.
+        complete("SELECT 1", TransactionStatus.IDLE);
+
+        assertThat(read(client)).containsExactly("ERROR 40001", "IDLE");
+        assertThat(read(leader())).doesNotContain("BEGIN", INSERT, "COMMIT");
+    }
+
+    @Test
+    void wrappedWriteIsRepeatedOnceAndThenRolledBack() {
+        sendWrappedWrite();
+        loseLeader();
+        awaitRetry();
+        acceptConnection();
+        respond(BackendMessages.dataRow(Unpooled.buffer(), List.of("f")));
+        complete("SELECT 1", TransactionStatus.IDLE);
+        complete("BEGIN", TransactionStatus.IN_TRANSACTION);
+        assertThat(read(leader())).endsWith("BEGIN", INSERT);
+
+        loseLeader();
+
+        assertThat(read(client)).containsExactly("ERROR 40001", "IDLE");
     }
 
     @ParameterizedTest
@@ -359,6 +393,35 @@ class LostLeaderTest {
             link.flush();
             link.close();
         }
+    }
+
+    /** Makes this node the leader, and sends the statement of a peer to its engine, which the test then plays. */
+    private Execution executeForPeer(String sql) {
+        link.onEvent(() -> {});
+        host.writable = true;
+        Session peer = new Session(
+                node,
+                new Principal(session.principal().login(), Principal.Origin.PEER, new InetSocketAddress(0), 0, ""),
+                2,
+                link,
+                new Pump(client.eventLoop(), () -> {}));
+        streams.add(new EmbeddedChannel());
+        Backend engine = new Backend(
+                Backend.Kind.PRIMARY,
+                host.role(),
+                Optional.empty(),
+                new Connector.Connected(
+                        new Link(leader()), new StartupPacket.CancelRequest(Integer.MAX_VALUE, 0), new HashMap<>()));
+        engine.commits(Backend.Commits.RELIABLE);
+        peer.attach(engine);
+        client.closeFuture().addListener(closed -> engine.close());
+        send(sql);
+        Batch batch = new Batch(peer, new RequestReader(peer));
+        assertThat(batch.gather()).isTrue();
+        Execution execution = new Execution(peer, batch);
+        assertThat(execution.advance()).as("dispatches").isTrue();
+        assertThat(execution.advance()).as("sends, and waits for the answer").isFalse();
+        return execution;
     }
 
     private void setLeaderWait(Duration wait) {
