@@ -274,7 +274,7 @@ class IndexedHistoryTest {
         return event(EventType.TABLE_MAP, map.toByteBuf()).writeBytes(event(EventType.WRITE_ROWS_V1, rows));
     }
 
-    private static ByteBuf query(String sql) {
+    static ByteBuf query(String sql) {
         return event(
                 EventType.QUERY,
                 Unpooled.buffer().writeZero(14).writeBytes(Bytes.utf8(sql).toByteBuf()));
