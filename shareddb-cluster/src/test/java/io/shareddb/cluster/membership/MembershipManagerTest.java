@@ -445,4 +445,73 @@ class MembershipManagerTest {
                 .contains(b.describe());
         assertThat(successor.replacedBy("a-third-id").replaces()).containsExactly(formation.clusterId(), "another-id");
     }
+
+    @Test
+    void nodeLeavesTheLogOnlyAfterItsEngineIsReleased() {
+        setReachable(b, NodeState.FOLLOWING);
+        setReachable(c, NodeState.FOLLOWING);
+        manager.beforeRemoval(node -> CompletableFuture.failedFuture(new OperationException("no primary")));
+        assertThat(refusalMessage(manager.remove(c.id(), false))).isEqualTo("no primary");
+
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        manager.beforeRemoval(node -> released);
+        CompletionStage<Members> removal = manager.remove(c.id(), false);
+        assertThat(log.changes).isEmpty();
+        released.complete(null);
+        assertThat(removal).isCompleted();
+        assertThat(log.changes).containsExactly("REMOVE c");
+    }
+
+    @Test
+    void removalIsRefusedIfTheMembershipChangedAfterItsChecks() {
+        setReachable(b, NodeState.FOLLOWING);
+        setReachable(c, NodeState.FOLLOWING);
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        manager.beforeRemoval(node -> node.equals(c.id()) ? released : CompletableFuture.completedFuture(null));
+        CompletionStage<Members> slow = manager.remove(c.id(), false);
+        assertThat(manager.remove(b.id(), false)).isCompleted();
+
+        released.complete(null);
+        assertThat(refusalMessage(slow)).doesNotStartWith("unexpected").contains("cannot change members now");
+        assertThat(log.members.voters()).containsExactly(a.id(), c.id());
+    }
+
+    @Test
+    void witnessAndFormerMemberDoNotCountAsUpToDateEngines() {
+        Member witness = member("w", 5, NodeKind.WITNESS);
+        log.members = Members.ofVoters(List.of(a.id(), b.id(), c.id(), witness.id()));
+        setReachable(b, NodeState.FOLLOWING);
+        setReachable(c, NodeState.RESEEDING);
+        setReachable(d, NodeState.FOLLOWING);
+        setReachable(witness, NodeState.FOLLOWING);
+        assertThat(refusalMessage(manager.remove(b.id(), false))).contains("only 1 of 2 engines");
+        assertThat(log.changes).isEmpty();
+    }
+
+    @Test
+    void failedEngineCanBeRemovedWhileAnotherIsReseeded() {
+        setReachable(b, NodeState.FAILED);
+        setReachable(c, NodeState.RESEEDING);
+        assertThat(manager.remove(b.id(), false)).isCompleted();
+    }
+
+    @Test
+    void fiveVotersReplaceANodeWhileAnotherIsUnreachable() {
+        Member e = member("e", 5, NodeKind.FULL);
+        log.members = Members.ofVoters(List.of(a.id(), b.id(), c.id(), d.id(), e.id()));
+        setReachable(b, NodeState.FAILED);
+        setReachable(c, NodeState.FOLLOWING);
+        setReachable(d, NodeState.FOLLOWING);
+        setUnreachable(e, Duration.ofSeconds(5));
+        assertThat(manager(5, Optional.empty()).replace(b.id(), "disk")).isCompleted();
+    }
+
+    @Test
+    void outdatedReportDoesNotHideANewMember() {
+        manager.onPeerReport(reportFrom(b, new Members(30, List.of(a.id(), d.id()), List.of(a.id(), d.id()))));
+        manager.onPeerReport(reportFrom(c, new Members(20, List.of(a.id(), c.id()), List.of(a.id(), c.id()))));
+        tick(1);
+        directory.addIfAbsent(d);
+        assertThat(directory.members()).containsExactly(a, d);
+    }
 }
