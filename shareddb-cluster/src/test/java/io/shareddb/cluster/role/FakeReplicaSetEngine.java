@@ -7,19 +7,23 @@ import io.shareddb.engine.EngineFamily;
 import io.shareddb.engine.EngineInfo;
 import io.shareddb.engine.ReplicaSetEngine;
 import io.shareddb.engine.ReplicaSetProcess;
+import io.shareddb.engine.role.CaptureSession;
+import io.shareddb.engine.role.CaptureSessionFactory;
 import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.archive.TransactionArchive;
 import io.shareddb.log.position.EnginePosition;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /** An in-memory member of a replica set. After an empty start, the engine copies data until the test sets its state. */
-final class FakeReplicaSetEngine implements ReplicaSetProcess, DataDirectory, ReplicaSetEngine {
+final class FakeReplicaSetEngine implements ReplicaSetProcess, DataDirectory, ReplicaSetEngine, CaptureSessionFactory {
     private final FakeArchive archive;
     private CompletableFuture<Integer> exited = CompletableFuture.completedFuture(0);
 
@@ -30,6 +34,13 @@ final class FakeReplicaSetEngine implements ReplicaSetProcess, DataDirectory, Re
     Optional<EngineException> startFailure = Optional.empty();
     int starts;
     int wipes;
+    boolean winsElections = true;
+    boolean othersCatchUp = true;
+    boolean caughtUp = true;
+    boolean capturing;
+    Consumer<Throwable> onCaptureLost = failure -> {};
+    List<NodeId> voters = List.of();
+    final List<String> calls = new ArrayList<>();
 
     FakeReplicaSetEngine(FakeArchive archive) {
         this.archive = archive;
@@ -108,6 +119,10 @@ final class FakeReplicaSetEngine implements ReplicaSetProcess, DataDirectory, Re
 
     @Override
     public void stepUp(Duration timeout) {
+        calls.add("stepUp");
+        if (!winsElections) {
+            throw new EngineException("another member is ahead");
+        }
         state = MemberState.PRIMARY;
     }
 
@@ -121,17 +136,21 @@ final class FakeReplicaSetEngine implements ReplicaSetProcess, DataDirectory, Re
 
     @Override
     public boolean closeForWrites(Duration timeout) {
+        if (!othersCatchUp) {
+            return false;
+        }
         state = MemberState.SECONDARY;
         return true;
     }
 
     @Override
     public boolean awaitApplied(EnginePosition position, Duration timeout) {
-        return true;
+        return caughtUp;
     }
 
     @Override
     public boolean reconfigure(Members members) {
+        voters = members.voters();
         return true;
     }
 
@@ -166,13 +185,38 @@ final class FakeReplicaSetEngine implements ReplicaSetProcess, DataDirectory, Re
     }
 
     @Override
-    public void initiate(Members members) {}
+    public void initiate(Members members) {
+        calls.add("initiate");
+        state = MemberState.SECONDARY;
+    }
 
     @Override
-    public void initialize() {}
+    public void initialize() {
+        calls.add("initialize");
+    }
 
     @Override
-    public void recover(List<String> formerClusters, Members members) {}
+    public void recover(List<String> formerClusters, Members members) {
+        calls.add("recover");
+    }
+
+    @Override
+    public CaptureSession connect(long epoch, Consumer<Throwable> onLost) {
+        capturing = true;
+        onCaptureLost = onLost;
+        return new CaptureSession() {
+            @Override
+            public CompletionStage<Void> openEpoch() {
+                archive.openEpoch(epoch, FakeLog.LOCAL_ID.value());
+                return CompletableFuture.completedFuture(null);
+            }
+
+            @Override
+            public void close() {
+                capturing = false;
+            }
+        };
+    }
 
     @Override
     public void sync() {}

@@ -2,31 +2,14 @@ package io.shareddb.cluster.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.shareddb.cluster.member.Member;
-import io.shareddb.cluster.member.MemoryStateStore;
-import io.shareddb.cluster.member.PeerAddress;
-import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.OperationException;
-import io.shareddb.cluster.peer.PeerStatus;
-import io.shareddb.cluster.repair.SnapshotInstaller;
-import io.shareddb.cluster.role.StaleReadPolicy.LeaderlessTimer;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.ReplicaSetEngine.MemberState;
-import io.shareddb.engine.role.CaptureSession;
-import io.shareddb.engine.role.Clients;
 import io.shareddb.engine.role.NodeState;
-import io.shareddb.log.NodeId;
-import io.shareddb.log.io.IdleDetector;
-import java.io.InputStream;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,22 +20,11 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests each decision of {@link ReplicaSetRole} to delete data, or to start without it, on virtual time. The node under
  * test is {@code a}. The leader is {@code b}, and {@code c} is the third voter.
  */
-class ReplicaSetRepairTest {
-    private static final long TERM = 2;
-
+class ReplicaSetRepairTest extends ReplicaSetFixture {
     /** Long enough for a marker and a wipe, but shorter than the wait after which an engine restarts on its files. */
     private static final Duration MOMENT = Duration.ofSeconds(5);
 
     private static final Duration LONG_TIME = Duration.ofMinutes(5);
-
-    private final ManualRoleExecutor executor = new ManualRoleExecutor();
-    private final FakeArchive archive = new FakeArchive(() -> {});
-    private final FakeLog log = new FakeLog();
-    private final FakeReplicaSetEngine engine = new FakeReplicaSetEngine(archive);
-    private final MemoryStateStore store = new MemoryStateStore();
-    private final Map<String, PeerStatus> peers = new TreeMap<>();
-    private final List<CompletableFuture<Long>> markers = new ArrayList<>();
-    private ReplicaSetRole role;
 
     /** The events that begin a reseed. */
     enum Cause {
@@ -402,93 +374,5 @@ class ReplicaSetRepairTest {
                 .isInstanceOf(OperationException.class)
                 .withMessageContaining(reason);
         assertThat(engine.wipes).isZero();
-    }
-
-    private void voters(String... names) {
-        log.voters = Stream.of(names).map(NodeId::new).toList();
-    }
-
-    /** Lets healthy nodes report that they have applied {@code seq}. */
-    private void applied(long seq, String... names) {
-        for (String name : names) {
-            report(name, true, status(TERM, name.equals("b"), true, seq));
-        }
-    }
-
-    private void report(String name, boolean reachable, NodeStatus status) {
-        Member member = new Member(new NodeId(name), name, name + ".example", 1, 2, 3);
-        peers.put(name, new PeerStatus(member, reachable, status, Duration.ZERO, ""));
-    }
-
-    private static NodeStatus status(long epoch, boolean writable, boolean readable, long seq) {
-        NodeState state = writable ? NodeState.LEADING : NodeState.FOLLOWING;
-        return new NodeStatus(state, "", epoch, null, writable, readable, seq, seq, 0, 1, null, null, null);
-    }
-
-    private CompletionStage<Long> requestMarker(PeerAddress address) {
-        assertThat(address.host()).isEqualTo("b.example");
-        assertThat(engine.isAlive())
-                .as("the engine could acknowledge later writes")
-                .isFalse();
-        CompletableFuture<Long> marker = new CompletableFuture<>();
-        markers.add(marker);
-        return marker;
-    }
-
-    /** Starts a new role on the same persistent state. */
-    private void startOperator() {
-        executor.close();
-        RoleDependencies dependencies = new RoleDependencies(
-                FakeLog.LOCAL_ID,
-                engine,
-                log,
-                () -> {},
-                archive,
-                (epoch, onFailure) -> new IdleCapture(),
-                () -> {
-                    throw new AssertionError("a replica set needs no relay");
-                },
-                new SnapshotInstaller(List::of, () -> 0, (donor, format) -> InputStream.nullInputStream()),
-                store,
-                () -> List.copyOf(peers.values()),
-                new NoClients(),
-                new IdleDetector(executor::nanoTime),
-                Optional.empty(),
-                "");
-        StaleReadPolicy staleReads = new StaleReadPolicy(
-                FakeLog.LOCAL_ID, new LeaderlessTimer(executor::nanoTime), Optional.empty(), Optional::empty, List::of);
-        role = new ReplicaSetRole(
-                dependencies, engine, List.of(), this::requestMarker, RoleSettings.defaults(), executor, staleReads);
-        log.leader = Optional.of(new NodeId("b"));
-        role.leadershipListener().onLeaderChanged(log.leader, TERM);
-        role.start();
-        executor.advance(Duration.ofSeconds(1));
-    }
-
-    private static final class IdleCapture implements CaptureSession {
-        @Override
-        public CompletionStage<Void> openEpoch() {
-            return CompletableFuture.completedFuture(null);
-        }
-
-        @Override
-        public void close() {}
-    }
-
-    private static final class NoClients implements Clients {
-        @Override
-        public int pollWriterCount() {
-            return 0;
-        }
-
-        @Override
-        public int pollLostStatementCount() {
-            return 0;
-        }
-
-        @Override
-        public CompletionStage<Activity> activity() {
-            return CompletableFuture.completedFuture(new Activity(0, 0));
-        }
     }
 }
