@@ -19,7 +19,9 @@ import io.shareddb.log.position.EnginePosition;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -38,6 +40,9 @@ final class FakeEngine implements EngineProcess, DataDirectory, RelayEngine, Cap
     final List<String> calls = new ArrayList<>();
     IntConsumer beforeCall = number -> {};
 
+    /** The calls that fail until the engine restarts. */
+    final Map<String, EngineException> failingCalls = new HashMap<>();
+
     // Persistent state.
     String applied = "";
     Optional<String> originated = Optional.empty();
@@ -47,6 +52,7 @@ final class FakeEngine implements EngineProcess, DataDirectory, RelayEngine, Cap
     boolean managed = true;
     boolean partlyLoaded;
     boolean sessionsLost;
+    Optional<String> distrustReason = Optional.empty();
     Optional<PhysicalReplica> replica = Optional.empty();
 
     // Volatile state.
@@ -75,6 +81,10 @@ final class FakeEngine implements EngineProcess, DataDirectory, RelayEngine, Cap
     private void recordCall(String call) {
         beforeCall.accept(calls.size());
         calls.add(call);
+        EngineException failure = failingCalls.get(call);
+        if (failure != null) {
+            throw failure;
+        }
     }
 
     private void requireAlive() {
@@ -95,9 +105,13 @@ final class FakeEngine implements EngineProcess, DataDirectory, RelayEngine, Cap
     }
 
     void loseCapture(String reason) {
+        loseCapture(new EngineException(reason));
+    }
+
+    void loseCapture(EngineException cause) {
         if (capturing) {
             capturing = false;
-            captureLostListener.ifPresent(listener -> listener.accept(new EngineException(reason)));
+            captureLostListener.ifPresent(listener -> listener.accept(cause));
         }
     }
 
@@ -106,6 +120,7 @@ final class FakeEngine implements EngineProcess, DataDirectory, RelayEngine, Cap
     @Override
     public boolean start() {
         recordCall("start");
+        failingCalls.clear();
         if (broken) {
             throw new BrokenEngineException("Can't init tc log");
         }
@@ -195,6 +210,16 @@ final class FakeEngine implements EngineProcess, DataDirectory, RelayEngine, Cap
         empty = true;
         broken = false;
         partlyLoaded = false;
+    }
+
+    @Override
+    public Optional<String> distrustReason() {
+        return distrustReason;
+    }
+
+    @Override
+    public void trustData() {
+        distrustReason = Optional.empty();
     }
 
     @Override

@@ -33,6 +33,7 @@ final class FakeLog implements ReplicatedLog {
     long commitIndex = 10;
     boolean barrierSucceeds;
     boolean transfersSucceed;
+    CompletableFuture<Void> transferResult = CompletableFuture.completedFuture(null);
     final List<NodeId> transfers = new ArrayList<>();
     Consumer<NodeId> onTransfer = to -> {};
 
@@ -92,7 +93,7 @@ final class FakeLog implements ReplicatedLog {
             return CompletableFuture.failedFuture(new IllegalStateException(to + " is behind"));
         }
         onTransfer.accept(to);
-        return CompletableFuture.completedFuture(null);
+        return transferResult;
     }
 
     @Override

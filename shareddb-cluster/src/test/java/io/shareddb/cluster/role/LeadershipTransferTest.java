@@ -3,6 +3,7 @@ package io.shareddb.cluster.role;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.cluster.peer.OperationException;
+import io.shareddb.engine.EngineException;
 import io.shareddb.engine.role.Clients.Activity;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.role.RoleView;
@@ -188,5 +189,155 @@ class LeadershipTransferTest {
         node.elect(5);
         node.awaitLeading();
         assertThat(view().reason()).isEqualTo("drained, but no other node can lead");
+    }
+
+    @Test
+    void requestedSuccessorIsTheOnlyCandidate() {
+        lead();
+        var first = transferLeadership(false);
+        node.awaitFollowing();
+        assertThat(first).isCompleted();
+        node.elect(7);
+        node.awaitLeading();
+        node.log.transfers.clear();
+        node.log.transfersSucceed = false;
+
+        var second = node.role.transferLeadership(Optional.of(RoleFixture.PEER_ID), false);
+        node.executor.advance(Duration.ofSeconds(1));
+        assertThat(second).isCompletedExceptionally();
+        assertThat(node.log.transfers).containsExactly(RoleFixture.PEER_ID);
+    }
+
+    @Test
+    void onlyVoterRefusesASwitchoverWithoutClosingItsEngine() {
+        node.log.voters = List.of(RoleFixture.LOCAL_ID);
+        lead();
+        var leader = transferLeadership(true);
+        node.executor.advance(Duration.ofSeconds(1));
+        assertThat(leader).isCompletedExceptionally();
+        assertThat(node.engine.calls).isEmpty();
+    }
+
+    @Test
+    void forcedRequestOverridesAWaitingSwitchover() {
+        lead();
+        node.activity = new Activity(1, 0);
+        var waiting = transferLeadership(false);
+        var forced = transferLeadership(true);
+        node.awaitFollowing();
+        assertThat(waiting).isCompletedWithValue(RoleFixture.PEER_ID);
+        assertThat(forced).isCompletedWithValue(RoleFixture.PEER_ID);
+    }
+
+    @Test
+    void transferThatFailsAfterAnElectionDoesNotReopenTheEngine() {
+        lead();
+        node.log.transferResult = new CompletableFuture<>();
+        var leader = node.role.transferLeadership(Optional.of(new NodeId("c")), false);
+        node.awaitFollowing();
+
+        node.log.transferResult.completeExceptionally(new IllegalStateException("timed out"));
+        node.executor.advance(Duration.ofSeconds(1));
+        assertThat(leader).isCompletedWithValue(RoleFixture.PEER_ID);
+        assertThat(node.engine.calls).doesNotContain("openForWrites");
+    }
+
+    @Test
+    void switchoverThatAnEngineCrashInterruptsReportsNoSuccess() {
+        lead();
+        node.activity = new Activity(1, 0);
+        var leader = transferLeadership(false);
+        node.executor.advance(Duration.ofMillis(10));
+        node.engine.crash();
+        node.executor.advance(Duration.ofSeconds(1));
+        assertThat(leader).isCompletedExceptionally();
+    }
+
+    @Test
+    void engineThatCannotReopenAfterAFailedTransferIsRestarted() {
+        lead();
+        node.log.transfersSucceed = false;
+        node.engine.failingCalls.put("openForWrites", new EngineException("timed out"));
+        var leader = transferLeadership(false);
+        node.executor.advance(Duration.ofSeconds(1));
+        assertThat(leader).isCompletedExceptionally();
+        node.awaitLeading();
+        assertThat(node.engine.calls).contains("kill");
+    }
+
+    @Test
+    void drainedLeaderAcceptsWritesBetweenFailedTransfers() {
+        lead();
+        node.log.transfersSucceed = false;
+        node.role.drain(true);
+        assertThat(node.executor.advanceUntil(() -> node.log.transfers.size() > 20, Duration.ofSeconds(5)))
+                .isFalse();
+        assertThat(node.isLeading()).isTrue();
+    }
+
+    @Test
+    void noEpochOpensWhileLeadershipIsBeingTransferred() {
+        node.log.transfersSucceed = true;
+        node.log.transferResult = new CompletableFuture<>();
+        node.start();
+        node.role.drain(true);
+        node.elect(5);
+        node.executor.advance(Duration.ofSeconds(1));
+        node.role.drain(false);
+        node.executor.advance(Duration.ofSeconds(1));
+        assertThat(node.engine.calls).doesNotContain("openEpoch");
+
+        node.log.transferResult.completeExceptionally(new IllegalStateException("timed out"));
+        node.awaitLeading();
+    }
+
+    @Test
+    void nodeWhoseEngineStillStartsYieldsToAReadyNode() {
+        node.executor.jobDelay = Duration.ofMinutes(1);
+        node.addDonor();
+        node.start();
+        node.elect(5);
+        node.executor.advance(Duration.ofSeconds(1));
+        assertThat(node.log.transfers).containsOnly(RoleFixture.PEER_ID);
+    }
+
+    @Test
+    void nodeWithAStalledApplierYieldsAtOnceToAReadyNode() {
+        node.engine.catchesUp = false;
+        node.archive.commit("0-1-1");
+        node.addDonor(1);
+        node.start();
+        node.executor.advance(Duration.ofSeconds(20));
+        node.elect(5);
+        node.executor.advance(Duration.ofSeconds(1));
+        assertThat(node.log.transfers).startsWith(RoleFixture.PEER_ID);
+        assertThat(node.engine.calls).doesNotContain("awaitApplied");
+    }
+
+    @Test
+    void failedPromotionIsOfferedToEachOtherVoterBeforeItIsRetried() {
+        node.start();
+        node.engine.failingCalls.put("openEpoch", new EngineException("timed out"));
+        node.elect(5);
+        node.executor.advance(Duration.ofSeconds(2));
+        assertThat(node.log.transfers).contains(RoleFixture.PEER_ID, new NodeId("c"));
+        assertThat(node.engine.calls).containsOnlyOnce("openEpoch");
+
+        node.engine.failingCalls.clear();
+        node.awaitLeading();
+    }
+
+    @Test
+    void applierThatStopsDuringAPromotionIsRestarted() {
+        node.engine.catchesUp = false;
+        node.archive.commit("0-1-1");
+        node.start();
+        node.elect(5);
+        node.executor.advance(Duration.ofSeconds(1));
+        node.engine.following = false;
+        node.engine.followError = Optional.of("1205 Lock wait timeout");
+        node.engine.catchesUp = true;
+        assertThat(node.executor.advanceUntil(node::isLeading, Duration.ofSeconds(10)))
+                .isTrue();
     }
 }

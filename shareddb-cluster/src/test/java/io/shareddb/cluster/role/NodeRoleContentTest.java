@@ -341,4 +341,35 @@ class NodeRoleContentTest {
         node.awaitFollowing();
         assertThat(node.engine.calls).doesNotContain("wipe");
     }
+
+    @Test
+    void appendOfUnreplicatedWritesResumesAfterAnOperatorRestart() {
+        makeEngineAheadOfLog("0-105-2");
+        node.start();
+        node.elect(6);
+        node.executor.advance(Duration.ofSeconds(1));
+        assertThat(node.archive.committed().epoch()).isEqualTo(6);
+
+        node.engine.kill();
+        node.newRole();
+        node.start();
+        node.elect(7);
+        node.executor.advance(Duration.ofSeconds(1));
+        node.archive.commit("0-105-2");
+        node.awaitLeading();
+        assertThat(node.engine.calls).doesNotContain("wipe");
+    }
+
+    @Test
+    void slowAppendOfUnreplicatedWritesContinuesWhileItAdvances() {
+        makeEngineAheadOfLog("0-105-9");
+        node.start();
+        node.elect(6);
+        for (int seq = 2; seq <= 9; seq++) {
+            node.executor.advance(RoleSettings.defaults().openTimeout().dividedBy(2));
+            node.archive.commit("0-105-" + seq);
+        }
+        node.awaitLeading();
+        assertThat(node.engine.calls).containsOnlyOnce("openEpoch").doesNotContain("wipe");
+    }
 }

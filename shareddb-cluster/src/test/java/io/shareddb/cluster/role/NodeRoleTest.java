@@ -663,6 +663,52 @@ class NodeRoleTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void deposedEngineThatStaysWritableIsKilledAtOnce(boolean fenceFails) {
+        node.start();
+        node.elect(5);
+        node.awaitLeading();
+        node.engine.calls.clear();
+        if (fenceFails) {
+            node.engine.failingCalls.put("closeForWrites", new EngineException("too many connections"));
+        } else {
+            node.engine.stuckCommit = true;
+        }
+        node.depose(6);
+        node.executor.advance(Duration.ZERO);
+        assertThat(node.engine.calls).startsWith("closeCapture", "closeForWrites", "kill");
+    }
+
+    @Test
+    void nodeVotesBeforeItsEngineHasStartedOnceAPeerServes() {
+        node.executor.jobDelay = Duration.ofMinutes(1);
+        node.start();
+        assertThat(node.logStarted).isFalse();
+        node.addLeader(1, 0);
+        node.executor.advance(Duration.ofSeconds(1));
+        assertThat(node.logStarted).isTrue();
+    }
+
+    @Test
+    void nodeVotesEventuallyWhileItsEngineStillStarts() {
+        node.executor.jobDelay = Duration.ofMinutes(1);
+        node.start();
+        node.executor.advance(Duration.ofSeconds(20));
+        assertThat(node.logStarted).isTrue();
+    }
+
+    @Test
+    void engineIsRestartedIfItsFailedApplierCannotBeStopped() {
+        node.start();
+        node.engine.calls.clear();
+        node.engine.failingCalls.put("stopFollowing", new EngineException("timed out"));
+        node.engine.following = false;
+        node.engine.followError = Optional.of("1205 Lock wait timeout");
+        node.awaitFollowing();
+        assertThat(node.engine.calls).startsWith("stopFollowing", "kill", "start");
+    }
+
     /**
      * Runs a node through start, leading, following and leading again. Each run injects a fault before a different
      * engine call. Afterwards the node's role must match the Raft log.

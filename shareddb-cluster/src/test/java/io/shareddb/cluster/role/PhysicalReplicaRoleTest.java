@@ -9,6 +9,7 @@ import io.shareddb.engine.snapshot.PhysicalReplica;
 import io.shareddb.engine.snapshot.SnapshotProgress;
 import io.shareddb.engine.snapshot.SnapshotSource;
 import io.shareddb.log.position.EnginePosition;
+import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,12 +17,16 @@ import java.util.Collections;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the role's decisions that are specific to a {@link PhysicalReplica}. */
 class PhysicalReplicaRoleTest {
     private static final String IMAGE = "0-105-1";
 
     private final RoleFixture node = new RoleFixture();
+    private boolean canRewind;
+    private boolean rewindFails;
 
     PhysicalReplicaRoleTest() {
         node.engine.replica = Optional.of(new FakeReplica());
@@ -70,7 +75,7 @@ class PhysicalReplicaRoleTest {
         node.depose(6);
         node.awaitFollowing();
 
-        assertThat(node.engine.calls).containsSubsequence("wipe", "install");
+        assertThat(node.engine.calls).containsSubsequence("wipe", "stageImage", "install");
         assertThat(node.views)
                 .filteredOn(view -> view.state() == NodeState.FAILED)
                 .isNotEmpty()
@@ -115,11 +120,66 @@ class PhysicalReplicaRoleTest {
         assertThat(node.role.view().readable()).isTrue();
     }
 
+    @Test
+    void divergedEngineWaitsForALeaderAndRewinds() {
+        startDiverged();
+        node.executor.advance(Duration.ofSeconds(5));
+        assertThat(node.views).noneMatch(RoleView::readable);
+
+        node.addLeader(6, 1);
+        node.awaitFollowing();
+        assertThat(node.engine.calls).containsSubsequence("rewind", "install").doesNotContain("wipe");
+    }
+
+    @Test
+    void divergedEngineIsReseededIfNoLeaderAppears() {
+        startDiverged();
+        node.awaitFollowing();
+        assertThat(node.engine.calls).contains("wipe").doesNotContain("rewind");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void engineNeverStartsOnTheFilesOfAFailedRewind(boolean operatorRestarts) {
+        rewindFails = true;
+        startDiverged();
+        node.engine.calls.clear();
+        node.addLeader(6, 1);
+        assertThat(node.executor.advanceUntil(() -> node.engine.calls.contains("rewind"), Duration.ofSeconds(1)))
+                .isTrue();
+        if (operatorRestarts) {
+            node.engine.kill();
+            node.newRole();
+            node.start();
+        }
+        node.awaitFollowing();
+        assertThat(node.engine.calls).filteredOn(call -> !call.equals("kill")).startsWith("rewind", "wipe", "start");
+    }
+
+    @Test
+    void deposedEngineRestartsBeforeItFollows() {
+        node.start();
+        node.elect(6);
+        node.awaitLeading();
+        node.engine.calls.clear();
+        node.depose(7);
+        node.awaitFollowing();
+        assertThat(node.engine.calls).startsWith("closeCapture", "kill", "start");
+    }
+
+    private void startDiverged() {
+        canRewind = true;
+        node.engine.originated = Optional.of("0-105-2");
+        node.archive.openEpoch(6);
+        node.depose(6);
+        node.start();
+    }
+
     private int promotionCount() {
         return Collections.frequency(node.engine.calls, "openEpoch");
     }
 
-    /** Files that only the first transaction can replace. */
+    /** Files that the first transaction or a rewind can replace. */
     private final class FakeReplica implements PhysicalReplica {
         @Override
         public boolean isImage(long seq) {
@@ -127,22 +187,28 @@ class PhysicalReplicaRoleTest {
         }
 
         @Override
-        public void stageImage(long seq) {}
+        public void stageImage(long seq) {
+            node.engine.calls.add("stageImage");
+        }
 
         @Override
         public void install() {
             node.engine.calls.add("install");
+            node.engine.originated = Optional.empty();
             node.engine.applied = IMAGE;
         }
 
         @Override
         public boolean canRewind(EnginePosition position) {
-            return false;
+            return canRewind;
         }
 
         @Override
-        public void stageRewound(Tunnel leader) {
-            throw new UnsupportedOperationException();
+        public void stageRewound(Tunnel leader) throws IOException {
+            node.engine.calls.add("rewind");
+            if (rewindFails) {
+                throw new IOException("connection reset");
+            }
         }
 
         @Override

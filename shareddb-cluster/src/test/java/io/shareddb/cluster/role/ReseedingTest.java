@@ -1,0 +1,219 @@
+package io.shareddb.cluster.role;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.engine.DivergedException;
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.role.NodeState;
+import io.shareddb.engine.role.RoleView;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests when a node discards data that is suspect or has diverged, or that an administrator wants replaced. */
+class ReseedingTest {
+    private static final String LAST = "0-1-2";
+
+    private final RoleFixture node = new RoleFixture();
+
+    ReseedingTest() {
+        node.archive.commit("0-1-1", LAST);
+        node.engine.applied = LAST;
+        node.snapshot = LAST;
+        node.log.barrierSucceeds = true;
+    }
+
+    @Test
+    void suspectDataIsReplacedFromTheLogOnceTheHistoryIsSettled() {
+        node.log.barrierSucceeds = false;
+        startAfterPowerLoss();
+        assertServesNothingFor(Duration.ofSeconds(30));
+
+        node.log.barrierSucceeds = true;
+        node.awaitFollowing();
+        assertThat(node.engine.calls).containsOnlyOnce("wipe");
+    }
+
+    @Test
+    void followerWithSuspectDataWaitsForADonor() {
+        node.archive.dropBelow(2);
+        startAfterPowerLoss();
+        assertServesNothingFor(Duration.ofSeconds(30));
+
+        node.addDonor(2);
+        node.awaitFollowing();
+        assertThat(node.engine.calls).containsOnlyOnce("load");
+    }
+
+    @Test
+    void leaderKeepsSuspectDataOnlyAfterAnUninterruptedWaitForADonor() {
+        node.archive.dropBelow(2);
+        startAfterPowerLoss();
+        node.elect(5);
+        assertServesNothingFor(Duration.ofSeconds(10));
+        node.loseQuorum();
+        assertServesNothingFor(Duration.ofSeconds(10));
+        node.elect(6);
+        assertServesNothingFor(Duration.ofSeconds(10));
+
+        node.awaitLeading();
+        assertDataKept();
+    }
+
+    @Test
+    void singleNodeKeepsSuspectDataAndLeadsAtOnce() {
+        node.log.voters = List.of(RoleFixture.LOCAL_ID);
+        startAfterPowerLoss();
+        node.elect(5);
+        node.executor.advance(Duration.ofSeconds(1));
+        assertThat(node.isLeading()).isTrue();
+        assertDataKept();
+    }
+
+    @Test
+    void requestedReseedStopsReadsAndReplacesTheData() {
+        node.addDonor(2);
+        node.start();
+        assertThat(requestReseed()).isCompleted();
+        assertThat(node.role.view().state()).isEqualTo(NodeState.RESEEDING);
+
+        List<Boolean> readable = new ArrayList<>();
+        node.engine.beforeCall = number -> readable.add(node.role.view().readable());
+        node.awaitFollowing();
+        assertThat(node.engine.calls).containsOnlyOnce("wipe");
+        assertThat(readable).containsOnly(false);
+    }
+
+    @Test
+    void requestIsRefusedWithoutADonor() {
+        node.start();
+        assertRefused("no other node can provide a copy");
+    }
+
+    @Test
+    void requestIsRefusedOnTheLeader() {
+        node.addDonor(2);
+        node.start();
+        node.elect(5);
+        assertRefused("is the leader");
+    }
+
+    @Test
+    void requestIsRefusedOnAStoppingNode() {
+        node.addDonor(2);
+        node.start();
+        var unused = node.role.stop();
+        assertRefused("is stopping");
+    }
+
+    @Test
+    void divergenceFoundByAFollowerCausesAReseed() {
+        node.role.start();
+        assertThat(node.executor.advanceUntil(node.engine::isAlive, Duration.ofSeconds(1)))
+                .isTrue();
+        node.engine.failingCalls.put("follow " + LAST, new DivergedException("an unknown transaction"));
+        node.awaitFollowing();
+        assertThat(node.engine.calls).containsOnlyOnce("wipe");
+    }
+
+    @Test
+    void divergenceFoundByAPromotionCausesAReseedBeforeAnyWrite() {
+        node.start();
+        node.engine.failingCalls.put(
+                "openEpoch", new EngineException("cannot open", new DivergedException("an unknown transaction")));
+        node.elect(5);
+        node.awaitLeading();
+        assertThat(node.engine.calls)
+                .containsSubsequence("wipe", "openForWrites")
+                .containsOnlyOnce("openForWrites");
+    }
+
+    @Test
+    void divergenceFoundByTheCaptureCausesAReseed() {
+        node.start();
+        node.elect(5);
+        node.awaitLeading();
+        node.engine.loseCapture(new DivergedException("an unknown transaction"));
+        node.depose(6);
+        node.awaitFollowing();
+        assertThat(node.engine.calls).containsOnlyOnce("wipe");
+    }
+
+    @Test
+    void directWriteThatSurvivesARestartOfAFollowerCausesAReseed() {
+        node.start();
+        node.engine.calls.clear();
+        node.engine.originated = Optional.of("0-9-3");
+        node.executor.advance(Duration.ofSeconds(2));
+        node.awaitFollowing();
+        assertThat(node.engine.calls).startsWith("kill", "start").containsOnlyOnce("wipe");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void barrierFromBeforeALeadersWritesDoesNotJustifyAReseed(boolean engineCrashes) {
+        node.start();
+        node.elect(5);
+        node.awaitLeading();
+        node.engine.originated = Optional.of("0-105-3");
+        node.log.barrierSucceeds = false;
+        if (engineCrashes) {
+            node.engine.crash();
+        }
+        node.depose(6);
+        node.executor.advance(Duration.ofSeconds(10));
+
+        node.archive.commit("0-105-3");
+        node.awaitFollowing();
+        assertDataKept();
+    }
+
+    @Test
+    void engineThatCannotFollowIsReportedAndRestartedOnItsData() {
+        node.role.start();
+        assertThat(node.executor.advanceUntil(node.engine::isAlive, Duration.ofSeconds(1)))
+                .isTrue();
+        node.engine.failingCalls.put("follow " + LAST, new EngineException("the relay log is locked"));
+        node.awaitFollowing();
+        assertThat(node.views)
+                .anyMatch(view ->
+                        view.state() == NodeState.FAILED && view.reason().contains("is locked"));
+        assertDataKept();
+    }
+
+    private void startAfterPowerLoss() {
+        node.engine.distrustReason = Optional.of("a table may be damaged");
+        node.start();
+    }
+
+    private CompletableFuture<Void> requestReseed() {
+        CompletableFuture<Void> request = node.role.reseed("a test").toCompletableFuture();
+        node.executor.advanceUntil(request::isDone, Duration.ofSeconds(1));
+        return request;
+    }
+
+    private void assertRefused(String reason) {
+        assertThat(requestReseed())
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .withMessageContaining(reason);
+        node.executor.advance(Duration.ofSeconds(5));
+        assertDataKept();
+    }
+
+    private void assertServesNothingFor(Duration time) {
+        node.executor.advance(time);
+        assertThat(node.views).noneMatch(view -> view.readable() || view.writable());
+        assertDataKept();
+    }
+
+    private void assertDataKept() {
+        assertThat(node.engine.calls).doesNotContain("wipe", "load");
+        assertThat(node.views).extracting(RoleView::state).doesNotContain(NodeState.RESEEDING);
+    }
+}
