@@ -64,6 +64,22 @@ class AdoptionTest {
         assertThat(node.engine.calls).contains("follow 0-1-1");
     }
 
+    @Test
+    void adoptedEngineServesNothingWithoutAQuorum() {
+        adopt(RoleFixture.LOCAL_ID);
+        node.start();
+        assertThat(node.role.view().readable()).isFalse();
+    }
+
+    @Test
+    void firstLeadershipIsOfferedOnlyToTheAdoptedNode() {
+        adopt(new NodeId("c"));
+        node.start();
+        node.elect(5);
+        node.executor.advance(Duration.ofSeconds(2));
+        assertThat(node.log.transfers).containsOnly(new NodeId("c"));
+    }
+
     private void adopt(NodeId adopted) {
         node.adopted = Optional.of(adopted);
         node.newRole();

@@ -178,4 +178,12 @@ class DurabilityPolicyTest {
                 .isTrue();
         assertThat(node.engine.calls).endsWith("syncCommits true", "sync");
     }
+
+    @Test
+    void followerWithoutAVoteDoesNotCountAsSynced() {
+        setPeerState(new NodeId("replica"), NodeState.FOLLOWING);
+        setPeerState(RoleFixture.PEER_ID, NodeState.FOLLOWING);
+        lead();
+        assertThat(node.engine.calls).doesNotContain("syncCommits false");
+    }
 }

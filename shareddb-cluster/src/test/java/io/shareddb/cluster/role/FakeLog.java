@@ -32,6 +32,7 @@ final class FakeLog implements ReplicatedLog {
     long lastIndex = 10;
     long commitIndex = 10;
     boolean barrierSucceeds;
+    long leaderCommitIndex;
     boolean transfersSucceed;
     CompletableFuture<Void> transferResult = CompletableFuture.completedFuture(null);
     final List<NodeId> transfers = new ArrayList<>();
@@ -50,7 +51,7 @@ final class FakeLog implements ReplicatedLog {
     @Override
     public CompletionStage<Long> readBarrier() {
         return barrierSucceeds
-                ? CompletableFuture.completedFuture(commitIndex)
+                ? CompletableFuture.completedFuture(Math.max(commitIndex, leaderCommitIndex))
                 : CompletableFuture.failedFuture(
                         new AppendException(AppendException.Reason.NOT_LEADER, "no leader is known"));
     }

@@ -709,6 +709,31 @@ class NodeRoleTest {
         assertThat(node.engine.calls).startsWith("stopFollowing", "kill", "start");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void leaderThatIsDeposedAsItStopsKillsItsEngineOnlyIfACommitIsStuck(boolean stuck) {
+        node.start();
+        node.elect(5);
+        node.awaitLeading();
+        node.engine.calls.clear();
+        node.engine.stuckCommit = stuck;
+        node.depose(6);
+        var stopped = node.role.stop();
+        node.executor.advance(Duration.ofSeconds(1));
+        assertThat(stopped).isCompleted();
+        assertThat(node.engine.calls).containsExactly("closeForWrites", "closeCapture", stuck ? "kill" : "stop");
+    }
+
+    @Test
+    void followerReportsAnEpochOnlyWhileItKnowsALeader() {
+        node.depose(6);
+        node.start();
+        assertThat(node.role.view().epoch()).isEqualTo(6);
+        node.loseQuorum();
+        node.executor.advance(Duration.ZERO);
+        assertThat(node.role.view().epoch()).isZero();
+    }
+
     /**
      * Runs a node through start, leading, following and leading again. Each run injects a fault before a different
      * engine call. Afterwards the node's role must match the Raft log.

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,7 +26,7 @@ class PhysicalReplicaRoleTest {
     private static final String IMAGE = "0-105-1";
 
     private final RoleFixture node = new RoleFixture();
-    private boolean canRewind;
+    private boolean canRewind = true;
     private boolean rewindFails;
 
     PhysicalReplicaRoleTest() {
@@ -167,8 +168,28 @@ class PhysicalReplicaRoleTest {
         assertThat(node.engine.calls).startsWith("closeCapture", "kill", "start");
     }
 
+    @Test
+    void divergedEngineThatCannotRewindIsReseeded() {
+        canRewind = false;
+        node.addLeader(6, 1);
+        startDiverged();
+        node.awaitFollowing();
+        assertThat(node.engine.calls).contains("wipe").doesNotContain("rewind");
+    }
+
+    @Test
+    void engineThatShutsDownForASwitchoverServesNoReads() {
+        node.log.transfersSucceed = true;
+        node.log.transferResult = new CompletableFuture<>();
+        node.start();
+        node.elect(6);
+        node.awaitLeading();
+        node.role.drain(true);
+        node.executor.advance(Duration.ofSeconds(1));
+        assertThat(node.role.view().readable()).isFalse();
+    }
+
     private void startDiverged() {
-        canRewind = true;
         node.engine.originated = Optional.of("0-105-2");
         node.archive.openEpoch(6);
         node.depose(6);
@@ -193,6 +214,7 @@ class PhysicalReplicaRoleTest {
 
         @Override
         public void install() {
+            assertThat(node.engine.alive).as("the engine uses its files").isFalse();
             node.engine.calls.add("install");
             node.engine.originated = Optional.empty();
             node.engine.applied = IMAGE;

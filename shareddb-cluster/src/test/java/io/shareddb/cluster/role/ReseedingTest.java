@@ -2,6 +2,7 @@ package io.shareddb.cluster.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.engine.DivergedException;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.role.NodeState;
@@ -160,7 +161,7 @@ class ReseedingTest {
         node.start();
         node.elect(5);
         node.awaitLeading();
-        node.engine.originated = Optional.of("0-105-3");
+        node.engine.originated = Optional.of("0-5-3");
         node.log.barrierSucceeds = false;
         if (engineCrashes) {
             node.engine.crash();
@@ -168,7 +169,7 @@ class ReseedingTest {
         node.depose(6);
         node.executor.advance(Duration.ofSeconds(10));
 
-        node.archive.commit("0-105-3");
+        node.archive.commit("0-5-3");
         node.awaitFollowing();
         assertDataKept();
     }
@@ -184,6 +185,54 @@ class ReseedingTest {
                 .anyMatch(view ->
                         view.state() == NodeState.FAILED && view.reason().contains("is locked"));
         assertDataKept();
+    }
+
+    @Test
+    void dataIsKeptUntilTheLogHasReachedTheBarrier() {
+        node.engine.applied = "0-1-3";
+        node.log.leaderCommitIndex = node.log.commitIndex + 1;
+        node.start();
+        assertServesNothingFor(Duration.ofSeconds(5));
+
+        node.archive.commit("0-1-3");
+        node.log.commitIndex++;
+        node.awaitFollowing();
+        assertDataKept();
+    }
+
+    @Test
+    void outdatedReportOfTheLeaderDoesNotJustifyAReseed() {
+        node.engine.applied = "0-6-3";
+        node.log.barrierSucceeds = false;
+        node.archive.openEpoch(6);
+        node.depose(6);
+        node.addLeader(4, 2);
+        node.start();
+        assertServesNothingFor(Duration.ofSeconds(5));
+
+        node.peers.clear();
+        node.addLeader(6, 2);
+        node.peers.replaceAll(peer -> new PeerStatus(peer.member(), true, peer.lastKnown(), Duration.ofMinutes(1), ""));
+        assertServesNothingFor(Duration.ofSeconds(5));
+    }
+
+    @Test
+    void emptyEngineServesNoReadsUntilTheHistoryIsSettled() {
+        node.engine.empty = true;
+        node.engine.applied = "";
+        node.log.barrierSucceeds = false;
+        node.start();
+        assertServesNothingFor(Duration.ofSeconds(5));
+    }
+
+    @Test
+    void writesOfAnEarlierEpochAreNeverAppended() {
+        node.archive.openEpoch(5, RoleFixture.LOCAL_ID.value());
+        node.engine.originated = Optional.of("0-104-3");
+        node.start();
+        node.elect(6);
+        node.awaitLeading();
+        assertThat(node.engine.calls).containsSubsequence("wipe", "openEpoch").containsOnlyOnce("openEpoch");
     }
 
     private void startAfterPowerLoss() {
