@@ -235,6 +235,7 @@ class CommitGuardTest {
     void followerOpensNoHazardAndHoldsNoAnswer(Backend.Kind kind) {
         backend = connect(kind);
         CommitGuard guard = execute(CALL, SIGNAL);
+        assertThat(guard.wasInterrupted()).isFalse();
         guard.onInterrupt();
         assertThat(guard.wasInterrupted()).isTrue();
         assertThat(node.hazards().isSafe()).isTrue();
