@@ -32,7 +32,9 @@ final class FakeLog implements ReplicatedLog {
     long lastIndex = 10;
     long commitIndex = 10;
     boolean barrierSucceeds;
+    long leaderCommitIndex;
     boolean transfersSucceed;
+    CompletableFuture<Void> transferResult = CompletableFuture.completedFuture(null);
     final List<NodeId> transfers = new ArrayList<>();
     Consumer<NodeId> onTransfer = to -> {};
 
@@ -49,7 +51,7 @@ final class FakeLog implements ReplicatedLog {
     @Override
     public CompletionStage<Long> readBarrier() {
         return barrierSucceeds
-                ? CompletableFuture.completedFuture(commitIndex)
+                ? CompletableFuture.completedFuture(Math.max(commitIndex, leaderCommitIndex))
                 : CompletableFuture.failedFuture(
                         new AppendException(AppendException.Reason.NOT_LEADER, "no leader is known"));
     }
@@ -92,7 +94,7 @@ final class FakeLog implements ReplicatedLog {
             return CompletableFuture.failedFuture(new IllegalStateException(to + " is behind"));
         }
         onTransfer.accept(to);
-        return CompletableFuture.completedFuture(null);
+        return transferResult;
     }
 
     @Override
