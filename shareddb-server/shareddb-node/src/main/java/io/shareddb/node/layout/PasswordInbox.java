@@ -51,7 +51,10 @@ public record PasswordInbox(NodeLayout layout) {
      */
     public Optional<PasswordRequest> pollRequest() throws IOException {
         Path file = layout.passwordRequest();
-        if (Files.exists(file) && !Files.getOwner(file).equals(Files.getOwner(layout.operatorPid()))) {
+        if (!Files.exists(file)) {
+            return Optional.empty();
+        }
+        if (!Files.getOwner(file).equals(Files.getOwner(layout.operatorPid()))) {
             Files.delete(file);
             throw new IOException(file + " is not owned by the node's user");
         }
