@@ -11,8 +11,10 @@ import java.security.cert.PKIXParameters;
 import java.security.cert.TrustAnchor;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Date;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -35,6 +37,7 @@ final class PeerTrust extends X509ExtendedTrustManager {
         }
     }
 
+    private final InstantSource clock;
     private final Set<TrustAnchor> anchors;
     private final Set<X509Certificate> anchorCertificates;
 
@@ -42,6 +45,11 @@ final class PeerTrust extends X509ExtendedTrustManager {
     private volatile List<X509Certificate> lastAccepted = List.of();
 
     PeerTrust(Set<TrustAnchor> anchors) {
+        this(anchors, InstantSource.system());
+    }
+
+    PeerTrust(Set<TrustAnchor> anchors, InstantSource clock) {
+        this.clock = clock;
         this.anchors = Set.copyOf(anchors);
         this.anchorCertificates = anchors.stream()
                 .flatMap(anchor -> Optional.ofNullable(anchor.getTrustedCert()).stream())
@@ -61,6 +69,7 @@ final class PeerTrust extends X509ExtendedTrustManager {
         try {
             PKIXParameters parameters = new PKIXParameters(anchors);
             parameters.setRevocationEnabled(false);
+            parameters.setDate(Date.from(clock.instant()));
             var certificates = CertificateFactory.getInstance("X.509").generateCertPath(path);
             CertPathValidator.getInstance("PKIX").validate(certificates, parameters);
             lastAccepted = List.copyOf(path);
@@ -73,8 +82,8 @@ final class PeerTrust extends X509ExtendedTrustManager {
         }
     }
 
-    private static boolean isCurrent(List<X509Certificate> path) {
-        Instant now = Instant.now();
+    private boolean isCurrent(List<X509Certificate> path) {
+        Instant now = clock.instant();
         return path.stream()
                 .allMatch(certificate -> now.isBefore(certificate.getNotAfter().toInstant()));
     }

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
@@ -345,6 +346,24 @@ class NodeTlsTest {
                 .hasMessage("it has no certificate");
         assertThatThrownBy(() -> trust.checkServerTrusted(new X509Certificate[] {early}, ""))
                 .hasMessageEndingWith("is not valid before " + start);
+    }
+
+    @Test
+    void acceptedCertificateIsRejectedOnceItExpires() throws Exception {
+        KeyPair keys = CertificateIssuer.generateKeyPair();
+        Instant end = Instant.parse("2040-01-01T00:00:00Z");
+        X509Certificate[] chain = {
+            CertificateIssuer.selfSigned(keys, new CertificateIssuer.Content("n1", List.of(), Instant.EPOCH, end))
+        };
+        AtomicLong seconds = new AtomicLong(-1);
+        PeerTrust trust = new PeerTrust(
+                Set.of(new TrustAnchor(chain[0].getIssuerX500Principal(), keys.getPublic(), null)),
+                () -> end.plusSeconds(seconds.get()));
+        trust.checkClientTrusted(chain, "");
+
+        seconds.set(1);
+
+        assertThatThrownBy(() -> trust.checkClientTrusted(chain, "")).hasMessageEndingWith("expired at " + end);
     }
 
     /** A trust manager that accepts every certificate. */
