@@ -72,6 +72,7 @@ final class FakeCluster implements ClusterAccess, CommitGate, AutoCloseable {
     final FakeHistory history = new FakeHistory();
     private volatile CompletableFuture<Void> variablesStored = CompletableFuture.completedFuture(null);
     private volatile Optional<LogArchive> archive = Optional.empty();
+    volatile long accountsSeq;
     private volatile boolean gateOpen = true;
     private volatile Duration commitDelay = Duration.ZERO;
     private volatile Supplier<Optional<String>> refusal = Optional::empty;
@@ -229,7 +230,7 @@ final class FakeCluster implements ClusterAccess, CommitGate, AutoCloseable {
 
     @Override
     public long accountsSeq() {
-        return 0;
+        return accountsSeq;
     }
 
     @Override

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,20 +49,21 @@ public final class BinlogCommands {
 
     private final Session session;
     private final Accounts accounts;
-    private final BinlogReaders binlogReaders;
+    private final Predicate<Runnable> startReader;
     private final ClusterAccess cluster;
     private final Runnable beginDump;
 
     /**
      * Creates the handler for one session.
      *
+     * @param startReader starts a dump like {@link BinlogReaders#start}
      * @param beginDump resets the session and hands its channel over to the dump
      */
-    public BinlogCommands(Session session, Accounts accounts, BinlogReaders binlogReaders, Runnable beginDump) {
+    public BinlogCommands(Session session, Accounts accounts, Predicate<Runnable> startReader, Runnable beginDump) {
         this.beginDump = beginDump;
         this.session = session;
         this.accounts = accounts;
-        this.binlogReaders = binlogReaders;
+        this.startReader = startReader;
         this.cluster = session.cluster();
     }
 
@@ -109,7 +111,7 @@ public final class BinlogCommands {
         ReaderRequest request = settings.toRequest(command);
         ReaderDump dump = new ReaderDump(
                 archive.get(), engine.get().flavor().relay(), session.channel(), request, includeAccounts);
-        if (!binlogReaders.start(dump)) {
+        if (!startReader.test(dump)) {
             session.client().reply(TOO_MANY_READERS);
             return;
         }

@@ -100,7 +100,8 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
         this.idleTimeout = new IdleTimeout(session, executor);
         this.starter = new SessionStarter(session, auth, shared.watermark(), executor, idleTimeout);
         this.killHandler = new KillHandler(session, sessions, queries, auth.accounts());
-        this.binlogCommands = new BinlogCommands(session, auth.accounts(), factory.binlogReaders, starter::beginDump);
+        this.binlogCommands =
+                new BinlogCommands(session, auth.accounts(), factory.binlogReaders::start, starter::beginDump);
         this.parser = new CommandParser(
                 session,
                 factory.classifications,
