@@ -14,6 +14,7 @@ import io.shareddb.proxy.config.AddressAllowList;
 import io.shareddb.proxy.config.ClientTls;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.core.ApiLogin;
+import io.shareddb.proxy.core.FailedLogins;
 import io.shareddb.proxy.endpoint.Admission;
 import io.shareddb.proxy.endpoint.Origin;
 import io.shareddb.proxy.endpoint.Pump;
@@ -24,12 +25,16 @@ import io.shareddb.proxy.postgresql.node.ProxyNode;
 import io.shareddb.proxy.postgresql.session.FakeHost;
 import io.shareddb.proxy.postgresql.session.Principal;
 import io.shareddb.proxy.stats.ProxyMetrics;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.AfterEach;
@@ -50,12 +55,12 @@ class HandshakeTest {
     private final FakeHost host = new FakeHost();
     private final List<Principal> logins = new ArrayList<>();
     private ProxyConfig config = allowing("192.0.2.1");
-    private final ProxyNode node = ProxyNode.create(
+    private final ProxyNode node = withFrozenClock(ProxyNode.create(
             () -> config,
             new WireProtocol.LoginPolicy(user -> true, true, "", () -> true, List.of()),
             host,
             new ProxyMetrics(List.of()),
-            channel.eventLoop());
+            channel.eventLoop()));
     private final Handshake handshake = new Handshake(
             node,
             new Admission(() -> config, node.metrics()),
@@ -63,6 +68,29 @@ class HandshakeTest {
             Origin.CLIENT,
             new Pump(channel.eventLoop(), () -> {}),
             new RecordingListener());
+
+    private static ProxyNode withFrozenClock(ProxyNode node) {
+        return new ProxyNode(
+                node.currentConfig(),
+                node.logins(),
+                node.host(),
+                node.random(),
+                node.api(),
+                new FailedLogins(() -> 0),
+                node.engine(),
+                node.hazards(),
+                node.roles(),
+                node.connector(),
+                node.progress(),
+                node.readIndex(),
+                node.feedback(),
+                node.catalogs(),
+                node.poisonQueries(),
+                node.outcomes(),
+                node.memory(),
+                node.metrics(),
+                node.statistics());
+    }
 
     private static ProxyConfig allowing(String clients) {
         return ProxyConfig.of("127.0.0.1", 0, AddressAllowList.parse(clients));
@@ -176,6 +204,52 @@ class HandshakeTest {
         IntStream.rangeClosed(0, 100).forEach(i -> settings.put("a.b" + i, ""));
 
         assertRefused("app", settings, "more than 100 settings");
+    }
+
+    @Test
+    void clientThatKeepsGuessingGetsNoChallenge() throws Exception {
+        for (int guess = 0; guess < 6; guess++) {
+            assertThat(node.failedLogins().schedule(InetAddress.getByName("192.0.2.1"), "app", false))
+                    .isPresent();
+        }
+
+        assertRefused("app", Map.of(), FailedLogins.REFUSAL);
+        assertThat(link.output().readableBytes()).isZero();
+    }
+
+    @Test
+    void eventualReadOfTheApiUsesLocalRolesWithoutALeader() {
+        assertThat(logInWithoutALeader(true, "eventual")).succeedsWithin(Duration.ofMinutes(1));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, eventual", "true, node"})
+    void otherLoginsAreRefusedWithoutALeader(boolean readOnly, String consistency) {
+        CompletableFuture<Boolean> localQuery = logInWithoutALeader(readOnly, consistency);
+
+        assertThatThrownBy(handshake::advance).hasMessageContaining("no leader is available to check the login");
+        assertThat(localQuery).isNotDone();
+    }
+
+    /** Starts a login of the API. The result completes if the proxy queries this node's engine. */
+    private CompletableFuture<Boolean> logInWithoutALeader(boolean readOnly, String consistency) {
+        CompletableFuture<Boolean> localQuery = new CompletableFuture<>();
+        host.writable = false;
+        host.onQuery = () -> {
+            localQuery.complete(true);
+            try {
+                new CountDownLatch(1).await(); // The channel is not thread-safe, so the query ends after the test.
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        };
+        Duration hour = Duration.ofHours(1);
+        config = config.with(new ProxyConfig.Timeouts(hour, hour, hour, hour, hour, Duration.ZERO, hour));
+        Map<String, String> parameters = new HashMap<>(node.api().attributes("192.0.2.2", readOnly));
+        parameters.put("shareddb.consistency", consistency);
+        logIn("app", parameters);
+        channel.runPendingTasks();
+        return localQuery;
     }
 
     private final class RecordingListener implements Handshake.Listener {

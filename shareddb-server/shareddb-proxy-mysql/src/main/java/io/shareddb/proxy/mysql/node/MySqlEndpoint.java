@@ -69,17 +69,14 @@ public final class MySqlEndpoint implements ClientEndpoint {
     private final ExecutorService authExecutor = newAuthExecutor();
     private final Topology.Registration registration;
 
-    private MySqlEndpoint(ProxyConfig initial, ClusterAccess cluster, CommitGate gate, Accounts accounts) {
+    MySqlEndpoint(
+            ProxyConfig initial, ClusterAccess cluster, CommitGate gate, Accounts accounts, FailedLogins failedLogins) {
         SecureRandom random = new SecureRandom();
         this.config = new AtomicReference<>(initial);
         this.node = new ProxyNode(
                 config::get, cluster, new EngineCache(cluster), new ProxyMetrics(SessionPin.Reason.labels()));
         this.auth = new Authentication(
-                accounts,
-                ApiLogin.create(random),
-                new FailedLogins(System::nanoTime),
-                new AuthWorker(authExecutor),
-                random);
+                accounts, ApiLogin.create(random), failedLogins, new AuthWorker(authExecutor), random);
         this.sessions = new SessionRegistry(random, new Admission(config::get, node.metrics()));
         this.pool = new BackendPool(initial.timeouts().engineIdle().dividedBy(2), node.metrics(), cluster::accountsSeq);
         this.watermark =
@@ -124,7 +121,7 @@ public final class MySqlEndpoint implements ClientEndpoint {
 
     /** Creates a proxy whose port stays closed until {@link #listen}. */
     public static MySqlEndpoint create(ProxyConfig config, ClusterAccess cluster, CommitGate gate, Accounts accounts) {
-        return new MySqlEndpoint(config, cluster, gate, accounts);
+        return new MySqlEndpoint(config, cluster, gate, accounts, new FailedLogins(System::nanoTime));
     }
 
     private static ExecutorService newAuthExecutor() {

@@ -37,6 +37,9 @@ public final class FakeHost implements ProxyHost {
     /** The unanswered calls of {@link PostgresServer#confirmCommits}, oldest first. */
     final Queue<CompletableFuture<Boolean>> confirmations = new ArrayDeque<>();
 
+    /** Runs on the thread that queries the engine, before the query fails. */
+    public Runnable onQuery = () -> {};
+
     long epoch = 1;
     public boolean writable = true;
     boolean engineRunning = true;
@@ -200,6 +203,7 @@ public final class FakeHost implements ProxyHost {
 
         @Override
         public Connection operatorConnection() {
+            onQuery.run();
             throw new UnsupportedOperationException();
         }
 
