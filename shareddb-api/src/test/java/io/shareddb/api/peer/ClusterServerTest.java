@@ -50,6 +50,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ProxySelector;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -588,6 +589,22 @@ class ClusterServerTest {
             release.countDown();
             assertThat(first.readAllBytes()).hasSize(100_000);
             assertThat(second.readAllBytes()).hasSize(100_000);
+        }
+    }
+
+    @Test
+    void portWithoutTlsRefusesAForeignHostName() throws Exception {
+        InetSocketAddress anyFreePort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        try (ClusterServer plain = new ClusterServer(anyFreePort, "node1", Optional.empty(), service)) {
+            HttpClient browser = HttpClient.newBuilder()
+                    .proxy(ProxySelector.of(plain.address()))
+                    .build();
+            HttpRequest page = HttpRequest.newBuilder(URI.create("http://evil.example/v1/node"))
+                    .build();
+
+            assertThat(browser.send(page, HttpResponse.BodyHandlers.discarding())
+                            .statusCode())
+                    .isEqualTo(421);
         }
     }
 

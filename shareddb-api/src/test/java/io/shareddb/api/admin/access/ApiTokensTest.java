@@ -11,10 +11,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ApiTokensTest {
     private Instant now = Instant.parse("2030-01-01T00:00:00Z");
     private final InstantSource time = () -> now;
-    private final TokenRecords records = new MemoryRecords();
+    private final TokenRecords records = new MemoryTokenRecords();
     private final ApiTokens node = new ApiTokens(records, time.withZone(ZoneOffset.UTC));
     private final ApiTokens otherNode = new ApiTokens(records, time.withZone(ZoneOffset.UTC));
     private final ApiTokens.Created created = otherNode.add("shop", Scope.READ, Duration.ofDays(1), "root");
@@ -65,32 +61,5 @@ class ApiTokensTest {
                         e.problem().status())
                 .isEqualTo(404));
         assertThat(isAccepted()).isTrue();
-    }
-
-    private static final class MemoryRecords implements TokenRecords {
-        private final Map<String, Token> byHash = new HashMap<>();
-
-        @Override
-        public List<Token> list() {
-            return List.copyOf(byHash.values());
-        }
-
-        @Override
-        public Optional<Token> find(String hash, Freshness freshness) {
-            return Optional.ofNullable(byHash.get(hash));
-        }
-
-        @Override
-        public void add(String hash, Token token) {
-            byHash.put(hash, token);
-        }
-
-        @Override
-        public void recordUse(String hash, long usedMillis) {}
-
-        @Override
-        public boolean delete(String id) {
-            return byHash.values().removeIf(token -> token.id().equals(id));
-        }
     }
 }

@@ -9,12 +9,14 @@ import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -27,6 +29,8 @@ class LoginCacheTest {
     private final CompletionService<Integer> statuses = new ExecutorCompletionService<>(threads);
     private final CompletableFuture<Boolean> slowVerdicts = new CompletableFuture<>();
     private final Semaphore checks = new Semaphore(0);
+    private final AtomicLong nanos = new AtomicLong();
+    private final AtomicLong nanosPerReading = new AtomicLong();
     private final LoginCache cache = new LoginCache(
             (login, client, freshness) -> {
                 checks.release();
@@ -41,7 +45,7 @@ class LoginCacheTest {
                 }
                 return Scope.ADMIN;
             },
-            () -> 0);
+            () -> nanos.addAndGet(nanosPerReading.get()));
 
     @AfterEach
     void stop() {
@@ -128,5 +132,15 @@ class LoginCacheTest {
         assertThat(status(CLIENT, "root", "wrong")).isEqualTo(401);
         assertThat(status(CLIENT, "root", "right")).isEqualTo(200);
         assertThat(checks.drainPermits()).isEqualTo(2);
+    }
+
+    @Test
+    void loginWaitsAtMostTwoSecondsForOtherChecks() throws Exception {
+        startSlowLogins(CLIENT, "right");
+
+        nanosPerReading.set(Duration.ofSeconds(2).toNanos());
+
+        assertThat(status(CLIENT, "root", "right")).isEqualTo(429);
+        assertThat(checks.availablePermits()).isZero();
     }
 }

@@ -6,6 +6,7 @@ import io.shareddb.api.admin.access.AeadCipher;
 import io.shareddb.api.admin.access.ApiTokens;
 import io.shareddb.api.admin.access.LocalClient;
 import io.shareddb.api.admin.access.LocalToken;
+import io.shareddb.api.admin.access.MemoryTokenRecords;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.api.admin.remote.NodeRequests;
@@ -28,6 +29,7 @@ import io.shareddb.log.NodeId;
 import io.undertow.util.Headers;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ProxySelector;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -69,7 +71,7 @@ class AccessControlTest {
                 throw new SQLException("there is no such database", "42000", 1049);
             },
             new MySqlMetadata());
-    private final ApiTokens tokens = new ApiTokens(metadata.tokens(), Clock.systemUTC());
+    private ApiTokens tokens = new ApiTokens(metadata.tokens(), Clock.systemUTC());
     private final List<String> recordedRequests = new CopyOnWriteArrayList<>();
     private final HttpClient http = HttpClient.newHttpClient();
     private final List<Node> nodes = new ArrayList<>();
@@ -502,5 +504,40 @@ class AccessControlTest {
         assertThat(http.send(request.build(), HttpResponse.BodyHandlers.ofString())
                         .body())
                 .contains("(expected: application/json)");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SECRETS, 503", "WRITE, 200"})
+    void outageLetsATokenReadOnlyIfItCouldBefore(Scope scope, int readStatus) throws Exception {
+        tokens = new ApiTokens(new MemoryTokenRecords(), Clock.systemUTC());
+        String token = "Bearer " + tokens.add("shop", scope, null, "root").token();
+        freshness = Freshness.LOCAL;
+
+        try (Node node = new Node(3)) {
+            assertThat(status(node, "GET", "/v1/look", "Authorization", token)).isEqualTo(readStatus);
+            assertThat(status(node, "POST", "/v1/write", "Authorization", token))
+                    .isEqualTo(503);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"127.0.0.1, 204", "192.0.2.1, 401"})
+    void localTokenIsSentOnlyToThisMachine(String host, int status) throws Exception {
+        LocalToken token = LocalToken.create(directory.resolve("token"), 8008);
+        try (HttpServer anyHost =
+                HttpServer.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), exchange -> {
+                    exchange.getResponseHeaders().add(Headers.WWW_AUTHENTICATE, token.challenge());
+                    exchange.setStatusCode(exchange.getRequestHeaders().contains(Headers.AUTHORIZATION) ? 204 : 401);
+                })) {
+            HttpClient client = HttpClient.newBuilder()
+                    .proxy(ProxySelector.of(anyHost.address()))
+                    .build();
+            HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + host + ":8008/v1/cluster"))
+                    .build();
+
+            assertThat(LocalClient.send(client, request, HttpResponse.BodyHandlers.discarding())
+                            .statusCode())
+                    .isEqualTo(status);
+        }
     }
 }
