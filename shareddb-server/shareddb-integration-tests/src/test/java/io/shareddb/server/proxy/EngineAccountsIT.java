@@ -5,14 +5,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.mysql.cj.jdbc.JdbcConnection;
+import com.mysql.cj.jdbc.MysqlDataSource;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.mysql.admin.AccountReader;
+import io.shareddb.engine.mysql.admin.OperatorAccountGuard;
 import io.shareddb.engine.mysql.flavor.NetworkPath;
 import io.shareddb.proxy.config.AddressAllowList;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.mysql.accounts.EngineAccounts;
 import io.shareddb.proxy.mysql.auth.Accounts;
 import io.shareddb.proxy.stats.ProxyCounter;
+import io.shareddb.testing.ExpectedLog;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -22,6 +25,8 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -343,6 +348,54 @@ class EngineAccountsIT {
                             .hasMessageContaining("only the nodes of the cluster");
                 }
             }
+        }
+    }
+
+    @Test
+    void localhostAccountOfARemoteEngineYieldsOnlyToAnotherMatch() throws SQLException {
+        createAccount("alice", "localhost", "other");
+        createAccount("bob", "localhost", "other");
+        createAccount("bob", "127.0.0.2", "other");
+        EngineAccounts.Source local = engine.accountSource();
+        EngineAccounts.Source remote = new EngineAccounts.Source(
+                local.administration(), local.dialect(), local.host(), NetworkPath.DIRECT, Optional.empty());
+
+        try (Connection connection = engine.connectAsOperator()) {
+            assertThat(EngineAccounts.read(connection, remote, "alice"))
+                    .extracting(AccountReader.Account::host)
+                    .containsExactly("%");
+            assertThat(EngineAccounts.read(connection, remote, "bob"))
+                    .extracting(AccountReader.Account::host)
+                    .containsExactlyInAnyOrder("localhost", "127.0.0.2");
+        }
+    }
+
+    @Test
+    @ExpectedLog("no longer accepts the operator's account")
+    void guardReportsALockoutForADeniedLoginButNotForAnOutage() throws Exception {
+        Connection first = engine.connectAsOperator(); // The guard closes it.
+        String id = ProxyEngine.queryValue(first, "SELECT CONNECTION_ID()");
+        AtomicInteger attempts = new AtomicInteger();
+        MysqlDataSource source = new MysqlDataSource() {
+            private static final long serialVersionUID = 1L;
+
+            @Override
+            public Connection getConnection() throws SQLException {
+                return switch (attempts.incrementAndGet()) {
+                    case 1 -> first;
+                    case 3 -> throw new SQLException("Access denied", "28000", 1045);
+                    default -> throw new SQLException("Too many connections", "08004", 1040);
+                };
+            }
+        };
+        CompletableFuture<Integer> lockedOutAt = new CompletableFuture<>();
+
+        try (OperatorAccountGuard guard = new OperatorAccountGuard(
+                "test", source, List.of("localhost"), session -> {}, () -> lockedOutAt.complete(attempts.get()))) {
+            guard.setIdle(false);
+            engine.execute("KILL " + id);
+
+            assertThat(lockedOutAt).succeedsWithin(Duration.ofMinutes(1)).isEqualTo(3);
         }
     }
 }

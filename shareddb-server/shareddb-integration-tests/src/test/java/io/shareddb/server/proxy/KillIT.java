@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.mysql.cj.jdbc.JdbcConnection;
+import io.netty.buffer.Unpooled;
 import io.shareddb.engine.Credentials;
+import io.shareddb.protocol.handshake.Greeting;
 import io.shareddb.proxy.mysql.accounts.EngineAccounts;
 import io.shareddb.testing.Tags;
 import java.nio.file.Path;
@@ -348,6 +350,26 @@ class KillIT {
             // DROP TABLE NOWAIT would also fail on the short locks of InnoDB's purge and statistics threads.
             execute(killer, "LOCK TABLES slow WRITE NOWAIT");
             execute(killer, "DROP TABLE slow");
+        }
+    }
+
+    @Test
+    void killOfTheOwnQueryEndsAMultiStatementQuery() throws Exception {
+        try (Connection connection = TestProxy.connect(leader.port(), ALICE, "&allowMultiQueries=true")) {
+            String sql = "SET @step = 1; KILL QUERY " + connectionId(connection) + "; SET @step = 2";
+
+            assertThat(errorCode(connection, sql)).isEqualTo(1317);
+            assertThat(ProxyEngine.queryValue(connection, "SELECT @step")).isEqualTo("1");
+        }
+    }
+
+    @Test
+    void accountCannotKillAClientThatHasNotLoggedIn() throws Exception {
+        try (Connection alice = connect(leader, ALICE);
+                RawClient anonymous = new RawClient(leader.port())) {
+            Greeting greeting = Greeting.read(Unpooled.wrappedBuffer(anonymous.expectPacket()));
+
+            assertThat(errorCode(alice, "KILL " + greeting.threadId())).isEqualTo(1095);
         }
     }
 }

@@ -11,6 +11,7 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.spi.EngineAccount;
 import io.shareddb.log.NodeId;
+import io.shareddb.log.archive.LogArchive;
 import io.shareddb.node.member.ClusterMember;
 import io.shareddb.proxy.NodeProxy;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,17 +44,23 @@ public final class AccountOperations {
 
     /** Returns the matching accounts of this node's engine, unless this node's log is behind the asking node's. */
     public AccountResponse findLocal(AccountQuery query) {
+        return findLocal(query, member.archive(), proxy::findAccounts);
+    }
+
+    /** Returns the matching accounts of {@code engine}, unless {@code archive} is behind the asking node's log. */
+    public static AccountResponse findLocal(
+            AccountQuery query, LogArchive archive, Function<String, List<EngineAccount>> engine) {
         try {
-            member.archive().awaitRecentCommit(query.minSeq());
+            archive.awaitRecentCommit(query.minSeq());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        if (member.archive().committed().seq() < query.minSeq()) {
+        if (archive.committed().seq() < query.minSeq()) {
             throw new OperationException(
                     "this node lacks transaction " + query.minSeq() + ", which may change accounts");
         }
         try {
-            return new AccountResponse(proxy.findAccounts(query.user()));
+            return new AccountResponse(engine.apply(query.user()));
         } catch (EngineException e) {
             throw new OperationException(String.valueOf(e.getMessage()));
         }
