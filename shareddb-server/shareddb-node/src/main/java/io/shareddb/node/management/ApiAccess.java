@@ -31,7 +31,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -82,10 +81,6 @@ record ApiAccess(ManagementAccess access, List<EndpointGroup> endpoints) {
                 client.accounts(),
                 () -> freshness(node.view()));
 
-        Predicate<String> mayReadSecrets = address -> config.access().secretsByAddress()
-                && Optional.ofNullable(NetUtil.createInetAddressFromIpAddressString(address))
-                        .filter(clients::allows)
-                        .isPresent();
         AuditWriter auditWriter =
                 closer.register("audit log", new AuditWriter(audit, config.nodeName(), layout.auditSpool()));
         IdempotencyKeys idempotencyKeys = new IdempotencyKeys(
@@ -101,8 +96,16 @@ record ApiAccess(ManagementAccess access, List<EndpointGroup> endpoints) {
                 List.of(
                         new LoginEndpoints(accessControl, nodes),
                         new TokenEndpoints(tokens),
-                        new SecretEndpoints(secrets, mayReadSecrets),
+                        new SecretEndpoints(secrets, address -> mayReadSecrets(config, clients, address)),
                         new AuditEndpoints(audit)));
+    }
+
+    /** Returns whether a client at {@code address} may read application secrets without a login. */
+    static boolean mayReadSecrets(NodeConfig config, ClientAddresses clients, String address) {
+        return config.access().secretsByAddress()
+                && Optional.ofNullable(NetUtil.createInetAddressFromIpAddressString(address))
+                        .filter(clients::allows)
+                        .isPresent();
     }
 
     /** Relies on this node's data only while the Raft log has no leader, and never because a check has failed. */

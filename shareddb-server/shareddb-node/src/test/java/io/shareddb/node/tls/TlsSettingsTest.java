@@ -88,4 +88,10 @@ class TlsSettingsTest {
 
         assertThatThrownBy(() -> config(Map.of())).hasMessageContaining("is empty");
     }
+
+    @Test
+    void nodesUseTlsUnlessItIsTurnedOff() throws IOException {
+        assertThat(NodeTrust.of(config(Map.of())).tls()).isPresent();
+        assertThat(NodeTrust.of(config(Map.of("CLUSTER_TLS", "off"))).tls()).isEmpty();
+    }
 }

@@ -63,4 +63,12 @@ class AddressAllowListTest {
     void mappedBlockThatExceedsTheIpv4RangeIsRejected() {
         assertThatThrownBy(() -> AddressAllowList.parse("::ffff:10.0.0.0/95")).hasMessageContaining("96 to 128");
     }
+
+    @ParameterizedTest
+    @CsvSource({"192.0.2.1, true", "192.0.2.2, true", "192.0.2.3, false"})
+    void unionAllowsTheAddressesOfBothLists(String address, boolean allowed) throws Exception {
+        ClientAddresses union = AddressAllowList.parse("192.0.2.1").or(AddressAllowList.parse("192.0.2.2"));
+
+        assertThat(union.allows(InetAddress.getByName(address))).isEqualTo(allowed);
+    }
 }

@@ -1,0 +1,37 @@
+package io.shareddb.launcher.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ProfileTest {
+    @TempDir
+    Path directory;
+
+    private Profile read(String key, String permissions) throws IOException {
+        Path file = Files.writeString(directory.resolve("profile"), key + "=hunter2");
+        return Profile.read(Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"token, rw-r-----", "password, rw-r-----", "password, rw----r--"})
+    void credentialsThatOtherUsersCanReadAreRefused(String key, String permissions) {
+        assertThatThrownBy(() -> read(key, permissions)).hasMessageContaining("chmod 600");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"password, rw-------", "user, rw-r--r--"})
+    void profileThatExposesNoCredentialsIsRead(String key, String permissions) throws IOException {
+        Profile profile = read(key, permissions);
+
+        assertThat(profile.value(key)).contains("hunter2");
+        assertThat(profile.toString()).doesNotContain("hunter2");
+    }
+}
