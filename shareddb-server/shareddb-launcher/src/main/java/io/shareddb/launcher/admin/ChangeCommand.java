@@ -68,6 +68,10 @@ abstract class ChangeCommand extends ApiCommand {
                 .orElseThrow(() -> new CommandException(
                         ExitCodes.USAGE,
                         consequence + " Nothing was changed. Add --yes to confirm without a terminal."));
+        requireYes(input);
+    }
+
+    static void requireYes(String input) {
         if (!input.strip().equalsIgnoreCase("yes")) {
             throw new CommandException(ExitCodes.REFUSED, "the change was not confirmed, so nothing was changed");
         }
