@@ -3,12 +3,17 @@ package io.shareddb.server.proxy;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
+import io.shareddb.engine.backup.RestoreFence;
+import io.shareddb.engine.history.NodeHistory;
+import io.shareddb.engine.history.outcome.CommitOutcomes;
 import io.shareddb.engine.history.outcome.EpochGeneration;
 import io.shareddb.engine.history.outcome.WriteFence;
+import io.shareddb.engine.mysql.history.BinlogDecoder;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.archive.ArchiveFixture;
+import io.shareddb.log.archive.Fragment;
 import io.shareddb.log.archive.LogArchive;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.position.TransactionId;
@@ -24,9 +29,11 @@ import io.shareddb.proxy.CommittedHistory;
 import io.shareddb.proxy.NodeNumber;
 import io.shareddb.proxy.mysql.cluster.ClusterAccess;
 import io.shareddb.proxy.mysql.cluster.LocalEngine;
+import io.shareddb.proxy.mysql.programs.StoredPrograms;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -72,6 +79,10 @@ final class FakeCluster implements ClusterAccess, CommitGate, AutoCloseable {
     final FakeHistory history = new FakeHistory();
     private volatile CompletableFuture<Void> variablesStored = CompletableFuture.completedFuture(null);
     private volatile Optional<LogArchive> archive = Optional.empty();
+    private Optional<ArchiveFixture> log = Optional.empty();
+    private volatile Optional<NodeHistory> nodeHistory = Optional.empty();
+    private volatile Optional<StoredPrograms> programs = Optional.empty();
+    private volatile Runnable onRouting = () -> {};
     private volatile boolean gateOpen = true;
     private volatile Duration commitDelay = Duration.ZERO;
     private volatile Supplier<Optional<String>> refusal = Optional::empty;
@@ -135,6 +146,55 @@ final class FakeCluster implements ClusterAccess, CommitGate, AutoCloseable {
     void loseLeader(boolean readable) {
         leader = Optional.empty();
         publish(view(NodeState.FOLLOWING, view.epoch(), Optional.empty(), false, readable));
+    }
+
+    /** Ends the leadership, but has not notified the sessions yet. */
+    void stepDownSilently() {
+        view = view(NodeState.FOLLOWING, view.epoch(), Optional.empty(), false, false);
+    }
+
+    /** Appends the first transaction to the log of {@link #useEmptyLog}. */
+    void appendToLog(ByteBuffer events) {
+        log.orElseThrow().openEpoch(1, "");
+        log.orElseThrow().appendBatch(1, 1, new Fragment(true, true, "0-1-1", 0, events));
+    }
+
+    CommitOutcomes issueTokens(Path directory) throws IOException {
+        useEmptyLog(directory);
+        log.orElseThrow().openEpoch(1, "");
+        nodeHistory = Optional.of(new NodeHistory(
+                new NodeId("n1"),
+                directory,
+                archive.orElseThrow(),
+                new BinlogDecoder(Optional.empty()),
+                new CommitOutcomes.Leader(() -> view.epoch(), history::readIndex),
+                false));
+        return nodeHistory.orElseThrow().outcomes();
+    }
+
+    @Override
+    public Optional<NodeHistory> nodeHistory() {
+        return nodeHistory;
+    }
+
+    void usePrograms(StoredPrograms stored) {
+        programs = Optional.of(stored);
+    }
+
+    @Override
+    public Optional<StoredPrograms> programs() {
+        return programs;
+    }
+
+    /** Runs {@code action} on the session's thread whenever the leader routes a command. */
+    void onRouting(Runnable action) {
+        onRouting = action;
+    }
+
+    @Override
+    public Optional<RestoreFence> restoreFence() {
+        onRouting.run();
+        return Optional.empty();
     }
 
     private void publish(RoleView next) {
@@ -265,6 +325,7 @@ final class FakeCluster implements ClusterAccess, CommitGate, AutoCloseable {
 
     @Override
     public void close() {
+        nodeHistory.ifPresent(NodeHistory::close);
         loseLog();
         tunnels.close();
         clusterPort.close();
@@ -289,7 +350,9 @@ final class FakeCluster implements ClusterAccess, CommitGate, AutoCloseable {
 
     /** Gives the node an empty log, which proves that every interrupted transaction is absent. */
     void useEmptyLog(Path directory) {
-        archive = Optional.of(new ArchiveFixture(directory).archive);
+        ArchiveFixture fixture = new ArchiveFixture(directory);
+        log = Optional.of(fixture);
+        archive = Optional.of(fixture.archive);
     }
 
     /** Removes the log, so that a search ends at once without a proof. */
@@ -305,7 +368,9 @@ final class FakeCluster implements ClusterAccess, CommitGate, AutoCloseable {
 
     @Override
     public CompletionStage<WriteFence> writeFence() {
-        return CompletableFuture.completedFuture(new WriteFence(new EpochGeneration(view.epoch(), 1), 0));
+        return CompletableFuture.completedFuture(new WriteFence(
+                new EpochGeneration(view.epoch(), 1),
+                archive.map(open -> open.committed().seq()).orElse(0L)));
     }
 
     @Override

@@ -2,17 +2,21 @@ package io.shareddb.server.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.mysql.cj.jdbc.JdbcConnection;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.shareddb.protocol.capability.Capabilities;
+import io.shareddb.protocol.capability.Capability;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.proxy.WireProtocol;
+import io.shareddb.proxy.mysql.programs.StoredPrograms;
 import io.shareddb.proxy.stats.ProxyCounter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -1415,5 +1419,76 @@ class FollowerProxyIT {
                             connection, "SELECT CONCAT(name, @@character_set_client) FROM where_am_i"))
                     .isEqualTo("followerlatin2");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"no catalog", "no log", "unreadable catalog"})
+    void lostQueryIsNotRepeatedWithoutProofThatItOnlyReads(String obstacle) throws Exception {
+        try (Connection connection = connectWithReplay();
+                Connection blocker = leaderEngine.connectAsOperator();
+                Statement lock = blocker.createStatement()) {
+            CompletableFuture<Throwable> failure;
+            try (PausableTcpRelay relay = new PausableTcpRelay(leader.cluster.clusterPort())) {
+                follower.cluster.becomeFollower(1, FakeCluster.B, leader, relay.port());
+                lock.execute("LOCK TABLES test.t WRITE");
+                failure = CompletableFuture.supplyAsync(
+                        () -> catchThrowable(() -> ProxyEngine.queryValue(connection, "SELECT a FROM t FOR UPDATE")));
+                TestProxy.eventually(() -> leaderEngine
+                        .queryValue("SELECT COUNT(*) FROM information_schema.processlist WHERE info LIKE 'SELECT a %'")
+                        .equals("1"));
+                if (!obstacle.equals("no catalog")) {
+                    follower.cluster.usePrograms(new StoredPrograms(Optional::empty, (session, seq) -> true));
+                }
+                if (obstacle.equals("no log")) {
+                    follower.cluster.loseLog();
+                }
+            }
+
+            assertThat(failure.get(10, TimeUnit.SECONDS))
+                    .isInstanceOfSatisfying(
+                            SQLException.class, e -> assertThat(e.getSQLState()).startsWith("08"));
+            assertThat(follower.proxy.metrics().count(ProxyCounter.RETRIED_STATEMENTS))
+                    .isZero();
+        }
+    }
+
+    @Test
+    void provenCommitReportsItsSeqAndEndsASessionThatExpectsAChain() throws Exception {
+        leader.cluster.useEmptyLog(Files.createTempDirectory(directory, "log"));
+        follower.cluster.useEmptyLog(Files.createTempDirectory(directory, "log"));
+        leaderEngine.execute("FLUSH BINARY LOGS");
+        try (RawClient client = new RawClient(follower.port())) {
+            client.sendLogin(ProxyEngine.CLIENT, Capability.SESSION_TRACK);
+            leader.cluster.closeGate();
+            for (String sql : List.of(
+                    "SET session_track_system_variables = '*'",
+                    "SET completion_type = 'CHAIN'",
+                    "BEGIN",
+                    "INSERT INTO test.t (a) VALUES ('x')",
+                    "COMMIT")) {
+                assertThat(client.expectPacket()[0]).as("before %s", sql).isZero();
+                client.send(0, ("\3" + sql).getBytes(StandardCharsets.UTF_8));
+            }
+            TestProxy.eventually(() -> leader.cluster.waitingCommits() == 1);
+
+            follower.cluster.appendToLog(currentBinlogOfLeader());
+            follower.cluster.becomeFollower(2, FakeCluster.A, leader);
+
+            assertThat(client.expectPacket())
+                    .asString(StandardCharsets.ISO_8859_1)
+                    .startsWith("\0")
+                    .endsWith("shareddb_seq\1" + "1");
+            client.expectDisconnect();
+        } finally {
+            leader.cluster.completeCommits(true);
+        }
+    }
+
+    private static ByteBuffer currentBinlogOfLeader() throws Exception {
+        String name =
+                leaderEngine.queryValue(leaderEngine.isMariaDb() ? "SHOW MASTER STATUS" : "SHOW BINARY LOG STATUS");
+        Path file =
+                Path.of(leaderEngine.queryValue("SELECT @@log_bin_basename")).resolveSibling(name);
+        return ByteBuffer.wrap(Files.readAllBytes(file)).position(4).slice(); // Skips the magic number.
     }
 }

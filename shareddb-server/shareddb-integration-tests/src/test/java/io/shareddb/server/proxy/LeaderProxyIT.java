@@ -3,8 +3,12 @@ package io.shareddb.server.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.shareddb.engine.history.outcome.CommitOutcome;
+import io.shareddb.engine.history.outcome.CommitOutcomes;
+import io.shareddb.engine.history.outcome.TransactionToken;
 import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Processes;
+import io.shareddb.protocol.capability.Capability;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.mysql.cluster.LocalEngine;
 import io.shareddb.proxy.stats.ProxyCounter;
@@ -32,6 +36,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -39,6 +44,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the proxy of the leader, which sends all statements to the local engine over one backend per session. */
 @SuppressWarnings("NullAway.Init") // Initialized by JUnit lifecycle methods.
@@ -798,5 +805,126 @@ class LeaderProxyIT {
             statement.execute("SET wait_timeout = 2");
             assertThat(statement.execute("SHOW PROCESSLIST")).isTrue(); // Waits three seconds for the peer.
         }
+    }
+
+    @Test
+    void formerLeaderDoesNotAcknowledgeAnEventWhoseStateItFailedToStore() throws Exception {
+        try (Connection connection = proxy.connect();
+                Statement statement = connection.createStatement()) {
+            CompletableFuture<Void> stored = new CompletableFuture<>();
+            proxy.cluster.storeVariablesWith(stored);
+            CompletableFuture<Integer> create = updateAsync(statement, CREATE_EVENT);
+            TestProxy.eventually(() -> stored.getNumberOfDependents() > 0);
+
+            proxy.cluster.stepDownSilently();
+            stored.completeExceptionally(new TimeoutException());
+
+            assertOutcomeUnknown(create);
+        } finally {
+            engine.execute("DROP EVENT IF EXISTS test.e");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"DO 1, false, 0, 0", "BEGIN, false, 1, 0", "DO 1, true, 0, 1"})
+    void noErrorIsWrittenIntoAnIncompleteRow(String first, boolean call, int rollbacks, int unknown) throws Exception {
+        int length = 16_000_000; // One packet, which exceeds the sockets' buffers.
+        String select = "SELECT REPEAT('x', " + length + ")";
+        engine.execute("CREATE PROCEDURE test.long_row() " + select);
+        try (RawClient client = new RawClient(proxy.port())) {
+            client.socket.setReceiveBufferSize(1 << 18);
+            client.sendLogin(ProxyEngine.CLIENT, Capability.MULTI_RESULTS);
+            assertThat(client.expectPacket()[0]).isZero();
+            client.send(0, ("\3" + first).getBytes(StandardCharsets.UTF_8));
+            assertThat(client.expectPacket()[0]).isZero();
+            client.send(0, ("\3" + (call ? "CALL test.long_row()" : select)).getBytes(StandardCharsets.UTF_8));
+            client.in.skipNBytes(1000);
+
+            engine.execute("KILL " + awaitEngineSession("info LIKE 'SELECT REPEAT%'"));
+
+            String rest = new String(client.in.readAllBytes(), StandardCharsets.ISO_8859_1);
+            assertThat(rest.length()).isLessThan(length - 1000);
+            assertThat(rest.replace("x", "")).isEmpty();
+            assertThat(proxy.proxy.metrics().count(ProxyCounter.ROLLBACKS)).isEqualTo(rollbacks);
+            assertThat(proxy.proxy.metrics().count(ProxyCounter.UNKNOWN_OUTCOMES))
+                    .isEqualTo(unknown);
+        } finally {
+            engine.execute("DROP PROCEDURE test.long_row");
+        }
+    }
+
+    @Test
+    void transactionThatGetsNoTokenCanStillCommit() throws Exception {
+        CommitOutcomes outcomes = proxy.cluster.issueTokens(Files.createTempDirectory(directory, "log"));
+        while (outcomes.track(1, revoked -> {}).isPresent()) {
+            // The loop condition exhausts the tokens.
+        }
+        try (Connection connection = proxy.connect();
+                Statement statement = connection.createStatement()) {
+            assertThatThrownBy(() -> insertWithToken(statement)).hasMessageContaining("too many transactions");
+            statement.execute("COMMIT");
+        }
+        assertThat(engine.queryValue("SELECT COUNT(*) FROM test.t")).isEqualTo("1");
+    }
+
+    @Test
+    void tokenThatIsRevokedDirectlyBeforeTheCommitPreventsIt() throws Exception {
+        CommitOutcomes outcomes = proxy.cluster.issueTokens(Files.createTempDirectory(directory, "log"));
+        try (Connection connection = proxy.connect();
+                Statement statement = connection.createStatement()) {
+            TransactionToken token = insertWithToken(statement);
+            AtomicInteger routings = new AtomicInteger();
+            CompletableFuture<CommitOutcome.State> reported = new CompletableFuture<>();
+            proxy.cluster.onRouting(() -> {
+                if (routings.incrementAndGet() == 2) { // The first routing writes the marker.
+                    reported.complete(stateOf(token, outcomes));
+                }
+            });
+
+            assertThatThrownBy(() -> statement.execute("COMMIT")).hasMessageContaining("rolled back");
+
+            assertThat(reported).isCompletedWithValue(CommitOutcome.State.ROLLED_BACK);
+        }
+        assertThat(engine.queryValue("SELECT COUNT(*) FROM test.t")).isEqualTo("0");
+    }
+
+    @Test
+    void failedCommitDecidesItsTokenOnlyIfTheErrorExcludesACommit() throws Exception {
+        CommitOutcomes outcomes = proxy.cluster.issueTokens(Files.createTempDirectory(directory, "log"));
+        try (Connection connection = proxy.connect();
+                Statement statement = connection.createStatement()) {
+            TransactionToken token = insertWithToken(statement);
+            assertThatThrownBy(() -> statement.execute("COMMIT nonsense")).hasMessageContaining("syntax");
+            assertThat(stateOf(token, outcomes)).isEqualTo(CommitOutcome.State.ROLLED_BACK);
+        }
+        try (Connection connection = proxy.connect();
+                Statement statement = connection.createStatement();
+                Connection blocker = engine.connectAsOperator();
+                Statement lock = blocker.createStatement()) {
+            TransactionToken token = insertWithToken(statement);
+            lock.execute("FLUSH TABLES WITH READ LOCK");
+            CompletableFuture<Integer> commit = updateAsync(statement, "COMMIT");
+            lock.execute("KILL QUERY " + awaitEngineSession("info = 'COMMIT' AND state LIKE 'Waiting for%lock'"));
+            assertThatThrownBy(() -> commit.get(10, TimeUnit.SECONDS)).hasRootCauseInstanceOf(SQLException.class);
+            assertThat(stateOf(token, outcomes)).isEqualTo(CommitOutcome.State.PENDING);
+        }
+    }
+
+    private static TransactionToken insertWithToken(Statement statement) throws SQLException {
+        statement.execute("BEGIN");
+        statement.execute(INSERT);
+        return TransactionToken.parse(
+                        ProxyEngine.queryValue(statement.getConnection(), "SELECT @@shareddb_transaction"))
+                .orElseThrow();
+    }
+
+    private static CommitOutcome.State stateOf(TransactionToken token, CommitOutcomes outcomes) {
+        return outcomes.resolve(token).toCompletableFuture().join().state();
+    }
+
+    private static String awaitEngineSession(String condition) throws SQLException {
+        String sql = "SELECT COALESCE(MAX(id), 0) FROM information_schema.processlist WHERE " + condition;
+        TestProxy.eventually(() -> !engine.queryValue(sql).equals("0"));
+        return engine.queryValue(sql);
     }
 }

@@ -263,7 +263,7 @@ class IndexedHistoryTest {
     }
 
     /** Returns the events that insert rows into {@code d.TABLE}. The table has a one-letter name and an INT key. */
-    private static ByteBuf insert(String table, int firstKey, int count) {
+    static ByteBuf insert(String table, int firstKey, int count) {
         Bytes map = Bytes.hex(
                 "0100000000000000" + "016400" + "01" + Bytes.utf8(table).toHex() + "00" // id, flags, names
                         + "01030000" + "080100"); // the column, the key

@@ -204,6 +204,23 @@ class ForwarderTest {
         assertThat(streams).isEmpty();
     }
 
+    @Test
+    void writeThatWasNotCompletelySentIsRepeatedAndStaysUnexecuted() {
+        Exchange earlier = exchange(WRITE);
+        deliver(earlier);
+        respond(earlier, earlier.command().envelope().reply(BsonDocument.parse("{ok: 1}")));
+        stream().unsafe().outboundBuffer().setUserDefinedWritability(1, false);
+        Exchange write = exchange(WRITE);
+        forwarder.advance(write);
+        assertThat(write.phase()).isEqualTo(Exchange.Phase.SENDING);
+
+        loseConnection(write);
+        deliver(write);
+        respond(write, ProxyError.refusedForNow(write.command(), "the disk is full"));
+
+        assertError(write, "the disk is full", "NoWritesPerformed");
+    }
+
     private Forwarder forwarder(Origin origin) {
         Login login = new Login(new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), user -> true);
         return new Forwarder(node, link, login, new Pump(client.eventLoop(), () -> {}), origin);

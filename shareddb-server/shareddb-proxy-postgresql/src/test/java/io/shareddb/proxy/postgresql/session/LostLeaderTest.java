@@ -29,6 +29,7 @@ import io.shareddb.proxy.postgresql.link.ProxyErrors;
 import io.shareddb.proxy.postgresql.link.WritingTransaction;
 import io.shareddb.proxy.postgresql.node.Connector;
 import io.shareddb.proxy.postgresql.node.ProxyNode;
+import io.shareddb.proxy.postgresql.sql.Effect;
 import io.shareddb.proxy.postgresql.sql.Effects;
 import io.shareddb.proxy.stats.ProxyMetrics;
 import java.net.InetSocketAddress;
@@ -52,6 +53,7 @@ class LostLeaderTest {
     private static final NodeId LEADER = new NodeId("leader");
 
     private final EmbeddedChannel client = new EmbeddedChannel();
+    private boolean paused;
     private final FakeHost host = new FakeHost();
     private final List<EmbeddedChannel> streams = host.streams;
     private ProxyConfig config = ProxyConfig.of("127.0.0.1", 0, AddressAllowList.parse("127.0.0.1"));
@@ -383,9 +385,63 @@ class LostLeaderTest {
         assertThat(resolving.state().prepared("new")).isNotNull();
     }
 
+    @Test
+    void transactionThatIsLostDirectlyAfterAnAnswerCannotCommit() {
+        runInBlock("BEGIN");
+        send(INSERT);
+        paused = true;
+        complete("INSERT 0 1", TransactionStatus.IN_TRANSACTION);
+        loseLeader();
+        paused = false;
+        pump.run();
+        assertThat(read(client)).containsExactly("INSERT 0 1", "IN_TRANSACTION");
+
+        send("COMMIT");
+
+        assertThat(read(client)).containsExactly("ERROR 40001", "IDLE");
+    }
+
+    @Test
+    void lostQueryIsNotRepeatedWithoutProofThatItOnlyReads() {
+        node.outcomes().close(); // Every search of the log now fails.
+        send("SELECT * FROM t");
+        assertThat(read(leader())).containsExactly("SELECT * FROM t");
+
+        loseLeader();
+
+        assertThat(read(client)).containsExactly("ERROR 08007", "IDLE");
+    }
+
+    @Test
+    void leaderTellsItsPeerThatAQueryMayHaveCrashedTheEngine() {
+        node.catalogs().close(); // The catalog is unknown at once, without another thread.
+        Execution execution = executeForPeer("SELECT * FROM t");
+
+        loseLeader();
+
+        assertThatThrownBy(execution::advance).hasMessage(ProxyErrors.ENGINE_CRASHED.message());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void formerLeaderEndsATransactionInsteadOfIdentifyingIt(boolean openedAsLeader) {
+        streams.add(new EmbeddedChannel());
+        Backend engine = new Backend(
+                Backend.Kind.PRIMARY,
+                host.role(),
+                openedAsLeader ? Optional.of(WritingTransaction.UNIDENTIFIED) : Optional.empty(),
+                new Connector.Connected(new Link(leader()), new StartupPacket.CancelRequest(1, 0), new HashMap<>()));
+        engine.identifyTransaction(host, frame -> {});
+
+        respond(TransactionStatus.IN_TRANSACTION.write(Unpooled.buffer()));
+        engine.onInternalResponse(requireNonNull(engine.link().peek()));
+
+        assertThat(engine.link().isOpen()).isFalse();
+    }
+
     private void advance() {
         try {
-            if (link.isOpen()) {
+            if (link.isOpen() && !paused) {
                 session.advance();
             }
         } catch (FatalException e) {
@@ -419,6 +475,10 @@ class LostLeaderTest {
         Batch batch = new Batch(peer, new RequestReader(peer));
         assertThat(batch.gather()).isTrue();
         Execution execution = new Execution(peer, batch);
+        if (batch.has(Effect.READS)) {
+            assertThat(execution.advance()).as("requests the catalog").isTrue();
+            client.runPendingTasks();
+        }
         assertThat(execution.advance()).as("dispatches").isTrue();
         assertThat(execution.advance()).as("sends, and waits for the answer").isFalse();
         return execution;
