@@ -13,7 +13,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -61,6 +64,26 @@ class ErrorHandlerTest {
             handled.await();
         }
         assertThat(logged.list).anyMatch(event -> event.getLevel() == Level.ERROR);
+    }
+
+    @Test
+    void failureDuringShutdownReportsAnUnknownOutcome() throws Exception {
+        CompletableFuture<ExecutorService> worker = new CompletableFuture<>();
+        // The handler occupies the I/O thread, which therefore cannot close the connection before the response.
+        try (HttpServer server =
+                        HttpServer.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), exchange -> {
+                            exchange.getConnection().getWorker().shutdown();
+                            worker.complete(exchange.getConnection().getWorker());
+                            throw new IllegalStateException("the engine has stopped");
+                        });
+                Socket client = request(server)) {
+            assertThat(worker.get().awaitTermination(1, TimeUnit.MINUTES)).isTrue();
+            assertThat(client.getInputStream().readAllBytes())
+                    .asString(StandardCharsets.UTF_8)
+                    .startsWith("HTTP/1.1 503")
+                    .contains("the outcome of the request is unknown");
+        }
+        assertThat(logged.list).noneMatch(event -> event.getLevel() == Level.ERROR);
     }
 
     private HttpServer serve(HttpHandler handler) {

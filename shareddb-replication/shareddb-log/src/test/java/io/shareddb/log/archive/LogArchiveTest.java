@@ -9,6 +9,7 @@ import static io.shareddb.log.archive.ArchiveFixture.transactionId;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.shareddb.log.position.TransactionId;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,6 +22,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -443,5 +445,48 @@ class LogArchiveTest {
                 .contains("fatal log entry", "cannot be applied: log entry of kind 2 and version 9");
         assertThat(node.archive.committed().seq()).isEqualTo(1);
         assertThatThrownBy(node.archive::takeSnapshot).isInstanceOf(IllegalStateException.class);
+    }
+
+    @Test
+    void waiterDoesNotMissAnOutcomeThatArrivesWhileItRegisters() {
+        ArchiveFixture node = new ArchiveFixture(directory);
+        node.log.elect(1);
+        node.openEpoch(1, "");
+
+        assertThat(node.archive.whenCommitted(
+                        new RacingId("0-1-1", () -> node.appendBatch(1, 1, singleFragment("0-1-1")))))
+                .isCompletedWithValue(true);
+        assertThat(node.archive.whenCommitted(new RacingId("0-1-2", () -> node.archive.onNotLeader(1))))
+                .isCompletedWithValue(false);
+    }
+
+    /** Runs an event at the second lookup of the ID: after the first check, and before the waiter is stored. */
+    private static final class RacingId implements TransactionId {
+        private final TransactionId id;
+        private final Runnable event;
+        private int lookups;
+
+        RacingId(String text, Runnable event) {
+            this.id = transactionId(text);
+            this.event = event;
+        }
+
+        @Override
+        public String text() {
+            return id.text();
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof TransactionId that && text().equals(that.text());
+        }
+
+        @Override
+        public int hashCode() {
+            if (++lookups == 2) {
+                event.run();
+            }
+            return id.hashCode();
+        }
     }
 }

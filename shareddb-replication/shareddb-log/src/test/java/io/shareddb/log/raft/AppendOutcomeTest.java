@@ -87,6 +87,26 @@ class AppendOutcomeTest {
         assertThatThrownBy(() -> append((2 << 20) + 1).isDone()).isInstanceOf(IllegalArgumentException.class);
     }
 
+    @Test
+    void stoppedThreadLeavesNoAppendWaiting() {
+        node.rejectTasks();
+
+        assertFails(append(1), Reason.CLOSED);
+        assertFails(append(1), Reason.CLOSED);
+    }
+
+    @Test
+    void unexpectedFailureDuringAnAppendHasAnUnknownOutcomeAndStopsTheLog() {
+        var interrupted = append(1);
+        var queued = append(1);
+
+        node.failNextClockRead();
+
+        assertFails(interrupted, Reason.UNKNOWN);
+        assertFails(queued, Reason.CLOSED);
+        assertFails(append(1), Reason.CLOSED);
+    }
+
     private CompletableFuture<Position> append(int bytes) {
         return node.log().append(1, ByteBuffer.allocate(bytes)).toCompletableFuture();
     }

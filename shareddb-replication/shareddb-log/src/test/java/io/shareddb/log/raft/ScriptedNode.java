@@ -30,6 +30,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -101,6 +102,14 @@ final class ScriptedNode {
 
     void addWitness(NodeId member) {
         witnesses.add(member);
+    }
+
+    void rejectTasks() {
+        transport.rejecting = true;
+    }
+
+    void failNextClockRead() {
+        transport.clockFails = true;
     }
 
     RaftReplicatedLog log() {
@@ -313,6 +322,8 @@ final class ScriptedNode {
     private final class Transport implements LogTransport, LogThread {
         private @Nullable Receiver receiver;
         private boolean closed;
+        private boolean rejecting;
+        private boolean clockFails;
 
         @Override
         public LogThread thread() {
@@ -354,6 +365,9 @@ final class ScriptedNode {
 
         @Override
         public void execute(Runnable task) {
+            if (rejecting) {
+                throw new RejectedExecutionException();
+            }
             schedule(task, Duration.ZERO);
         }
 
@@ -373,6 +387,10 @@ final class ScriptedNode {
 
         @Override
         public long nanoTime() {
+            if (clockFails) {
+                clockFails = false;
+                throw new IllegalStateException("injected failure");
+            }
             return time.nanos();
         }
     }
