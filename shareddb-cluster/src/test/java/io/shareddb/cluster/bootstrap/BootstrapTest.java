@@ -13,6 +13,7 @@ import io.shareddb.cluster.peer.OperationClient.JoinResult;
 import io.shareddb.engine.ContentDigest;
 import io.shareddb.engine.EngineContent;
 import io.shareddb.engine.EngineKind;
+import io.shareddb.engine.PreviousOwner;
 import io.shareddb.log.LogStart;
 import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
@@ -481,6 +482,29 @@ class BootstrapTest {
         assertThatThrownBy(() -> bootstrap.acceptPlan(new Membership("one", "shop", List.of(node.member()))))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("the engine holds data (expected: none)");
+    }
+
+    @Test
+    void nodeJoinsOnlyIfItsEngineBelongedToTheSameCluster() {
+        SimulatedNodes cluster = new SimulatedNodes(4, 3);
+        cluster.nodes.subList(0, 3).forEach(Node::start);
+        cluster.pollAll(4);
+        String clusterId = cluster.nodes.get(0).formed().orElseThrow().clusterId();
+        Node late = cluster.nodes.get(3);
+        late.previousOwner = ownerIn("other");
+        late.start();
+
+        cluster.pollAll(4);
+        assertThat(late.reason()).contains("of cluster other", "The engine was not changed");
+        assertThat(cluster.joined).isEmpty();
+
+        late.previousOwner = ownerIn(clusterId);
+        cluster.pollAll(4);
+        assertThat(cluster.joined).containsExactly(late.member().id());
+    }
+
+    private static PreviousOwner ownerIn(String clusterId) {
+        return new PreviousOwner(clusterId, "old1", List.of(), RebootstrapRulesTest.progress(5, 0), true, false);
     }
 
     private static SimulatedNodes nodesWithConflictingData() {

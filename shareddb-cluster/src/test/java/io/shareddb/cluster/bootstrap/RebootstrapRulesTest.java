@@ -172,7 +172,7 @@ class RebootstrapRulesTest {
                 new PreviousOwner("old", owner, VOTERS, progress(fromFirstLeader, fromSecondLeader), true, false));
     }
 
-    private static EngineProgress progress(long first, long second) {
+    static EngineProgress progress(long first, long second) {
         return new EngineProgress("a:" + first + ",b:" + second, Map.of("a", first, "b", second));
     }
 

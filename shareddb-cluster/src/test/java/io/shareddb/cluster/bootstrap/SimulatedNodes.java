@@ -24,6 +24,7 @@ import io.shareddb.engine.ContentDigest;
 import io.shareddb.engine.EngineContent;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineProbeResult;
+import io.shareddb.engine.PreviousOwner;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.NodeId;
 import java.time.Duration;
@@ -55,6 +56,9 @@ final class SimulatedNodes {
         ContentDigest digest = new ContentDigest(Map.of(), 0, 0, true);
         boolean comparisonStarted;
         String adopt = "";
+
+        @Nullable
+        PreviousOwner previousOwner;
 
         @Nullable
         LocalNode local;
@@ -103,7 +107,8 @@ final class SimulatedNodes {
         final BootstrapEngine engine = new BootstrapEngine() {
             @Override
             public Optional<EngineProbeResult> probeResult() {
-                return content.map(data -> new EngineProbeResult(engineKind, data, comparisonStarted ? digest : null));
+                return content.map(data ->
+                        new EngineProbeResult(engineKind, data, comparisonStarted ? digest : null, previousOwner));
             }
 
             @Override

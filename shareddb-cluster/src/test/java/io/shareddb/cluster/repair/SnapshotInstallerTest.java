@@ -11,6 +11,7 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.RelayEngine;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.snapshot.FileSnapshots;
+import io.shareddb.engine.snapshot.PhysicalReplica;
 import io.shareddb.engine.snapshot.SnapshotFormatException;
 import io.shareddb.engine.snapshot.SnapshotLoader;
 import io.shareddb.engine.snapshot.SnapshotProgress;
@@ -21,6 +22,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -114,7 +116,7 @@ class SnapshotInstallerTest {
     }
 
     /** A target that accepts files from only one donor and records all actions. */
-    private static final class RecordingTarget implements FileSnapshots, SnapshotInstaller.Target {
+    private static class RecordingTarget implements FileSnapshots, SnapshotInstaller.Target {
         private final List<String> actions = new ArrayList<>();
         private final String compatibleDonor;
 
@@ -220,5 +222,47 @@ class SnapshotInstallerTest {
 
         assertThatThrownBy(() -> installer.load(target, 0, line -> {})).hasMessageContaining("aborted");
         assertThat(target.actions).isEmpty();
+    }
+
+    @Test
+    void physicalReplicaKeepsItsDataIfNoDonorProvidesFiles() {
+        SnapshotInstaller installer = installerReceivingDonorNames(
+                List.of(peer("first", NodeState.FOLLOWING, 0, true), peer("leader", NodeState.LEADING, 0, true)));
+        RecordingTarget target = new PhysicalTarget();
+
+        assertThatThrownBy(() -> installer.load(target, 0, line -> {})).isInstanceOf(ReseedException.class);
+
+        assertThat(target.actions).containsExactly("received from first", "received from leader");
+    }
+
+    private static final class PhysicalTarget extends RecordingTarget implements PhysicalReplica {
+        PhysicalTarget() {
+            super("none");
+        }
+
+        @Override
+        public boolean isImage(long seq) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void stageImage(long seq) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public boolean canRewind(EnginePosition position) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void stageRewound(PhysicalReplica.Tunnel leader) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Path tunnelTarget() {
+            throw new UnsupportedOperationException();
+        }
     }
 }

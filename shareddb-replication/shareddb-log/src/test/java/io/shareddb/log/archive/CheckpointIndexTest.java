@@ -2,6 +2,7 @@ package io.shareddb.log.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -38,5 +39,18 @@ class CheckpointIndexTest {
         assertThat(syncCount).hasValue(1);
         index[0].close();
         assertThat(CheckpointIndex.open(directory).findLast(any -> true, 1)).hasValue(checkpoint(20));
+    }
+
+    @Test
+    void onlyTheUnreadableFileIsDeleted() throws IOException {
+        try (CheckpointIndex index = CheckpointIndex.open(directory)) {
+            index.add(checkpoint(10), ArchiveFixture.header(4, 1, ""));
+        }
+        Path unreadable = Files.createDirectory(directory.resolve("0.index"));
+
+        try (CheckpointIndex index = CheckpointIndex.open(directory)) {
+            assertThat(index.findLast(any -> true, 1)).hasValue(checkpoint(10));
+        }
+        assertThat(unreadable).doesNotExist();
     }
 }

@@ -2,14 +2,22 @@ package io.shareddb.engine.mysql.external;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.channel.EventLoopGroup;
 import io.shareddb.engine.mysql.TestEngine;
+import io.shareddb.engine.mysql.capture.Capture;
+import io.shareddb.engine.mysql.capture.CaptureConfig;
 import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.spi.ExistingData;
+import io.shareddb.log.InMemoryReplicatedLog;
+import io.shareddb.log.archive.ArchiveFixture;
+import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.io.EventLoops;
 import io.shareddb.testing.Tags;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +58,24 @@ class ExistingContentIT {
                     "XA END 'x'",
                     "XA PREPARE 'x'");
             assertThat(problems(session, ExistingData.KEEP)).contains("1 prepared XA transactions", "is reserved");
+
+            assertThat(problems(session, ExistingData.KEEP)).doesNotContain("replication clients");
+            EventLoopGroup group = EventLoops.start(1, "replica");
+            try (LogArchive archive = new ArchiveFixture(directory.resolve("archive")).archive;
+                    Capture replica = new Capture(
+                            CaptureConfig.of(
+                                    engine.process().flavor(), engine.process().access()),
+                            group,
+                            new InMemoryReplicatedLog(Runnable::run),
+                            archive,
+                            failure -> {})) {
+                replica.connect(engine.process().flavor().parsePosition(""))
+                        .toCompletableFuture()
+                        .join();
+                assertThat(problems(session, ExistingData.KEEP)).contains("1 replication clients read its binlog");
+            } finally {
+                group.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
+            }
         }
     }
 

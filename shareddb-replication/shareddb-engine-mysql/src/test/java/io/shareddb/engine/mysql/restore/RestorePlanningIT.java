@@ -3,7 +3,12 @@ package io.shareddb.engine.mysql.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.shareddb.engine.backup.RestoreEngine;
 import io.shareddb.engine.backup.RestoreEngine.NotInvertibleException;
+import io.shareddb.engine.backup.RestoreException;
+import io.shareddb.engine.backup.RestoreFence;
 import io.shareddb.engine.backup.TableChecksum;
 import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.mysql.TestEngine;
@@ -15,18 +20,26 @@ import io.shareddb.engine.mysql.dump.Schema;
 import io.shareddb.engine.mysql.dump.SchemaObject;
 import io.shareddb.engine.mysql.dump.SchemaObject.Kind;
 import io.shareddb.engine.mysql.scratch.WithheldRows;
+import io.shareddb.log.archive.ArchiveFixture;
+import io.shareddb.log.archive.Fragment;
+import io.shareddb.log.archive.LogArchive;
+import io.shareddb.protocol.binlog.EventHeader;
+import io.shareddb.protocol.binlog.EventType;
 import io.shareddb.protocol.binlog.row.RowColumn;
 import io.shareddb.protocol.binlog.row.RowValue;
 import io.shareddb.protocol.binlog.row.RowsEvent;
 import io.shareddb.protocol.binlog.row.TableMapEvent;
 import io.shareddb.protocol.capability.Collation;
 import io.shareddb.protocol.packet.ColumnType;
+import io.shareddb.protocol.wire.Bytes;
 import io.shareddb.testing.Tags;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +55,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests which objects a restore drops, and when it refuses. One engine provides both the old and the live state. */
 @Tag(Tags.MARIADB)
 class RestorePlanningIT {
+    private static final String LAST_ENGINE = "SELECT @@shareddb_last_engine";
+    private static final Map<String, String> ON_LEADER = Map.of(LAST_ENGINE, "SELECT 'local'");
     private static final RestoreScope EVERYTHING = new RestoreScope(List.of(), true);
 
     @TempDir
@@ -212,6 +227,127 @@ class RestorePlanningIT {
         try (LogInverse inverse = inverseAfter("CREATE OR REPLACE TABLE t (" + columns + ")")) {
             assertNotInverted(inverse, List.of(1L, 1L), List.of(1L, 2L), reason);
         }
+    }
+
+    @Test
+    void restoreDoesNotStartWithoutItsLockOrOnAFormerLeader() throws IOException {
+        assertDoesNotStart(Map.of("SELECT GET_LOCK", "SELECT 0"), "has not ended yet");
+        assertDoesNotStart(Map.of(LAST_ENGINE, "SELECT 'leader'"), "another node is the leader");
+    }
+
+    @Test
+    void restoreDoesNotStartBeforeAnEarlierOneIsFinished() throws IOException {
+        try (BulkConnection session = openSession()) {
+            RestoreJournal journal =
+                    new RestoreJournal(session, engine.process().access());
+            journal.create();
+            journal.addUndo(List.of(RestoreStep.of("DO 1")));
+
+            assertDoesNotStart(ON_LEADER, "an earlier restore is not finished");
+
+            assertThat(RestoreJournal.hasSteps(engine.process().access())).isTrue();
+        } finally {
+            undoStaging();
+        }
+    }
+
+    @Test
+    void rollbackStopsIfATableWithTriggersChangesBeforeItIsLocked() throws Exception {
+        engine.execute("CREATE TRIGGER shop.changes BEFORE INSERT ON shop.t FOR EACH ROW SET NEW.n = 7");
+        ArchiveFixture log = newLog();
+        TaskContext racing = new TaskContext(directory, phase -> {
+            if (phase.equals("waiting for open transactions")
+                    && log.archive.committed().seq() == 0) {
+                logDeletion(log, 1);
+            }
+        });
+
+        assertNotRolledBack(log, racing, "a table with triggers changed");
+    }
+
+    @Test
+    void rollbackStopsIfTheEngineAltersARestoredValue() throws Exception {
+        engine.execute("ALTER TABLE shop.t MODIFY n INT NOT NULL");
+        ArchiveFixture log = newLog();
+        logDeletion(log, 1);
+        logDeletion(log, 2); // In a single row, NULL causes an error instead of a warning.
+
+        assertNotRolledBack(log, task, "reported warnings");
+    }
+
+    @Test
+    void rollbackStopsIfTheLogLacksATransaction() throws Exception {
+        ArchiveFixture log = newLog();
+        for (int seq = 1; seq <= 1_500; seq++) {
+            logDeletion(log, seq);
+        }
+        log.archive.compact(1_400, Long.MAX_VALUE);
+
+        assertNotRolledBack(log, task, "dropped by retention");
+    }
+
+    private void assertDoesNotStart(Map<String, String> replacements, String reason) throws IOException {
+        try (RewritingProxy proxy = new RewritingProxy(engine.port(), replacements);
+                LogArchive archive = newLog().archive) {
+            assertThatThrownBy(() -> RestoreTransaction.run(target(proxy, archive), task, phase -> {}, transaction -> {
+                        throw new AssertionError("the restore has started");
+                    }))
+                    .isInstanceOfSatisfying(RestoreException.class, e -> assertThat(e.outcome())
+                            .isEqualTo(RestoreException.Outcome.NOT_APPLIED))
+                    .hasMessageContaining(reason);
+        }
+    }
+
+    private static void assertNotRolledBack(ArchiveFixture log, TaskContext context, String reason) throws Exception {
+        try (RewritingProxy proxy = new RewritingProxy(engine.port(), ON_LEADER);
+                LogArchive archive = log.archive) {
+            LogRollback rollback = new LogRollback(target(proxy, archive), 0, only("shop.t"), context);
+            assertThatThrownBy(() -> rollback.apply(phase -> {
+                        throw new AssertionError("the rollback commits");
+                    }))
+                    .isInstanceOf(NotInvertibleException.class)
+                    .hasMessageContaining(reason);
+        }
+        assertThat(engine.query("SELECT * FROM shop.t")).isEmpty();
+    }
+
+    private static RestoreTarget target(RewritingProxy proxy, LogArchive archive) {
+        var login = new RestoreEngine.ProxyLogin(
+                proxy.address(), engine.process().access().account(), Map.of());
+        return new RestoreTarget(
+                engine.process().access(),
+                engine.process().flavor().statements(),
+                new RestoreEngine.Cluster(engine::process, login, new RestoreFence(), archive, "root"));
+    }
+
+    private static ArchiveFixture newLog() throws IOException {
+        ArchiveFixture log = new ArchiveFixture(Files.createTempDirectory(directory, "log"));
+        log.openEpoch(1, "");
+        return log;
+    }
+
+    /** Logs the deletion of the row {@code (seq, NULL)} from {@code shop.t}. */
+    private static void logDeletion(ArchiveFixture log, int seq) {
+        Bytes table = Bytes.hex("0100000000000000" + "0473686f7000" + "017400" // id, flags, names
+                + "0203030002" + "010100" + "0405026964016e" + "080100"); // types, signs, columns, key
+        ByteBuf row = Bytes.hex("0100000000000100" + "020302").toByteBuf();
+        ByteBuf events = Unpooled.buffer();
+        writeEvent(events, EventType.TABLE_MAP, table.toByteBuf());
+        writeEvent(
+                events,
+                EventType.DELETE_ROWS_V1,
+                Unpooled.buffer().writeBytes(row).writeIntLE(seq));
+        log.appendBatch(1, seq, new Fragment(true, true, "0-1-" + seq, 0, events.nioBuffer()));
+    }
+
+    private static void writeEvent(ByteBuf out, int type, ByteBuf body) {
+        out.writeIntLE(0)
+                .writeByte(type)
+                .writeIntLE(1)
+                .writeIntLE(EventHeader.BYTES + body.readableBytes() + 4)
+                .writeZero(6)
+                .writeBytes(body)
+                .writeZero(4);
     }
 
     private static Schema schemaAfter(String... statements) throws SQLException {

@@ -3,6 +3,10 @@ package io.shareddb.engine.postgresql.wal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.shareddb.engine.postgresql.replication.BaseBackup;
+import io.shareddb.engine.postgresql.tar.Tar;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -96,6 +100,27 @@ class WalDirectoryTest {
 
         assertThat(wal.read(1, missingLsn, 1)).containsExactly(7);
         assertThat(directory.resolve(FIRST_SEGMENT)).hasBinaryContent(before);
+    }
+
+    @Test
+    void baseBackupIsAcceptedOnlyIfItsWalReachesItsRecordedEnd(@TempDir Path copies) throws IOException {
+        WalPosition end = wal.findEnd();
+        assertThatThrownBy(() -> extractTo(copies.resolve("unmarked")))
+                .hasMessageContaining("not a complete base backup");
+
+        Files.writeString(
+                data.resolve("shareddb.backup"), new WalPosition(end.timeline(), END_LSN + RECORD_BYTES).text());
+        assertThatThrownBy(() -> extractTo(copies.resolve("short")))
+                .hasMessageContaining("the WAL of the backup ends at " + end);
+
+        Files.writeString(data.resolve("shareddb.backup"), end.text());
+        assertThat(extractTo(copies.resolve("complete"))).isEqualTo(end);
+    }
+
+    private WalPosition extractTo(Path copy) throws IOException {
+        ByteArrayOutputStream archive = new ByteArrayOutputStream();
+        Tar.create(data, archive);
+        return BaseBackup.extract(new ByteArrayInputStream(archive.toByteArray()), copy);
     }
 
     private List<String> files() throws IOException {
