@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -66,9 +67,11 @@ public final class Capture implements AutoCloseable {
     private long connectionCount;
     private boolean terminated;
 
+    /** The event loop sets a new start while the log's thread may be clearing the previous one. */
+    private final AtomicReference<@Nullable StreamStart> pendingStart = new AtomicReference<>();
+
     // Written on the event loop.
     private volatile @Nullable CaptureStream currentStream;
-    private volatile @Nullable StreamStart pendingStart;
     private volatile String engineVersion = "";
     private volatile @Nullable ByteBuffer format;
 
@@ -250,7 +253,7 @@ public final class Capture implements AutoCloseable {
 
         @Override
         public void onStart(CaptureStream stream, BinlogCoordinates coordinates) {
-            pendingStart = new StreamStart(stream, coordinates, capturedCount);
+            pendingStart.set(new StreamStart(stream, coordinates, capturedCount));
             acknowledgeStart(System.nanoTime());
         }
 
@@ -323,9 +326,9 @@ public final class Capture implements AutoCloseable {
      * captured. Only an acknowledgement of the start position releases the commits that are still waiting.
      */
     private void acknowledgeStart(long nanos) {
-        StreamStart pending = pendingStart;
+        StreamStart pending = pendingStart.get();
         if (pending != null && committedCount >= pending.requiredCommits()) {
-            pendingStart = null;
+            pendingStart.compareAndSet(pending, null);
             pending.stream().acknowledge(pending.coordinates(), nanos);
         }
     }
