@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * engine.
  */
 @SuppressWarnings("NullAway.Init") // Initialized by start().
+@Tag(Tags.BOTH_PRODUCTS)
 class KillIT {
     private static final Credentials ALICE = new Credentials("alice", "alice's");
 
@@ -273,6 +274,22 @@ class KillIT {
             assertThat(connectionId(alice)).isLessThan(1L << 31);
             execute(admin, "KILL QUERY " + connectionId(alice));
             assertThat(sleepResult.get(10, TimeUnit.SECONDS)).matches("1|.*interrupted.*");
+        }
+    }
+
+    @Test
+    @Tag(Tags.MYSQL)
+    void nestedRoleProtectsASystemUser() throws Exception {
+        engine.execute(
+                "SET sql_log_bin = 0",
+                "CREATE ROLE protected, staff",
+                "GRANT SYSTEM_USER ON *.* TO protected",
+                "GRANT protected TO staff",
+                "CREATE USER carol IDENTIFIED BY 'secret' DEFAULT ROLE staff",
+                "GRANT ALL ON test.* TO carol");
+        try (Connection carol = connect(leader, new Credentials("carol", "secret"));
+                Connection admin = connect(second, ADMIN)) {
+            assertThat(errorCode(admin, "KILL " + connectionId(carol))).isEqualTo(1095);
         }
     }
 

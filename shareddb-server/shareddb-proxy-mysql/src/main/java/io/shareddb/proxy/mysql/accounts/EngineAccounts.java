@@ -289,7 +289,7 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
         }
     }
 
-    /** Applies the engines' rules for {@code KILL}. Only the account's own privileges count, not those of its roles. */
+    /** Applies the engines' rules for {@code KILL}. Roles never empower the killer, and always protect the owner. */
     private boolean hasKillPrivilege(Account killer, Account owner) {
         Optional<Source> source = engine.get();
         if (source.isEmpty()) {
@@ -301,11 +301,21 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
             boolean mayKillOthers = killerPrivileges.stream().anyMatch(KILL_PRIVILEGES::contains);
             return mayKillOthers
                     && (killerPrivileges.contains(SYSTEM_USER)
-                            || !privileges(connection, owner).contains(SYSTEM_USER));
+                            || !isSystemUser(connection, source.get().dialect(), owner));
         } catch (SQLException e) {
             log.warn("privileges cannot be read: {}", FailureText.of(e));
             return false;
         }
+    }
+
+    private static boolean isSystemUser(Connection connection, AccountDialect dialect, Account account)
+            throws SQLException {
+        Optional<String> query = dialect.systemRoleQuery();
+        String identity = account.identity().orElse(account.user() + "@%");
+        return privileges(connection, account).contains(SYSTEM_USER)
+                || (query.isPresent()
+                        && !Jdbc.query(connection, row -> true, query.get(), identity)
+                                .isEmpty());
     }
 
     @Override

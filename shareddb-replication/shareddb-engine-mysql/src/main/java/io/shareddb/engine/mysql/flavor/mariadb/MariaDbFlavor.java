@@ -46,7 +46,8 @@ public final class MariaDbFlavor extends MySqlFlavor {
             Optional.of("SET GLOBAL proxy_protocol_networks = (SELECT IF(known = '*' OR FIND_IN_SET(address, known),"
                     + " known, CONCAT_WS(',', NULLIF(known, ''), address))"
                     + " FROM (SELECT REPLACE(@@GLOBAL.proxy_protocol_networks, ' ', '') AS known, ? AS"
-                    + " address) AS networks)"));
+                    + " address) AS networks)"),
+            Optional.empty());
 
     private static final ActivityDialect ACTIVITY = new ActivityReader(
             "EXAMINED_ROWS",

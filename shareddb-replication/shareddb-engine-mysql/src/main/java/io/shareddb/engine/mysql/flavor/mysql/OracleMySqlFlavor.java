@@ -50,8 +50,14 @@ public final class OracleMySqlFlavor extends MySqlFlavor {
             /* greeting= */ version -> version,
             /* processInfo= */ version -> version.startsWith("8."));
 
-    private static final AccountDialect ACCOUNTS =
-            new AccountDialect(Optional.of("SET SESSION print_identified_with_as_hex=1"), Optional.empty());
+    private static final String SYSTEM_ROLE = """
+            WITH RECURSIVE roles (user, host) AS (
+                SELECT from_user, from_host FROM mysql.role_edges WHERE CONCAT(to_user, '@', to_host) = ?
+                UNION SELECT from_user, from_host FROM mysql.role_edges JOIN roles ON to_user = user AND to_host = host)
+            SELECT 1 FROM roles JOIN mysql.global_grants USING (user, host) WHERE priv = 'SYSTEM_USER' LIMIT 1""";
+
+    private static final AccountDialect ACCOUNTS = new AccountDialect(
+            Optional.of("SET SESSION print_identified_with_as_hex=1"), Optional.empty(), Optional.of(SYSTEM_ROLE));
 
     private static final ActivityDialect ACTIVITY = new ActivityReader("NULL", new MySqlLockWaits());
 
