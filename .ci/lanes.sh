@@ -58,17 +58,14 @@ prepare_lanes() {
 # Runs the tests whose nodes tolerate a busy machine. These tests often wait, so three lanes share the processors.
 run_features() {
     nodes='**/endtoend/*IT'
-    families='**/postgresql/**/*IT, **/mongodb/**/*IT'
-    moving='ImportIT, RollingUpgradeIT, AdoptionIT' # These classes and the next ones balance the lanes.
-    external='External*IT, RecreatedOperatorIT, TutorialIT'
-    start_suite features nodes -Dit.test="$nodes, $(except "$moving, $external")" "$@"
-    start_suite features families -Dit.test="$families, $moving" "$@"
-    start_suite features components -Dit.test="**/*IT, $(except "$nodes, $families, $moving, $external")" "$@"
-    await components
+    postgresql='**/postgresql/**/*IT'
+    moving='ImportIT, RollingUpgradeIT, AdoptionIT, External*IT, RecreatedOperatorIT' # These classes balance the lanes.
+    start_suite features nodes -Dit.test="$nodes, $(except "$moving")" "$@"
+    start_suite features postgresql-and-moving -Dit.test="$postgresql, $moving" "$@"
+    start_suite features others -Dit.test="**/*IT, $(except "$nodes, $postgresql, $moving")" "$@"
+    await others
     start_suite mysql-smoke mysql-smoke "$@"
-    await mysql-smoke
-    start_suite features external -Dit.test="$external" "$@"
-    await external families nodes
+    await mysql-smoke postgresql-and-moving nodes
 }
 
 except() {

@@ -78,6 +78,7 @@ class FailureIT {
     }
 
     @Test
+    @Tag(Tags.NIGHTLY)
     void leadersOperatorAndEngineAreKilled() throws Exception {
         assertSurvives("both_killed", leader -> {
             long engine = leader.enginePid();

@@ -12,12 +12,14 @@ import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.node.config.Setting;
 import io.shareddb.testing.ExpectedLog;
+import io.shareddb.testing.Tags;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -71,6 +73,7 @@ class MembershipIT {
     }
 
     @Test
+    @Tag(Tags.NIGHTLY)
     void nodesJoinMoveAndAreRemovedWhileClientsWrite() throws Exception {
         RowWriters writers = RowWriters.start(cluster, "members", WRITERS);
         try (writers) {

@@ -9,6 +9,7 @@ import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.Poll;
+import io.shareddb.testing.Tags;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -29,6 +30,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -271,6 +273,7 @@ class ReplicationIT {
     }
 
     @Test
+    @Tag(Tags.NIGHTLY)
     void thousandConnectionsLeakNoResources() throws Exception {
         try (Connection connection = cluster.leader().connect("");
                 Statement statement = connection.createStatement()) {

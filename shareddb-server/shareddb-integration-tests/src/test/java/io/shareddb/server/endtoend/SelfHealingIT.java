@@ -125,6 +125,7 @@ class SelfHealingIT {
 
     @Test
     @ExpectedLog("is damaged at offset")
+    @Tag(Tags.NIGHTLY)
     void majorityWithDamagedLogsWaitsUntilTheFilesAreRestored() throws Exception {
         RowWriters writers = RowWriters.start(cluster, "majority", WRITERS);
         try (writers) {

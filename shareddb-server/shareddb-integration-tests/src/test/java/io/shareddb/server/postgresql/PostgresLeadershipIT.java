@@ -9,12 +9,14 @@ import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Processes;
 import io.shareddb.server.endtoend.RowWriters;
+import io.shareddb.testing.Tags;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests switchovers and the wait for a quorum, on a cluster that holds no unplanned election. */
@@ -144,6 +146,7 @@ class PostgresLeadershipIT {
     }
 
     @Test
+    @Tag(Tags.NIGHTLY)
     void engineOnATwinTimelineNeverServes() throws Exception {
         assertThat(new Divergences(notes).startFollowerOnTwinTimeline().reseeds())
                 .isPositive();
