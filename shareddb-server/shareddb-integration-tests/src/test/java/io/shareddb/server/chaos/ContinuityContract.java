@@ -82,7 +82,7 @@ abstract class ContinuityContract {
                 .set(Setting.LEADER_WAIT, "50s")
                 .set(Setting.LEADER_TIMEOUT, "2s")
                 .build();
-        machines = new Machines(cluster, List.of(), true);
+        machines = Machines.withNetworks(cluster);
         cluster.startNodes();
         cluster.awaitHealthy(TIMEOUT);
         cluster.leader().execute("CREATE DATABASE " + DATABASE);

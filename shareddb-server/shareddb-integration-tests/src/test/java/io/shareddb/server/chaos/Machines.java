@@ -25,7 +25,7 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /** Gives each node of a cluster its own network, disk and clock, so that a run can break them. Thread-safe. */
-final class Machines implements AutoCloseable {
+public final class Machines implements AutoCloseable {
     private static final int DISK_MEGABYTES = 4_000;
     private static final Duration TIMEOUT = Duration.ofSeconds(40);
     private static final JsonMapper JSON = JsonMapper.builder().build();
@@ -59,6 +59,11 @@ final class Machines implements AutoCloseable {
                 });
             }
         }
+    }
+
+    /** Gives the nodes of {@code cluster}, which must not have started, only their own networks. */
+    public static Machines withNetworks(TestCluster cluster) throws IOException, InterruptedException {
+        return new Machines(cluster, List.of(), true);
     }
 
     /** Updates the name resolution of all nodes at once, and their settings for their next start. */
@@ -105,7 +110,7 @@ final class Machines implements AutoCloseable {
         return cluster;
     }
 
-    Network network() {
+    public Network network() {
         return network;
     }
 
@@ -147,7 +152,7 @@ final class Machines implements AutoCloseable {
      *
      * @throws IOException if the operation does not succeed
      */
-    void runOperation(int index, String method, String path, String body) throws IOException {
+    public void runOperation(int index, String method, String path, String body) throws IOException {
         TestNode node = cluster.node(index);
         HttpResponse<String> response = node.send(method, path, body);
         JsonNode operation = JSON.readTree(response.body()).path("operation");

@@ -40,7 +40,7 @@ import java.util.stream.IntStream;
  * flight arrives after the network is healed, if the receiver is still connected.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A write or close fails only on a channel that is already closed.
-final class Network implements AutoCloseable {
+public final class Network implements AutoCloseable {
     private static final int CONNECT_TIMEOUT_MILLIS = 3_000;
     private static final int FIRST_SUBNET = 16;
     private static final int SUBNETS = 224;
@@ -250,7 +250,7 @@ final class Network implements AutoCloseable {
     }
 
     /** Blocks all traffic from one node to another, including the notification that a connection was closed. */
-    void cut(int from, int to) {
+    public void cut(int from, int to) {
         change(from, to, direction -> direction.cut = true);
     }
 
@@ -260,14 +260,14 @@ final class Network implements AutoCloseable {
     }
 
     /** Closes the connections between two nodes. New connections remain possible. */
-    void reset(int one, int other) {
+    public void reset(int one, int other) {
         for (Direction direction : List.of(directions[one][other], directions[other][one])) {
             runOnEventLoop(() -> List.copyOf(direction.pipes).forEach(pipe -> pipe.source.close()));
         }
     }
 
     /** Removes all cuts and delays. */
-    void heal() {
+    public void heal() {
         for (int from = 0; from < nodeCount; from++) {
             for (int to = 0; to < nodeCount; to++) {
                 change(from, to, direction -> {
