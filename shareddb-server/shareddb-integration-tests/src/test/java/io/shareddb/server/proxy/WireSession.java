@@ -135,7 +135,13 @@ final class WireSession implements AutoCloseable {
         return receiver.warnings;
     }
 
-    private List<String> request(Command command) throws Exception {
+    /** Returns the id from the last response, or 0 unless that response has prepared a statement. */
+    long preparedId() {
+        PrepareOk prepared = receiver.prepared;
+        return prepared == null ? 0 : prepared.statementId();
+    }
+
+    List<String> request(Command command) throws Exception {
         CompletableFuture<List<String>> response = new CompletableFuture<>();
         channel.eventLoop().execute(() -> {
             receiver.begin(command.code(), response);
@@ -152,7 +158,8 @@ final class WireSession implements AutoCloseable {
         }
     }
 
-    private void send(Command command) {
+    /** Sends a command that has no response. */
+    void send(Command command) {
         channel.eventLoop().execute(() -> {
             if (!channel.isActive()) {
                 return;
@@ -197,13 +204,17 @@ final class WireSession implements AutoCloseable {
         }
 
         private void complete() {
-            response.complete(lines);
+            response.complete(List.copyOf(lines));
         }
 
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object message) {
             ByteBuf payload = (ByteBuf) message;
             try {
+                if (response.isDone()) { // Only a server that closes the connection sends an error without a request.
+                    ctx.close();
+                    return;
+                }
                 lines.add(format(tracker.accept(payload), payload));
             } finally {
                 payload.release();

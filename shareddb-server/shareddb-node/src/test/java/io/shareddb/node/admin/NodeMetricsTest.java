@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.engine.role.NodeState;
-import io.shareddb.proxy.mysql.sql.SessionPin;
+import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.sql.StatementDigest;
 import io.shareddb.proxy.stats.ProxyCounter;
 import io.shareddb.proxy.stats.ProxyMetrics;
@@ -48,7 +48,7 @@ class NodeMetricsTest {
     private static final Pattern LABEL = Pattern.compile("(\\w+)=\"");
     private static final Pattern METRIC = Pattern.compile("\\b(shareddb|jvm|process|system)_[a-z0-9_]+");
 
-    private final ProxyMetrics proxy = new ProxyMetrics(SessionPin.Reason.labels());
+    private final ProxyMetrics proxy = new ProxyMetrics(StateKind.pinLabels());
     private final StatementStatistics statements =
             new StatementStatistics(10, StatementDigest::of, System::currentTimeMillis);
     private final EngineMonitor engine = new EngineMonitor(Optional::empty);

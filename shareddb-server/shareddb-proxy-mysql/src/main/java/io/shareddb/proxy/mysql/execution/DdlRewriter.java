@@ -12,7 +12,7 @@ import io.shareddb.protocol.wire.Packets;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.InternalQuery;
 import io.shareddb.proxy.mysql.cluster.EngineCache;
-import io.shareddb.proxy.mysql.sql.SessionPin;
+import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.sql.Statement;
 import io.shareddb.proxy.mysql.state.SessionState;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
@@ -111,7 +111,7 @@ final class DdlRewriter {
     }
 
     private void applyRewriting(ClientCommand request, SessionState state, String sql, RewriteResult rewriteResult) {
-        Optional<Refusal> refusal = rewriteResult.takesLocks() && state.pins().isPinnedBy(SessionPin.Reason.TABLE_LOCK)
+        Optional<Refusal> refusal = rewriteResult.takesLocks() && state.pins().isPinnedBy(StateKind.TABLE_LOCK)
                 ? Optional.of(UNDER_LOCK_TABLES)
                 : rewriteResult.refusal();
         if (refusal.isPresent()) {

@@ -9,7 +9,7 @@ import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.proxy.core.ByteBudget;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.client.Session;
-import io.shareddb.proxy.mysql.sql.SessionPin;
+import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.sql.Statement;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import java.time.Duration;
@@ -153,8 +153,8 @@ public final class LongStatement {
             onAccepted.accept(new ClientCommand(command, result.statement(), ResponseType.RESULTS, null)
                     .usingInsertId(result.usesInsertId()));
         } else {
-            Statement preparation = Statement.of(Statement.Kind.READ, Statement.Target.LEADER)
-                    .addingPins(SessionPin.Reason.LONG_STATEMENT);
+            Statement preparation =
+                    Statement.of(Statement.Kind.READ, Statement.Target.LEADER).addingPins(StateKind.LONG_STATEMENT);
             onAccepted.accept(
                     new ClientCommand(command, preparation, ResponseType.PREPARED, null).preparing(result.statement()));
         }

@@ -36,7 +36,7 @@ import io.shareddb.proxy.mysql.cluster.ClusterAccess;
 import io.shareddb.proxy.mysql.cluster.EngineCache;
 import io.shareddb.proxy.mysql.execution.CommandExecutor;
 import io.shareddb.proxy.mysql.session.ProxySession;
-import io.shareddb.proxy.mysql.sql.SessionPin;
+import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.sql.StatementDigest;
 import io.shareddb.proxy.stats.ProxyMetrics;
 import io.shareddb.proxy.stats.StatementStatistics;
@@ -73,8 +73,8 @@ public final class MySqlEndpoint implements ClientEndpoint {
             ProxyConfig initial, ClusterAccess cluster, CommitGate gate, Accounts accounts, FailedLogins failedLogins) {
         SecureRandom random = new SecureRandom();
         this.config = new AtomicReference<>(initial);
-        this.node = new ProxyNode(
-                config::get, cluster, new EngineCache(cluster), new ProxyMetrics(SessionPin.Reason.labels()));
+        this.node =
+                new ProxyNode(config::get, cluster, new EngineCache(cluster), new ProxyMetrics(StateKind.pinLabels()));
         this.auth = new Authentication(
                 accounts, ApiLogin.create(random), failedLogins, new AuthWorker(authExecutor), random);
         this.sessions = new SessionRegistry(random, new Admission(config::get, node.metrics()));

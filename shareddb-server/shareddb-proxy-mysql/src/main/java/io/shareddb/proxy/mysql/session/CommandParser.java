@@ -34,6 +34,7 @@ import io.shareddb.proxy.mysql.sql.ProxyStatement;
 import io.shareddb.proxy.mysql.sql.ReadOnlyRules;
 import io.shareddb.proxy.mysql.sql.SessionPin;
 import io.shareddb.proxy.mysql.sql.SessionReferences;
+import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.sql.Statement;
 import io.shareddb.proxy.mysql.sql.Statement.Kind;
 import io.shareddb.proxy.mysql.sql.Statement.Target;
@@ -54,9 +55,9 @@ final class CommandParser {
     private static final Statement READ_ANYWHERE = Statement.of(Kind.READ, Target.ANY);
     private static final Statement NO_TABLES = Statement.of(Kind.READ, Target.NO_TABLES);
     private static final Statement READ_ON_LEADER = Statement.of(Kind.READ, Target.LEADER);
-    private static final Statement OPTION_CHANGED = READ_ON_LEADER.addingPins(SessionPin.Reason.PROTOCOL_OPTION);
+    private static final Statement OPTION_CHANGED = READ_ON_LEADER.addingPins(StateKind.PROTOCOL_OPTION);
     private static final Statement OPTION_RESTORED =
-            READ_ON_LEADER.removingPins(SessionPin.of(SessionPin.Reason.PROTOCOL_OPTION));
+            READ_ON_LEADER.removingPins(SessionPin.of(StateKind.PROTOCOL_OPTION));
     private static final Statement FLUSH = Statement.of(Kind.OTHER, Target.LEADER);
     /** The flags {@code REFRESH_REPLICA} and {@code REFRESH_MASTER}. */
     private static final int REPLICATION_RESET_FLAGS = 64 | 128;
@@ -565,7 +566,7 @@ final class CommandParser {
                 session.state().charset(),
                 backslashEscapes(),
                 session.capabilities().has(Capability.MULTI_STATEMENTS)
-                        || session.state().pins().isPinnedBy(SessionPin.Reason.PROTOCOL_OPTION),
+                        || session.state().pins().isPinnedBy(StateKind.PROTOCOL_OPTION),
                 text -> call.flatMap(found -> found.checkLong(text, command == CommandCode.STMT_PREPARE)));
         return new Plan.ReceiveLong(command, head.readableBytes() - prefix.get().length(), check);
     }

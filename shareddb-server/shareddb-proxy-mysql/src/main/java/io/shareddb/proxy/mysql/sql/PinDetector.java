@@ -1,6 +1,5 @@
 package io.shareddb.proxy.mysql.sql;
 
-import io.shareddb.proxy.mysql.sql.SessionPin.Reason;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +25,7 @@ final class PinDetector {
             boolean assigned =
                     inIntoList || (i + 1 < tokens.size() && tokens.get(i + 1).isSymbol(":="));
             if (variable && assigned) {
-                pins.add(SessionPin.of(Reason.USER_VARIABLE));
+                pins.add(SessionPin.of(StateKind.USER_VARIABLE));
             }
             boolean called = i + 2 < tokens.size() && tokens.get(i + 1).isSymbol("(");
             if ((called && CONNECTION_FUNCTIONS.contains(token.text()))
@@ -34,15 +33,15 @@ final class PinDetector {
                     || (token.isWord("NEXT")
                             && i + 1 < tokens.size()
                             && tokens.get(i + 1).isWord("VALUE"))) {
-                pins.add(SessionPin.of(Reason.ROUTINE));
+                pins.add(SessionPin.of(StateKind.ROUTINE));
             }
             if (called && token.isWord("GET_LOCK")) {
                 pins.add(new SessionPin(
-                        Reason.NAMED_LOCK,
+                        StateKind.NAMED_LOCK,
                         i + 3 < tokens.size() && tokens.get(i + 3).isSymbol(",") ? lockName(tokens.get(i + 2)) : ""));
             }
             if (called && token.isWord("LAST_INSERT_ID") && !tokens.get(i + 2).isSymbol(")")) {
-                pins.add(SessionPin.of(Reason.INSERT_ID));
+                pins.add(SessionPin.of(StateKind.INSERT_ID));
             }
         }
         return pins;
@@ -69,7 +68,7 @@ final class PinDetector {
             return Optional.empty();
         }
         return Optional.of(
-                new SessionPin(Reason.NAMED_LOCK, releasesAll ? SessionPin.ANY_NAME : lockName(tokens.get(3))));
+                new SessionPin(StateKind.NAMED_LOCK, releasesAll ? SessionPin.ANY_NAME : lockName(tokens.get(3))));
     }
 
     /**

@@ -132,7 +132,7 @@ final class ReadRules {
         }
         // An unknown function may have any effect. The engine rejects its writes where they are not allowed.
         if (callsUnknownFunction(tokens)) {
-            return Statement.of(Kind.OTHER, Target.LEADER).addingPins(pins).addingPins(SessionPin.Reason.ROUTINE);
+            return Statement.of(Kind.OTHER, Target.LEADER).addingPins(pins).addingPins(StateKind.ROUTINE);
         }
         boolean needsLeader = !pins.isEmpty() || showsAutoIncrement(tokens) || showsEvents(tokens);
         Statement read =

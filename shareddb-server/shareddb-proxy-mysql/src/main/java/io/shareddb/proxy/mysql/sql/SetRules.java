@@ -72,7 +72,7 @@ final class SetRules {
             return Statement.of(Kind.OTHER, Target.LEADER).with(Effect.SETS_GLOBALS);
         }
         if (rest.isEmpty() || rest.get(0).isWord("TRANSACTION")) {
-            return Statement.of(Kind.OTHER, Target.LEADER).addingPins(SessionPin.Reason.NEXT_TRANSACTION);
+            return Statement.of(Kind.OTHER, Target.LEADER).addingPins(StateKind.NEXT_TRANSACTION);
         }
         boolean changesAccount = rest.get(0).isWord("PASSWORD")
                 || (rest.get(0).isWord("DEFAULT")
@@ -82,7 +82,7 @@ final class SetRules {
             return Statement.of(Kind.OTHER, Target.LEADER).addingPins(PinDetector.detect(rest));
         }
         if (rest.get(0).isWord("ROLE") || rest.get(0).isWord("RESOURCE")) {
-            return Statement.of(Kind.OTHER, Target.LEADER).addingPins(SessionPin.Reason.SETTING);
+            return Statement.of(Kind.OTHER, Target.LEADER).addingPins(StateKind.SETTING);
         }
         return classifyAssignments(rest);
     }
@@ -141,18 +141,18 @@ final class SetRules {
             if (value.isEmpty()) {
                 return Statement.UNKNOWN;
             } else if (userVariable) {
-                pins.add(SessionPin.of(SessionPin.Reason.USER_VARIABLE));
+                pins.add(SessionPin.of(StateKind.USER_VARIABLE));
             } else if (NOT_REPLAYABLE.contains(variable)) {
                 boolean resets = tokens.size() == 3 && RESETTABLE.contains(variable) && isReset(value.get(0));
                 if (resets) {
                     return Statement.of(Kind.OTHER, Target.LEADER)
-                            .removingPins(new SessionPin(SessionPin.Reason.SETTING, variable));
+                            .removingPins(new SessionPin(StateKind.SETTING, variable));
                 }
-                pins.add(new SessionPin(SessionPin.Reason.SETTING, variable));
+                pins.add(new SessionPin(StateKind.SETTING, variable));
             } else if (name.kind() == Token.Kind.SYSTEM_VARIABLE
                     && !name.hasScope()
                     && NEXT_TRANSACTION_VARIABLES.contains(variable)) {
-                pins.add(SessionPin.of(SessionPin.Reason.NEXT_TRANSACTION));
+                pins.add(SessionPin.of(StateKind.NEXT_TRANSACTION));
             } else if ((globalScope && name.isName()) || SystemVariableNames.isGlobal(variable)) {
                 effects.add(Effect.SETS_GLOBALS);
             } else {

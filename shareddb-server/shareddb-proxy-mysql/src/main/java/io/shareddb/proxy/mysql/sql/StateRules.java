@@ -1,6 +1,5 @@
 package io.shareddb.proxy.mysql.sql;
 
-import io.shareddb.proxy.mysql.sql.SessionPin.Reason;
 import io.shareddb.proxy.mysql.sql.Statement.Kind;
 import io.shareddb.proxy.mysql.sql.Statement.Target;
 import java.util.EnumSet;
@@ -12,8 +11,12 @@ import java.util.Set;
 /** Determines the pins that are added and removed by statements other than reads and DML. */
 final class StateRules {
     /** The kinds of pin that a later statement can remove. */
-    private static final Set<Reason> REMOVABLE_PINS = EnumSet.of(
-            Reason.TEMPORARY_TABLE, Reason.TABLE_LOCK, Reason.NAMED_LOCK, Reason.SETTING, Reason.NEXT_TRANSACTION);
+    private static final Set<StateKind> REMOVABLE_PINS = EnumSet.of(
+            StateKind.TEMPORARY_TABLE,
+            StateKind.TABLE_LOCK,
+            StateKind.NAMED_LOCK,
+            StateKind.SETTING,
+            StateKind.NEXT_TRANSACTION);
 
     /** Includes {@code SEQUENCE}, because a temporary sequence is a temporary table. */
     private static final List<String> TABLE_WORDS = List.of("TABLE", "TABLES", "SEQUENCE");
@@ -34,8 +37,8 @@ final class StateRules {
             case "FLUSH" -> {
                 boolean locks = tokens.stream().anyMatch(token -> token.isWord("LOCK") || token.isWord("EXPORT"));
                 boolean counters = tokens.stream().anyMatch(token -> token.isWord("STATUS"));
-                Statement flush = counters ? base.addingPins(Reason.SESSION_STATUS) : base;
-                yield locks ? flush.addingPins(Reason.TABLE_LOCK) : flush;
+                Statement flush = counters ? base.addingPins(StateKind.SESSION_STATUS) : base;
+                yield locks ? flush.addingPins(StateKind.TABLE_LOCK) : flush;
             }
             case "PREPARE" -> classifyPrepare(tokens, base, second);
             case "DEALLOCATE" -> base.removingPins(preparedStatementPin(tokens, 2));
@@ -48,7 +51,7 @@ final class StateRules {
     /** Classifies an XA statement. {@code XA START} pins the session until {@code XA COMMIT} or {@code XA ROLLBACK}. */
     static Statement classifyXa(Token second) {
         Statement base = Statement.of(Kind.OTHER, Target.LEADER);
-        SessionPin xaPin = new SessionPin(Reason.UNKNOWN_STATEMENT, "XA");
+        SessionPin xaPin = new SessionPin(StateKind.UNKNOWN_STATEMENT, "XA");
         return switch (second.text()) {
             case "START", "BEGIN" -> base.addingPins(Set.of(xaPin));
             case "COMMIT", "ROLLBACK" -> base.removingPins(xaPin);
@@ -61,7 +64,7 @@ final class StateRules {
      * does not release it.
      */
     private static SessionPin lockPin(Token second) {
-        return new SessionPin(Reason.TABLE_LOCK, second.isWord("INSTANCE") ? "INSTANCE" : "");
+        return new SessionPin(StateKind.TABLE_LOCK, second.isWord("INSTANCE") ? "INSTANCE" : "");
     }
 
     /** Detects {@code RENAME TABLE a TO b} and {@code ALTER TABLE a RENAME b}. */
@@ -98,7 +101,7 @@ final class StateRules {
                                 || tokens.get(index).isWord("EXISTS"))) {
                     index++;
                 }
-                return base.addingPins(Set.of(new SessionPin(Reason.TEMPORARY_TABLE, tableName(tokens, index))));
+                return base.addingPins(Set.of(new SessionPin(StateKind.TEMPORARY_TABLE, tableName(tokens, index))));
             }
         }
         return base;
@@ -124,7 +127,7 @@ final class StateRules {
         Set<SessionPin> tables = new HashSet<>();
         for (int i = index; i < tokens.size(); i++) {
             if ((i == index || tokens.get(i - 1).isSymbol(",")) && tokens.get(i).isName()) {
-                tables.add(new SessionPin(Reason.TEMPORARY_TABLE, tableName(tokens, i)));
+                tables.add(new SessionPin(StateKind.TEMPORARY_TABLE, tableName(tokens, i)));
             }
         }
         return base.removingPins(tables);
@@ -141,7 +144,7 @@ final class StateRules {
         pins.add(preparedStatementPin(tokens, 1));
         boolean hasRemovablePins = inner.addsPins().stream().anyMatch(pin -> REMOVABLE_PINS.contains(pin.reason()));
         if (hasRemovablePins || inner.hasEffects() || name.text().isEmpty()) {
-            pins.add(SessionPin.of(Reason.UNKNOWN_STATEMENT)); // Each execution creates the state again.
+            pins.add(SessionPin.of(StateKind.UNKNOWN_STATEMENT)); // Each execution creates the state again.
         }
         return base.addingPins(pins);
     }
@@ -163,13 +166,13 @@ final class StateRules {
 
     private static Statement classifyCall(List<Token> tokens, Statement base) {
         boolean variables = tokens.stream().anyMatch(token -> token.kind() == Token.Kind.USER_VARIABLE);
-        Statement call = base.addingPins(Reason.ROUTINE);
-        return variables ? call.addingPins(Reason.USER_VARIABLE) : call;
+        Statement call = base.addingPins(StateKind.ROUTINE);
+        return variables ? call.addingPins(StateKind.USER_VARIABLE) : call;
     }
 
     private static SessionPin preparedStatementPin(List<Token> tokens, int index) {
         String name = index < tokens.size() ? tokens.get(index).text().toLowerCase(Locale.ROOT) : "";
-        return new SessionPin(Reason.SQL_STATEMENT, name);
+        return new SessionPin(StateKind.SQL_STATEMENT, name);
     }
 
     /**

@@ -86,8 +86,7 @@ public record Statement(
     }
 
     /** The classification of a text that the proxy does not recognize. */
-    public static final Statement UNKNOWN =
-            of(Kind.OTHER, Target.LEADER).addingPins(SessionPin.Reason.UNKNOWN_STATEMENT);
+    public static final Statement UNKNOWN = of(Kind.OTHER, Target.LEADER).addingPins(StateKind.UNKNOWN_STATEMENT);
 
     public Statement {
         addsPins = Set.copyOf(addsPins);
@@ -102,7 +101,7 @@ public record Statement(
     }
 
     /** Returns a copy that also adds a pin for {@code reason}. */
-    public Statement addingPins(SessionPin.Reason reason) {
+    public Statement addingPins(StateKind reason) {
         return addingPins(Set.of(SessionPin.of(reason)));
     }
 
@@ -191,7 +190,7 @@ public record Statement(
 
     /** Returns whether the statement calls a procedure or an unknown function. */
     public boolean callsRoutine() {
-        return mayPin() && addsPins.stream().anyMatch(pin -> pin.reason() == SessionPin.Reason.ROUTINE);
+        return mayPin() && addsPins.stream().anyMatch(pin -> pin.reason() == StateKind.ROUTINE);
     }
 
     /** Returns whether the statement may need disk space. */

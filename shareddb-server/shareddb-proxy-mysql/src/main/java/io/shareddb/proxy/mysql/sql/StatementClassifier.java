@@ -64,7 +64,7 @@ public final class StatementClassifier {
         tokens.advance();
         boolean dml = tokens.is("INSERT") || tokens.is("UPDATE") || tokens.is("DELETE") || tokens.is("REPLACE");
         if (dml && !multiStatements && !tokens.sawExecutableComment()) {
-            return Statement.of(Kind.DML, Target.LEADER).addingPins(SessionPin.Reason.LONG_STATEMENT);
+            return Statement.of(Kind.DML, Target.LEADER).addingPins(StateKind.LONG_STATEMENT);
         }
         Set<Effect> effects = EnumSet.noneOf(Effect.class);
         while (tokens.advance() != SqlTokens.Kind.END) {
@@ -75,7 +75,7 @@ public final class StatementClassifier {
             }
         }
         return Statement.of(Kind.OTHER, Target.LEADER)
-                .addingPins(SessionPin.Reason.LONG_STATEMENT)
+                .addingPins(StateKind.LONG_STATEMENT)
                 .with(List.of(), effects);
     }
 
@@ -102,7 +102,7 @@ public final class StatementClassifier {
         if (isBlock(statements.get(0))) {
             return Statement.of(Kind.OTHER, Target.LEADER)
                     .addingPins(PinDetector.detect(tokens.list()))
-                    .addingPins(SessionPin.Reason.ROUTINE);
+                    .addingPins(StateKind.ROUTINE);
         }
         if (statements.size() > 1) {
             Iterable<Statement> classified = () ->
@@ -298,7 +298,7 @@ public final class StatementClassifier {
                 }
                 Statement executed = classifySingle(tokens.subList(i + 1, tokens.size()));
                 if (ReadRules.callsUnknownFunction(values)) {
-                    executed = executed.addingPins(SessionPin.Reason.ROUTINE);
+                    executed = executed.addingPins(StateKind.ROUTINE);
                 }
                 return executed.addingPins(PinDetector.detect(values)).withOwnSettings();
             }
@@ -309,11 +309,11 @@ public final class StatementClassifier {
     private static Statement classifyLoad(List<Token> tokens, Token second) {
         boolean variables = tokens.stream().anyMatch(token -> token.kind() == Token.Kind.USER_VARIABLE);
         Statement load = onLeader(second.isWord("DATA") ? Kind.LOAD : Kind.OTHER, tokens);
-        return variables ? load.addingPins(SessionPin.Reason.USER_VARIABLE) : load;
+        return variables ? load.addingPins(StateKind.USER_VARIABLE) : load;
     }
 
     private static Statement endingTransaction(Statement end) {
-        return end.removingPins(SessionPin.of(SessionPin.Reason.NEXT_TRANSACTION));
+        return end.removingPins(SessionPin.of(StateKind.NEXT_TRANSACTION));
     }
 
     private static Statement classifyRollback(List<Token> tokens) {

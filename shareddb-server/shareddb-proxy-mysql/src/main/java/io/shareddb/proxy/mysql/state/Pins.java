@@ -1,7 +1,7 @@
 package io.shareddb.proxy.mysql.state;
 
 import io.shareddb.proxy.mysql.sql.SessionPin;
-import io.shareddb.proxy.mysql.sql.SessionPin.Reason;
+import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.sql.Statement;
 import io.shareddb.proxy.stats.ProxyMetrics;
 import java.util.HashSet;
@@ -28,7 +28,7 @@ public final class Pins {
 
     /** Returns whether any pin represents state that would be lost with its connection. */
     boolean isIrreplaceable() {
-        return pins.stream().anyMatch(pin -> pin.reason() != Reason.SESSION_STATUS);
+        return pins.stream().anyMatch(pin -> pin.reason() != StateKind.SESSION_STATUS);
     }
 
     void addLabelsTo(Set<String> labels) {
@@ -64,7 +64,7 @@ public final class Pins {
     /** Removes the table pins of the last statement, which failed and therefore neither created nor locked a table. */
     public void undoLastTablePins() {
         pins.removeIf(pin -> addedByLastStatement.contains(pin)
-                && (pin.reason() == Reason.TEMPORARY_TABLE || pin.reason() == Reason.TABLE_LOCK));
+                && (pin.reason() == StateKind.TEMPORARY_TABLE || pin.reason() == StateKind.TABLE_LOCK));
     }
 
     /**
@@ -88,7 +88,7 @@ public final class Pins {
             return List.of(); // This is by far the most common case.
         }
         boolean usesLocks = Stream.concat(statement.addsPins().stream(), statement.removesPins().stream())
-                .anyMatch(pin -> pin.reason() == Reason.NAMED_LOCK);
+                .anyMatch(pin -> pin.reason() == StateKind.NAMED_LOCK);
         return usesLocks
                 ? pins.stream()
                         .filter(SessionPin::isLockWithName)
@@ -99,12 +99,12 @@ public final class Pins {
 
     /** Records that the session does not hold the lock {@code name}. */
     public void removeLock(String name) {
-        pins.remove(new SessionPin(Reason.NAMED_LOCK, name));
+        pins.remove(new SessionPin(StateKind.NAMED_LOCK, name));
     }
 
     /** Removes the pin of {@code SET TRANSACTION} after its characteristics were used or reset. */
     public void removeNextTransactionPin() {
-        pins.remove(SessionPin.of(Reason.NEXT_TRANSACTION));
+        pins.remove(SessionPin.of(StateKind.NEXT_TRANSACTION));
     }
 
     /**
@@ -112,7 +112,7 @@ public final class Pins {
      * name.
      */
     private SessionPin qualified(SessionPin pin) {
-        boolean unqualified = pin.reason() == Reason.TEMPORARY_TABLE
+        boolean unqualified = pin.reason() == StateKind.TEMPORARY_TABLE
                 && !pin.equals(SessionPin.RENAMED_TABLE)
                 && pin.name().indexOf(SessionPin.DATABASE_SEPARATOR) < 0;
         return unqualified
@@ -127,25 +127,25 @@ public final class Pins {
      */
     public boolean isTemporaryTable(String name) {
         String qualifiedName = qualified(
-                        new SessionPin(Reason.TEMPORARY_TABLE, name.replace('.', SessionPin.DATABASE_SEPARATOR)))
+                        new SessionPin(StateKind.TEMPORARY_TABLE, name.replace('.', SessionPin.DATABASE_SEPARATOR)))
                 .name();
         return pins.contains(SessionPin.RENAMED_TABLE)
                 || pins.stream()
-                        .anyMatch(pin -> pin.reason() == Reason.TEMPORARY_TABLE
+                        .anyMatch(pin -> pin.reason() == StateKind.TEMPORARY_TABLE
                                 && pin.name().equalsIgnoreCase(qualifiedName));
     }
 
-    public boolean isPinnedBy(Reason reason) {
+    public boolean isPinnedBy(StateKind reason) {
         return pins.stream().anyMatch(pin -> pin.reason() == reason);
     }
 
     /** Pins the session because one of its settings cannot be replayed on another connection. */
     public void pinForSetting(ProxyMetrics metrics) {
-        add(SessionPin.of(Reason.SETTING), metrics);
+        add(SessionPin.of(StateKind.SETTING), metrics);
     }
 
     /** Pins the session because a routine changed state that cannot be recreated on another connection. */
     public void pinForRoutine(ProxyMetrics metrics) {
-        add(SessionPin.of(Reason.ROUTINE), metrics);
+        add(SessionPin.of(StateKind.ROUTINE), metrics);
     }
 }

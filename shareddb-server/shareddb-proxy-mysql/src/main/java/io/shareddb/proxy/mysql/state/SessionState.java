@@ -8,7 +8,7 @@ import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.programs.ProgramState;
 import io.shareddb.proxy.mysql.sql.SessionPin;
-import io.shareddb.proxy.mysql.sql.SessionPin.Reason;
+import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.sql.Statement;
 import io.shareddb.proxy.stats.ProxyMetrics;
 import java.util.Map;
@@ -226,7 +226,7 @@ public final class SessionState {
         Set<String> reasons = new TreeSet<>();
         pins.addLabelsTo(reasons);
         if (programs.holdsState()) {
-            reasons.add(Reason.ROUTINE.label());
+            reasons.add(StateKind.ROUTINE.label());
         }
         if (variables.isNearlyFull()) {
             reasons.add("many_settings");
@@ -250,7 +250,7 @@ public final class SessionState {
             lost.sequenceValuesReplaced();
         }
         for (SessionPin pin : statement.addsPins()) {
-            if (pin.reason() == Reason.ROUTINE) {
+            if (pin.reason() == StateKind.ROUTINE) {
                 hiddenState = true;
             } else {
                 pins.add(pin, metrics);

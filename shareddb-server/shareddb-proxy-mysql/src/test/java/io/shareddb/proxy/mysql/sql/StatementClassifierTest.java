@@ -78,7 +78,7 @@ class StatementClassifierTest {
     @Test
     void flushStatusPinsTheSession() {
         assertThat(StatementClassifier.classify("FLUSH STATUS").addsPins())
-                .containsExactly(SessionPin.of(SessionPin.Reason.SESSION_STATUS));
+                .containsExactly(SessionPin.of(StateKind.SESSION_STATUS));
         assertThat(StatementClassifier.classify("FLUSH TABLES").addsPins()).isEmpty();
     }
 
