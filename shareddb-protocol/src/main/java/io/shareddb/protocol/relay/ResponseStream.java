@@ -12,7 +12,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.shareddb.protocol.capability.Capabilities;
 import io.shareddb.protocol.capability.ServerStatus;
-import io.shareddb.protocol.capability.StatusFlag;
 import io.shareddb.protocol.packet.EofPacket;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.OkPacket;
@@ -127,7 +126,7 @@ public final class ResponseStream {
     private @Nullable ByteBuf edited; // Owned. Output that precedes the bytes in the buffer; null between chunks.
     private @Nullable Consumer<ByteBuf> rowObserver;
     private ServerStatus initialStatus;
-    private boolean hidesTransaction;
+    private @Nullable ServerStatus sessionFlags;
     private boolean forwardsRow;
     private State state;
     private long remainingDefinitions;
@@ -181,10 +180,10 @@ public final class ResponseStream {
         rowObserver = observer;
     }
 
-    /** Removes the flag of an open transaction from the response. */
-    public void hideTransaction() {
-        hidesTransaction = true;
-        initialStatus = initialStatus.without(StatusFlag.IN_TRANSACTION);
+    /** Replaces the {@linkplain ServerStatus#sessionFlags session flags} in the response with {@code flags}. */
+    public void replaceSessionFlags(ServerStatus flags) {
+        sessionFlags = flags;
+        initialStatus = flags;
     }
 
     /** Returns whether any part of the response has been forwarded. */
@@ -381,7 +380,10 @@ public final class ResponseStream {
         }
         resultReleased = false;
         forwardsRow = false;
-        ok = hidesTransaction ? ok.withStatus(ok.status().without(StatusFlag.IN_TRANSACTION)) : ok;
+        if (sessionFlags != null) {
+            ok = ok.withStatus(new ServerStatus(
+                    (ok.status().bits() ^ ok.status().sessionFlags().bits()) | sessionFlags.bits()));
+        }
         boolean plainEof = endOfRows && !clientDeprecatesEof;
         if (plainEof) {
             if (!isCursor(ok)) {
@@ -393,7 +395,7 @@ public final class ResponseStream {
             replace(length, ok.forCapabilities(clientCapabilities));
         } else {
             Optional<OkPacket> replacement = listener.replacement(ok);
-            if (replacement.isPresent() || hidesTransaction) {
+            if (replacement.isPresent() || sessionFlags != null) {
                 replace(length, replacement.orElse(ok));
             } else {
                 forward(length);

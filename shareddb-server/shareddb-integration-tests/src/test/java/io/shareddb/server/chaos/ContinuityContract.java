@@ -370,7 +370,7 @@ abstract class ContinuityContract {
         }
     }
 
-    private void awaitEvent(String text) {
+    void awaitEvent(String text) {
         Poll.until("an event says: " + text, TIMEOUT, () -> entry.send("GET", "/v1/events", "")
                 .body()
                 .contains(text));

@@ -12,6 +12,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.sql.Statement;
+import java.util.List;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -62,6 +63,7 @@ class MySqlContinuityIT extends ContinuityContract {
         insert(fetching, "fetching");
         Connection syncing = connect(entry, false);
         insert(syncing, "before");
+        Rows.column(syncing.createStatement(), "SELECT /* shareddb: consistency=eventual */ id FROM gate");
         syncing.createStatement().execute("SET time_zone = '+01:00'");
         Connection warned = connect(entry, false);
         warned.createStatement().execute("DROP TABLE IF EXISTS missing");
@@ -96,6 +98,31 @@ class MySqlContinuityIT extends ContinuityContract {
         assertThat(warnings.getString("Message")).contains("are no longer available");
         assertThatThrownBy(() -> warned.createStatement().execute("SHOW COUNT(*) WARNINGS"))
                 .hasMessageContaining("not on this engine connection");
+    }
+
+    @Test
+    void replayNeedsAChangeOfLeaderAndNothingThatTheChangeAffects() throws Exception {
+        Connection killed = transaction(true, "killed");
+        try (Connection engine = leader.connectEngine();
+                Statement statement = engine.createStatement()) {
+            statement.execute("KILL " + Rows.number(killed.createStatement(), "SELECT @@pseudo_thread_id"));
+        }
+        assertRolledBack(commit(killed));
+        awaitEvent("without a change of leader");
+
+        Connection expiring = connect(entry, true);
+        expiring.createStatement().execute("SET idle_transaction_timeout = 600");
+        expiring.setAutoCommit(false);
+        insert(expiring, "expiring");
+        Connection withdrawn = transaction(true, "withdrawn");
+        withdrawn.createStatement().execute("SET shareddb_transaction_replay = OFF");
+        Connection unsafe = transaction(true, "unsafe");
+        Rows.column(unsafe.createStatement(), "SELECT id FROM visits");
+        Connection ordinary = transaction(true, "ordinary");
+        cluster.switchover();
+
+        List.of(expiring, withdrawn, unsafe).forEach(connection -> assertRolledBack(commit(connection)));
+        assertThat(read(ordinary, "name FROM entries", commit(ordinary))).containsExactly("ordinary");
     }
 
     @Test

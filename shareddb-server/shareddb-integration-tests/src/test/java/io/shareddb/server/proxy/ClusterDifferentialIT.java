@@ -27,7 +27,7 @@ class ClusterDifferentialIT {
     private static final Logger log = LoggerFactory.getLogger(ClusterDifferentialIT.class);
     private static final int MAX_REPORTED_DIFFERENCES = 25;
     private static final List<String> DEFAULT_CORPORA =
-            List.of("routines", "metadata", "json", "transactions", "temporary");
+            List.of("routines", "metadata", "json", "transactions", "temporary", "errors", "settings");
 
     @TempDir
     static Path directory;

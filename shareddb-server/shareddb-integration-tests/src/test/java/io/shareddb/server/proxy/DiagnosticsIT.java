@@ -89,11 +89,11 @@ class DiagnosticsIT {
 
     /**
      * {@code SHOW WARNINGS} may miss the warnings of a local read if a later command needs the leader. It may also miss
-     * the proxy's own error after a procedure, which on MariaDB clears the list only if it uses a table.
+     * the proxy's own error after a further command.
      */
     private static boolean isPermittedRefusal(List<String> commands, String response, boolean follower) {
         boolean mayBeLost = (follower && commands.contains(LOCAL_WARNING))
-                || (commands.contains(KILL_UNKNOWN) && commands.contains(CALL));
+                || (commands.contains(KILL_UNKNOWN) && !commands.get(2).isEmpty());
         return commands.get(commands.size() - 1).equals(SHOW_WARNINGS)
                 ? mayBeLost && response.contains("no longer available")
                 : response.equals("error 1290");

@@ -80,6 +80,7 @@ final class FakeCluster implements ClusterAccess, CommitGate, AutoCloseable {
     private volatile CompletableFuture<Void> variablesStored = CompletableFuture.completedFuture(null);
     private volatile Optional<LogArchive> archive = Optional.empty();
     volatile long accountsSeq;
+    volatile List<NodeId> runningNodes = List.of();
     private Optional<ArchiveFixture> log = Optional.empty();
     private volatile Optional<NodeHistory> nodeHistory = Optional.empty();
     private volatile Optional<StoredPrograms> programs = Optional.empty();
@@ -142,6 +143,15 @@ final class FakeCluster implements ClusterAccess, CommitGate, AutoCloseable {
     private MemberAddress route(MemberAddress node, int port) {
         routes.put(node.node(), new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
         return node;
+    }
+
+    void beginSwitchover() {
+        publish(new RoleView(NodeState.LEADING, "", view.epoch(), view.leader(), true, true, true));
+    }
+
+    @Override
+    public List<NodeId> runningNodes() {
+        return runningNodes;
     }
 
     void loseLeader(boolean readable) {

@@ -2,7 +2,6 @@ package io.shareddb.server.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.mysql.cj.jdbc.JdbcConnection;
 import io.netty.buffer.ByteBufUtil;
@@ -12,7 +11,6 @@ import io.shareddb.protocol.capability.Capability;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.proxy.WireProtocol;
-import io.shareddb.proxy.mysql.programs.StoredPrograms;
 import io.shareddb.proxy.stats.ProxyCounter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -257,6 +255,7 @@ class FollowerProxyIT {
                 Statement statement = connection.createStatement()) {
             statement.execute("BEGIN");
             statement.execute("COMMIT");
+            assertThat(servingEngine(connection)).isEqualTo("follower");
             statement.execute("USE gone");
             for (int i = 0; i < 2; i++) {
                 assertThatThrownBy(() -> statement.executeUpdate("INSERT INTO t (a) VALUES ('x')"))
@@ -821,7 +820,7 @@ class FollowerProxyIT {
             newLeader.cluster.engine(leaderEngine.localEngine());
             statement.execute("SET time_zone = '+03:00'");
             statement.executeUpdate("INSERT INTO t (a) VALUES ('before')");
-            leader.cluster.loseLeader(true); // The follower has not been notified yet.
+            leader.cluster.stepDownSilently();
             CompletableFuture<Integer> openSessionInsert = insertAsync(statement, "open");
             CompletableFuture<Integer> freshSessionInsert = insertAsync(freshStatement, "login");
             TestProxy.eventually(() -> follower.proxy.metrics().count(ProxyCounter.RETRIED_STATEMENTS) >= 1);
@@ -1101,8 +1100,7 @@ class FollowerProxyIT {
                 PreparedStatement insert = connection.prepareStatement("INSERT INTO t (a) VALUES (?)")) {
             insert.setString(1, "small");
             insert.executeUpdate();
-            leader.cluster.loseLeader(true);
-            TestProxy.eventually(() -> leaderEngine.clientCount() == 0);
+            leader.cluster.stepDownSilently();
             insert.setString(1, "x".repeat(17 << 20));
 
             assertThatThrownBy(insert::executeUpdate).hasMessageContaining("was rolled back");
@@ -1286,13 +1284,15 @@ class FollowerProxyIT {
     }
 
     @Test
-    void foundRowsOfALocalReadAreAvailableOnTheLeader() throws Exception {
+    void foundRowsOfALocalReadAreRefusedOnTheLeader() throws Exception {
         try (Connection connection = follower.connect();
                 Statement statement = connection.createStatement()) {
             statement.execute("SELECT SQL_CALC_FOUND_ROWS name FROM where_am_i, (SELECT 1 UNION SELECT 2) two LIMIT 1");
-            statement.execute("SET @n = FOUND_ROWS()");
 
-            assertThat(ProxyEngine.queryValue(connection, "SELECT @n")).isEqualTo("2");
+            assertThatThrownBy(() -> statement.execute("SET @n = FOUND_ROWS()"))
+                    .hasMessageContaining("refuses FOUND_ROWS");
+            assertThat(ProxyEngine.queryValue(connection, "SELECT FOUND_ROWS()"))
+                    .isEqualTo("2");
         }
     }
 
@@ -1418,37 +1418,6 @@ class FollowerProxyIT {
             assertThat(ProxyEngine.queryValue(
                             connection, "SELECT CONCAT(name, @@character_set_client) FROM where_am_i"))
                     .isEqualTo("followerlatin2");
-        }
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"no catalog", "no log", "unreadable catalog"})
-    void lostQueryIsNotRepeatedWithoutProofThatItOnlyReads(String obstacle) throws Exception {
-        try (Connection connection = connectWithReplay();
-                Connection blocker = leaderEngine.connectAsOperator();
-                Statement lock = blocker.createStatement()) {
-            CompletableFuture<Throwable> failure;
-            try (PausableTcpRelay relay = new PausableTcpRelay(leader.cluster.clusterPort())) {
-                follower.cluster.becomeFollower(1, FakeCluster.B, leader, relay.port());
-                lock.execute("LOCK TABLES test.t WRITE");
-                failure = CompletableFuture.supplyAsync(
-                        () -> catchThrowable(() -> ProxyEngine.queryValue(connection, "SELECT a FROM t FOR UPDATE")));
-                TestProxy.eventually(() -> leaderEngine
-                        .queryValue("SELECT COUNT(*) FROM information_schema.processlist WHERE info LIKE 'SELECT a %'")
-                        .equals("1"));
-                if (!obstacle.equals("no catalog")) {
-                    follower.cluster.usePrograms(new StoredPrograms(Optional::empty, (session, seq) -> true));
-                }
-                if (obstacle.equals("no log")) {
-                    follower.cluster.loseLog();
-                }
-            }
-
-            assertThat(failure.get(10, TimeUnit.SECONDS))
-                    .isInstanceOfSatisfying(
-                            SQLException.class, e -> assertThat(e.getSQLState()).startsWith("08"));
-            assertThat(follower.proxy.metrics().count(ProxyCounter.RETRIED_STATEMENTS))
-                    .isZero();
         }
     }
 

@@ -205,6 +205,7 @@ final class MySqlSessions implements SessionFamily {
         private final WireSession session;
         private long statement;
         private boolean hasLongData;
+        private boolean opens;
         private boolean hasCursor;
 
         Connected(WireSession session) {
@@ -215,8 +216,15 @@ final class MySqlSessions implements SessionFamily {
         public List<String> run(String text, boolean prepared) throws Exception {
             String sql = text.contains("{megabyte}") ? text.replace("{megabyte}", "x".repeat(1_100_000)) : text;
             List<String> answer = sql.startsWith("\\")
-                    ? command(sql.split(" ", 2))
+                    // MySQL repeats the previous statement's warning count in its answer to such a command.
+                    ? command(sql.split(" ", 2)).stream()
+                            .map(line -> sql.equals("\\execute") ? line : line.replaceFirst(" warnings=\\d+", ""))
+                            .toList()
                     : prepared ? session.executePrepared(new SqlRequest(sql, null)) : session.query(sql);
+            boolean hidden = prepared || text.startsWith("\\prepare") || text.equals("SHOW WARNINGS");
+            if (hidden && answer.size() == 1 && claimOf(answer) == Claim.ROLLED_BACK) {
+                return session.query("DO 1"); // Drivers ignore such an error, so the next statement must get it too.
+            }
             return answer.stream()
                     .map(line -> line.replaceFirst("(?<=^ERROR 1421).*", "")) // The message has a statement's id.
                     .toList();
@@ -236,6 +244,7 @@ final class MySqlSessions implements SessionFamily {
                     statement = session.preparedId();
                     hasLongData = false;
                     hasCursor = false;
+                    opens = false;
                     yield answer;
                 }
                 default -> statement == 0 ? List.of() : useStatement(words);
@@ -254,7 +263,8 @@ final class MySqlSessions implements SessionFamily {
                     return hasCursor ? session.request(new StatementCommand.ComStmtFetch(statement, 1)) : List.of();
                 }
                 default -> {
-                    boolean opens = words[0].equals("\\open");
+                    // MySQL sends no complete answer if a statement that has had a cursor runs without one.
+                    opens |= words[0].equals("\\open");
                     List<String> answer = session.request(new StatementCommand.ComStmtExecute(
                             statement, opens ? 1 : 0, 1, hasLongData ? LONG_PARAMETER : Bytes.EMPTY));
                     hasCursor = opens && claimOf(answer) == Claim.ANSWERED;
@@ -269,6 +279,7 @@ final class MySqlSessions implements SessionFamily {
             if (text.startsWith("\\prepare") || (text.equals("\\execute") && hasLongData)) {
                 statement = 0;
             }
+            opens |= text.equals("\\open");
             hasCursor &= !text.equals("\\execute");
             if (claim == Claim.ROLLED_BACK) {
                 session.query("ROLLBACK AND NO CHAIN");

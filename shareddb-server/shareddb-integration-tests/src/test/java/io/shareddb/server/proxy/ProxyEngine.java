@@ -71,6 +71,10 @@ final class ProxyEngine implements AutoCloseable {
                 process.flavor());
     }
 
+    DataSource administration() {
+        return process.access().administration();
+    }
+
     /** Opens a connection with the operator's account. */
     Connection connectAsOperator() throws SQLException {
         return process.access().administration().getConnection();

@@ -17,6 +17,8 @@ final class ResponseComparison implements AutoCloseable {
     /** Matches statements whose responses differ by design: changes to session tracking, and a prepared KILL. */
     private static final Pattern MAY_DIFFER = Pattern.compile("(?i)^\\s*(SET\\b.*session_track_|KILL\\b)");
 
+    private static final Pattern REFUSED_COUNT = Pattern.compile("^ERROR 1290 .* refuses (FOUND_ROWS|ROW_COUNT)");
+
     private final EventLoopGroup loops = EventLoops.start(1, "test");
     private final List<Server> servers;
     private final Pattern mayDiffer;
@@ -121,6 +123,7 @@ final class ResponseComparison implements AutoCloseable {
             for (int server = 1; server < servers.size(); server++) {
                 List<String> actual = responses.get(server).get(i);
                 if (!actual.equals(expected)
+                        && actual.stream().noneMatch(REFUSED_COUNT.asPredicate())
                         && !mayDiffer.matcher(corpus.statements().get(i).sql()).find()) {
                     differences.add(mode + " " + corpus.name() + ", "
                             + servers.get(server).name() + ": "

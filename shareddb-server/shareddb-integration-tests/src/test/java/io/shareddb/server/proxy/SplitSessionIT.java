@@ -165,19 +165,18 @@ class SplitSessionIT {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        SET shareddb_transaction_replay = ON | INSERT IGNORE INTO t (id) VALUES ('1x')
-        DO 1                                 | SET group_concat_max_len = 0 + 1
-        DO 1                                 | DO GET_LOCK('split', 0) + CAST('1x' AS SIGNED)
+        SET group_concat_max_len = 0 + 1
+        DO GET_LOCK('split', 0) + CAST('1x' AS SIGNED)
         """)
-    void warningsOutlastTheStatementsOfTheNode(String preparation, String sql) throws SQLException {
-        given(preparation, sql);
+    void warningsOutlastTheStatementsOfTheNode(String sql) throws SQLException {
+        given(sql);
         try (Statement statement = admin.createStatement();
                 ResultSet warnings = statement.executeQuery("SHOW WARNINGS")) {
             assertThat(warnings.next()).isTrue();
             assertThat(warnings.getString("Message")).containsIgnoringCase("truncated");
         }
-        assertThat(run(admin, "SHOW COUNT(*) WARNINGS")).isEqualTo(mySql ? "error 1290" : "1");
-        assertThat(run(admin, "SELECT @@warning_count")).isEqualTo(mySql ? "error 1290" : "1");
+        assertThat(run(admin, "SHOW COUNT(*) WARNINGS")).isEqualTo("1");
+        assertThat(run(admin, "SELECT @@warning_count")).isEqualTo("1");
 
         given("SELECT id FROM t");
         assertThat(run(admin, "SHOW WARNINGS")).isEmpty();
@@ -200,10 +199,11 @@ class SplitSessionIT {
         SET group_concat_max_len = 1000 + 1 | SELECT FOUND_ROWS() | 2
         SET group_concat_max_len = 0 + 1    | SELECT FOUND_ROWS() | 2
         SET group_concat_max_len = 1000 + 1 | SELECT ROW_COUNT()  | 0
+        DO GET_LOCK('count', 9)             | SELECT ROW_COUNT()  | 0
         """)
     void countNeverDescribesAQueryOfTheNode(String setting, String question, String answer) {
         given("BEGIN", "SELECT 1 UNION SELECT 2", setting);
-        assertThat(run(admin, question)).isIn("error 1290", answer);
+        assertThat(run(admin, question)).isEqualTo(answer);
         given("ROLLBACK");
     }
 
@@ -211,9 +211,11 @@ class SplitSessionIT {
     void preparedRowCountNeverDescribesAQueryOfTheNode() throws Exception {
         Connection session = connect(ProxyEngine.CLIENT, "&useServerPrepStmts=true");
         assertThat(run(session, "SET group_concat_max_len = 1000 + 1")).isEmpty();
-        assertThat(run(session, "GET DIAGNOSTICS @n = ROW_COUNT")).isEqualTo("error 1290");
+
         try (PreparedStatement count = session.prepareStatement("SELECT ROW_COUNT()")) {
-            assertThatThrownBy(count::executeQuery).hasMessageContaining("a statement of its own");
+            ResultSet row = count.executeQuery();
+            assertThat(row.next()).isTrue();
+            assertThat(row.getInt(1)).isZero();
         }
     }
 

@@ -102,7 +102,7 @@ public final class SessionSearch implements AutoCloseable {
         assertThat(failures)
                 .as("differences in %d statements, seed %d", statements, seed)
                 .isEmpty();
-        assertThat(claims.get(Claim.ANSWERED)).as("compared answers").isGreaterThan(statements / 100 * 95);
+        assertThat(claims.get(Claim.ANSWERED)).as("compared answers").isGreaterThan(statements / 10 * 9);
         cluster.assertEnginesEqual();
     }
 

@@ -41,7 +41,7 @@ final class Transcript {
     }
 
     /** Runs the script on a node. Like an application, it connects again if its session ends. */
-    void run(int port, Schedule schedule) throws Exception {
+    void run(int port, Schedule schedule) {
         try (Connections connections = new Connections(port, script.replay())) {
             try {
                 connections.client();
@@ -57,6 +57,9 @@ final class Transcript {
                     schedule.recovered().await();
                 }
             }
+        } catch (Exception | AssertionError e) {
+            throw new AssertionError(
+                    difference(answers.size(), List.of("an answer"), List.of()).report(), e);
         }
     }
 
@@ -153,7 +156,7 @@ final class Transcript {
             if (i == script.before().size()) {
                 report.add("-- fault: " + fault);
             }
-            Claim claim = i < script.size() ? family.claimOf(answers.get(i)) : Claim.ANSWERED;
+            Claim claim = i < answers.size() ? family.claimOf(answers.get(i)) : Claim.ANSWERED;
             report.add((i < script.size() ? script.steps().get(i).toString() : "-- the final data")
                     + (claim == Claim.ANSWERED ? "" : "  -- " + claim));
         }

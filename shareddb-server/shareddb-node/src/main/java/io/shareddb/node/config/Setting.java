@@ -257,7 +257,10 @@ public enum Setting {
             "1m",
             "The time after which the node disconnects a MySQL client that does not read its result, as"
                     + " net_write_timeout does. Other clients that pause are disconnected only when memory is short."),
-    ENGINE_IDLE_TIMEOUT(Group.LIMITS, "10s", "The time for which an idle session keeps its connection to the engine."),
+    ENGINE_IDLE_TIMEOUT(
+            Group.LIMITS,
+            "8h",
+            "The time for which an idle session keeps its connection to an engine that has enough connections."),
     FLOW_CONTROL_LAG(
             Group.LIMITS,
             "3s",

@@ -58,8 +58,8 @@ public record ProxyConfig(
 
     /**
      * Returns the default configuration: no TLS, 6000 connections of which 1000 may be unauthenticated, and commands of
-     * up to 256 MB. The timeouts are 10 s for a login and for finding a leader, 8 h for an idle client, 10 s for an
-     * idle backend connection and 1 min for a slow reader.
+     * up to 256 MB. The timeouts are 10 s for a login and for finding a leader, 8 h for an idle client and its
+     * backend connections, and 1 min for a slow reader.
      */
     public static ProxyConfig of(String host, int port, ClientAddresses clients) {
         return new ProxyConfig(
@@ -76,7 +76,7 @@ public record ProxyConfig(
                         Duration.ofHours(8),
                         Duration.ofHours(8),
                         Duration.ofMinutes(1),
-                        Duration.ofSeconds(10),
+                        Duration.ofHours(8),
                         Duration.ofSeconds(10),
                         Duration.ofMillis(500)),
                 ClientTls.NONE);

@@ -35,6 +35,9 @@ public final class OutcomeResolver implements AutoCloseable {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration MAX_TURN = Duration.ofMillis(20);
 
+    /** A leader that still accepts writes this long after the loss of a connection has not caused that loss. */
+    private static final Duration SURVIVAL = Duration.ofSeconds(2);
+
     private final Topology cluster;
     private final ScheduledThreadPoolExecutor executor;
     private final LongSupplier nanoTime;
@@ -140,6 +143,9 @@ public final class OutcomeResolver implements AutoCloseable {
                     && known.requestNanos() - startNanos >= 0
                     && known.fence().generation().follows(trace.generation())) {
                 fenceSeq = known.fence().seq();
+            } else if (known != null && known.requestNanos() - startNanos >= SURVIVAL.toNanos()) {
+                fenceSeq = known.fence().seq();
+                absence = Proof.MISSING;
             } else {
                 requestFence();
             }

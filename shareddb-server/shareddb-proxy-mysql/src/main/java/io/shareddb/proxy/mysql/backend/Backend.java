@@ -14,15 +14,18 @@ import io.shareddb.protocol.relay.ResponseStream;
 import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.protocol.wire.Packets;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
+import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,6 +85,9 @@ public final class Backend extends ChannelInboundHandlerAdapter {
     private final Channel channel;
     private final ClientSession handshake;
     private final long openedNanos = System.nanoTime();
+    private final Set<StateKind> diagnostics = EnumSet.noneOf(StateKind.class);
+    private boolean mayListWarnings;
+    private String handover = "";
     private Owner owner;
     private @Nullable Origin origin;
     private @Nullable ResponseStream response;
@@ -149,6 +155,7 @@ public final class Backend extends ChannelInboundHandlerAdapter {
         owner = newOwner;
         channel.config().setAutoRead(true);
         serverStatements.clear();
+        diagnostics.clear();
         variablesVersion = 0;
         preparedSinceLastOk = false;
         settingsRestorePending = false;
@@ -156,7 +163,54 @@ public final class Backend extends ChannelInboundHandlerAdapter {
 
     /** Returns whether the backend is open and writable and has no command in progress. */
     public boolean isIdle() {
-        return response == null && !closed && channel.isActive() && channel.isWritable();
+        return response == null && isOpen() && channel.isWritable();
+    }
+
+    /** Returns the mutable set of those diagnostics that have the same value here as the client expects. */
+    public Set<StateKind> diagnostics() {
+        return diagnostics;
+    }
+
+    /** Returns false if the server's list of warnings and errors is known to be empty. */
+    public boolean mayListWarnings() {
+        return mayListWarnings;
+    }
+
+    public void mayListWarnings(boolean value) {
+        mayListWarnings = value;
+    }
+
+    /** Removes the diagnostics that a successful command of the proxy, which uses no table, has replaced. */
+    public void onInternalCommand(int command, boolean returnedRows) {
+        diagnostics.removeIf(kind -> switch (kind) {
+            case WARNINGS -> command != CommandCode.PING && !isMariaDb();
+            case FOUND_ROWS -> returnedRows;
+            default -> command != CommandCode.STMT_PREPARE;
+        });
+    }
+
+    /** Records that a command which the client does not know of may have replaced all diagnostics. */
+    public void spoilDiagnostics() {
+        diagnostics.clear();
+        mayListWarnings = true;
+    }
+
+    public boolean isMariaDb() {
+        return handshake.greeting().serverVersion().contains("MariaDB");
+    }
+
+    /** Keeps the values that a former leader has sent with {@link ProxyErrors#notLeader(String)}. */
+    public void onDismissed(ErrPacket notLeader) {
+        handover = notLeader.message();
+    }
+
+    /** Returns the message of that error, or an empty string. */
+    public String handover() {
+        return handover;
+    }
+
+    public boolean isOpen() {
+        return !closed && channel.isActive();
     }
 
     /** Returns whether the server closed the connection. */
@@ -276,14 +330,18 @@ public final class Backend extends ChannelInboundHandlerAdapter {
     public void closeStatement(long clientId) {
         ServerStatement statement = serverStatements.remove(clientId);
         if (statement != null) {
-            preparedSinceLastOk = true;
-            write(channel.alloc()
-                    .buffer(STMT_CLOSE_BYTES)
-                    .writeMediumLE(STMT_CLOSE_BYTES - Packets.HEADER_BYTES)
-                    .writeByte(0)
-                    .writeByte(CommandCode.STMT_CLOSE)
-                    .writeIntLE((int) statement.id()));
+            closeOnServer(statement.id());
         }
+    }
+
+    public void closeOnServer(long id) {
+        preparedSinceLastOk = true;
+        write(channel.alloc()
+                .buffer(STMT_CLOSE_BYTES)
+                .writeMediumLE(STMT_CLOSE_BYTES - Packets.HEADER_BYTES)
+                .writeByte(0)
+                .writeByte(CommandCode.STMT_CLOSE)
+                .writeIntLE((int) id));
     }
 
     /**
@@ -323,22 +381,28 @@ public final class Backend extends ChannelInboundHandlerAdapter {
         ByteBuf chunk = (ByteBuf) message;
         ResponseStream pending = response;
         if (pending == null) {
-            boolean killed = isKilled(chunk);
-            chunk.release(); // An engine sends an error before it closes the connection.
-            if (killed) {
-                owner.killed(this);
+            try {
+                onUnrequested(chunk);
+            } finally {
+                chunk.release();
             }
             return;
         }
         pending.feed(chunk);
     }
 
-    /** Returns whether {@code packet} is error 1927, which reports a killed connection. */
-    private static boolean isKilled(ByteBuf packet) {
-        int offset = packet.readerIndex() + Packets.HEADER_BYTES;
-        return packet.writerIndex() >= offset + 3
-                && packet.getUnsignedByte(offset) == ErrPacket.HEADER
-                && packet.getUnsignedShortLE(offset + 1) == ProxyErrors.killed().number();
+    /** Handles the error that a server sends before it closes the connection. */
+    private void onUnrequested(ByteBuf packet) {
+        int length = packet.readableBytes() - Packets.HEADER_BYTES;
+        if (length > 2 && packet.readUnsignedMediumLE() == length && ErrPacket.matches(packet.skipBytes(1))) {
+            ErrPacket error = ErrPacket.read(packet);
+            if (error.number() == ProxyErrors.killed().number()) {
+                owner.killed(this);
+            } else if (ProxyErrors.isNotLeader(error)) {
+                onDismissed(error);
+            }
+        }
+        channel.close();
     }
 
     @Override

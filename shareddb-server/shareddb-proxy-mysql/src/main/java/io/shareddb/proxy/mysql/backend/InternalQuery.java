@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A query that the proxy itself sends. Except with {@link #resultSet}, the result is at most one row with
- * one column. Event loop only.
+ * one column. Each query removes the {@linkplain Backend#diagnostics diagnostics} that it replaces, so that a client
+ * never gets them as its own. Event loop only.
  */
 public final class InternalQuery implements ResponseStream.Listener {
     /** The error that a query reports if the proxy itself closed the connection, or lost another node. */
@@ -51,6 +52,8 @@ public final class InternalQuery implements ResponseStream.Listener {
     private final Backend backend;
     private final CompositeByteBuf packets; // Owned by this query until it completes or fails.
     private final CompletableFuture<Result> resultFuture = new CompletableFuture<>();
+    private int command;
+    private boolean reachesEngine = true;
     private boolean hasResultSet;
     private boolean numeric;
     private long statementId;
@@ -68,13 +71,17 @@ public final class InternalQuery implements ResponseStream.Listener {
      */
     public record Result(
             Optional<ErrPacket> error, Optional<String> value, boolean numeric, long statementId, ServerStatus status) {
+        public static final Result LOST = of(CLOSED_BY_PROXY);
+
         static Result of(ErrPacket error) {
             return new Result(Optional.of(error), Optional.empty(), false, 0, ServerStatus.AUTOCOMMIT);
         }
 
-        /** Returns whether the connection closed before the response arrived. */
+        /** Returns whether the connection has closed, or leads to a former leader. */
         public boolean isLost() {
-            return error.filter(packet -> packet.equals(CLOSED_BY_PROXY) || ProxyErrors.isConnectionLost(packet))
+            return error.filter(packet -> packet.equals(CLOSED_BY_PROXY)
+                            || ProxyErrors.isConnectionLost(packet)
+                            || ProxyErrors.isNotLeader(packet))
                     .isPresent();
         }
     }
@@ -109,6 +116,15 @@ public final class InternalQuery implements ResponseStream.Listener {
             });
             return Objects.requireNonNull(query.resultSet);
         });
+    }
+
+    /** Runs a statement that the leader's proxy answers without its engine. */
+    public static CompletionStage<Result> askProxy(Backend leader, String sql) {
+        InternalQuery query = new InternalQuery(leader);
+        query.reachesEngine = false;
+        ByteBuf packet =
+                queryPacket(leader.channel().alloc(), sql, leader.handshake().capabilities());
+        return run(leader, packet, ResponseStream.ResponseType.RESULTS, query);
     }
 
     /** Selects {@code database} as the default database of {@code backend}, which must be idle. */
@@ -150,6 +166,7 @@ public final class InternalQuery implements ResponseStream.Listener {
                 ServerStatus.AUTOCOMMIT,
                 allocator,
                 query);
+        query.command = packet.getUnsignedByte(HEADER_BYTES);
         backend.send(packet, stream);
         return query.resultFuture;
     }
@@ -189,6 +206,9 @@ public final class InternalQuery implements ResponseStream.Listener {
     public boolean onResult(OkPacket ok) {
         hasResultSet = ok.endOfRows();
         status = ok.status();
+        if (ok.warnings() > 0 && command == CommandCode.QUERY) {
+            backend.spoilDiagnostics();
+        }
         backend.applySessionChanges(ok.changes());
         return true;
     }
@@ -197,6 +217,11 @@ public final class InternalQuery implements ResponseStream.Listener {
     public boolean onError(ErrPacket error, boolean nothingForwarded) {
         backend.endResponse();
         packets.release();
+        backend.spoilDiagnostics();
+        if (ProxyErrors.isNotLeader(error)) {
+            backend.onDismissed(error);
+            var unused = backend.channel().close();
+        }
         resultFuture.complete(Result.of(error));
         return false;
     }
@@ -213,6 +238,9 @@ public final class InternalQuery implements ResponseStream.Listener {
     @Override
     public void onComplete() {
         backend.endResponse();
+        if (reachesEngine) {
+            backend.onInternalCommand(command, hasResultSet);
+        }
         Optional<String> value;
         try {
             if (resultSet != null) {

@@ -1,23 +1,31 @@
 package io.shareddb.proxy.mysql.client;
 
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.mysql.backend.BackendPool;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Periodically applies the idle timeouts to all sessions and pooled backends, each on its own event loop. Thread-safe.
  */
 public final class IdleReaper {
-    private static final Duration MAX_PERIOD = Duration.ofSeconds(5);
+    /** The time for which an idle session keeps its backends while the engine {@linkplain #isShort runs short}. */
+    public static final Duration SHORTAGE_DELAY = Duration.ofSeconds(10);
+
+    private static final Duration MAX_PERIOD = SHORTAGE_DELAY.dividedBy(4);
     private static final Duration MIN_PERIOD = Duration.ofMillis(50);
 
     private final ProxyConfig config;
     private final SessionRegistry sessions;
     private final BackendPool pool;
     private final AtomicLong lastEvictionNanos = new AtomicLong(System.nanoTime() - MIN_PERIOD.toNanos());
+
+    private final AtomicInteger connections = new AtomicInteger();
+    private volatile int maxConnections;
 
     public IdleReaper(ProxyConfig config, SessionRegistry sessions, BackendPool pool) {
         this.config = config;
@@ -46,6 +54,18 @@ public final class IdleReaper {
             pool.clear();
             tick(true);
         }
+    }
+
+    /** Counts a new connection to this node's engine, whose {@code max_connections} is {@code limit}. */
+    public void count(Channel connection, int limit) {
+        maxConnections = limit;
+        connections.incrementAndGet();
+        var unused = connection.closeFuture().addListener(closed -> connections.decrementAndGet());
+    }
+
+    /** Returns whether sessions hold more than half of the engine's connections. The operator needs some too. */
+    public boolean isShort() {
+        return connections.get() > maxConnections / 2;
     }
 
     private void tick(boolean underPressure) {

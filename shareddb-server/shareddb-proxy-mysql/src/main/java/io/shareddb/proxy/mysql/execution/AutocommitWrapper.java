@@ -2,7 +2,6 @@ package io.shareddb.proxy.mysql.execution;
 
 import io.netty.buffer.ByteBuf;
 import io.shareddb.protocol.packet.ErrPacket;
-import io.shareddb.protocol.packet.TextResult;
 import io.shareddb.protocol.relay.ResponseStream.ResponseType;
 import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.proxy.mysql.backend.Backend;
@@ -12,7 +11,6 @@ import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.sql.Statement;
 import io.shareddb.proxy.mysql.sql.Statement.Kind;
 import io.shareddb.proxy.mysql.state.SessionState;
-import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +26,6 @@ final class AutocommitWrapper {
     private final TransactionJournal journal;
     private @Nullable ClientCommand original; // A copy of the wrapped command.
     private @Nullable ClientCommand commit;
-    private @Nullable TextResult warnings; // Those of the wrapped command, if the commit clears them.
 
     AutocommitWrapper(Session session, TransactionJournal journal) {
         this.session = session;
@@ -55,7 +52,7 @@ final class AutocommitWrapper {
         }
         InternalQuery.run(backend, "BEGIN").thenAccept(result -> {
             ErrPacket error = result.error().orElse(null);
-            if (error != null && !result.isLost() && !ProxyErrors.isNotLeader(error)) {
+            if (error != null && !result.isLost()) {
                 step.stepFailed(error);
             } else if (error != null || !execution.isWaiting()) {
                 backend.channel().close().addListener(closed -> step.stepCompleted());
@@ -75,6 +72,7 @@ final class AutocommitWrapper {
                 && !backend.route().local()
                 && state.replaysTransactions(session.config())
                 && !state.isPinned()
+                && !state.mayExpireTransactions()
                 && !state.tracked().reportsCommits()
                 && state.commitsPlainly()
                 && session.cluster().archive().isPresent();
@@ -82,7 +80,7 @@ final class AutocommitWrapper {
 
     /** Returns the command that ends the transaction. The caller owns it. */
     ClientCommand commit() {
-        warnings = session.state().warnings().copy().orElse(null);
+
         ByteBuf packet = InternalQuery.queryPacket(session.channel().alloc(), "COMMIT", session.capabilities());
         commit = new ClientCommand(CommandCode.QUERY, COMMIT, ResponseType.RESULTS, packet).withText("COMMIT");
         return commit;
@@ -90,13 +88,8 @@ final class AutocommitWrapper {
 
     /** Passes the held response to the client. */
     void acknowledge() {
-        // The error of a failed commit replaces the warnings.
-        if (warnings != null && !session.state().warnings().arePresent()) {
-            session.state().warnings().save(warnings);
-        }
         end();
         session.client().releaseHeld();
-        session.state().forgetCounts(ConnectionRole.WRITER); // The commit has replaced ROW_COUNT().
     }
 
     /** Drops the response of a lost transaction, and returns the client's command for another attempt. */
@@ -110,6 +103,5 @@ final class AutocommitWrapper {
     void end() {
         original = null;
         commit = null;
-        warnings = null;
     }
 }

@@ -14,9 +14,12 @@ import io.shareddb.proxy.mysql.backend.BackendPool;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.backend.EngineConnector;
 import io.shareddb.proxy.mysql.backend.InternalQuery;
+import io.shareddb.proxy.mysql.client.IdleReaper;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.cluster.LocalEngine;
+import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.state.LoginDefaults;
+import io.shareddb.proxy.mysql.state.LostState;
 import io.shareddb.proxy.mysql.state.SessionConnections;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import java.net.SocketAddress;
@@ -26,8 +29,10 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +55,7 @@ final class BackendFactory {
 
     private final Session session;
     private final BackendPool pool;
+    private final IdleReaper reaper;
     private final EngineConnector connector;
     private final Channel client;
     private final SessionConnections backends;
@@ -64,9 +70,15 @@ final class BackendFactory {
      * @param owner the owner of all backends that this factory opens
      */
     BackendFactory(
-            Session session, BackendPool pool, EngineConnector connector, Backend.Owner owner, Listener listener) {
+            Session session,
+            BackendPool pool,
+            IdleReaper reaper,
+            EngineConnector connector,
+            Backend.Owner owner,
+            Listener listener) {
         this.session = session;
         this.pool = pool;
+        this.reaper = reaper;
         this.connector = connector;
         this.client = session.channel();
         this.backends = session.backends();
@@ -186,6 +198,9 @@ final class BackendFactory {
             LoginDefaults found = response.value()
                     .map(text -> LoginDefaults.parse(version, text))
                     .orElse(null);
+            if (found != null && !reused && backend.route().local()) {
+                reaper.count(backend.channel(), found.maxConnections());
+            }
             // A reset does not run init_connect, and the pool's own queries begin a transaction without autocommit.
             boolean needsLogin = found != null && (found.runsInitConnect() || !found.autocommit());
             if (isCancelled(attempt)) {
@@ -258,6 +273,12 @@ final class BackendFactory {
         }
         if (backend.route().role() == ConnectionRole.WRITER) {
             attempt.initialSql().ifPresent(setup::add);
+            Set<StateKind> lost = session.state().lost().values();
+            if (!backend.route().local() && !lost.isEmpty()) {
+                setup.add(lost.stream()
+                        .map(StateKind::name)
+                        .collect(Collectors.joining(",", "SET " + LostState.VARIABLE + " = '", "'")));
+            }
             if (found != null && !Objects.requireNonNullElse(wanted, found).autocommit()) {
                 // MySQL's status flag shows autocommit as on until the variable changes.
                 setup.addAll(List.of("SET autocommit = 1", "SET autocommit = 0"));
@@ -296,7 +317,7 @@ final class BackendFactory {
 
     private void onSetupFailed(Backend backend, InternalQuery.Result response) {
         ErrPacket error = response.error().orElseThrow();
-        if (response.isLost() || ProxyErrors.isNotLeader(error)) {
+        if (response.isLost()) {
             backends.remove(backend);
             backend.close();
             listener.lostWhileOpening();

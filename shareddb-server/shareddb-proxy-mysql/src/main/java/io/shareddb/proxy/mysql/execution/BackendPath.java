@@ -32,8 +32,9 @@ abstract class BackendPath {
     }
 
     /** Starts the next preparatory step for {@code request}. Returns false immediately if there is none. */
-    abstract boolean beginStep(
-            Execution execution, ClientCommand request, Backend backend, Execution.StepListener step);
+    boolean beginStep(Execution execution, ClientCommand request, Backend backend, Execution.StepListener step) {
+        return false;
+    }
 
     /** Called immediately before {@code request} is sent. Returns false if it was handled and must not be sent. */
     boolean beforeSend(ClientCommand request, Backend backend) {
@@ -56,7 +57,7 @@ abstract class BackendPath {
         if (!beforeSend(request, backend)) {
             return;
         }
-        session.state().onCommandSent(role, request.command() == CommandCode.STMT_PREPARE);
+        session.state().lastRole(role);
         session.metrics()
                 .increment(
                         role == ConnectionRole.READER ? ProxyCounter.LOCAL_STATEMENTS : ProxyCounter.LEADER_STATEMENTS);
@@ -67,6 +68,9 @@ abstract class BackendPath {
         session.state().beginStatement(request.statement(), session.metrics());
         ResponseListener response = newResponseListener(execution, request, backend);
         execution.markSent(response);
+        if (role == ConnectionRole.READER && request.isContinuation()) { // A transaction may have begun on the leader.
+            response.stream().replaceSessionFlags(session.state().lastStatus());
+        }
         events.sending(response);
         response.stream().setRequestSequence(session.client().commands().lastSequence());
         TracedCommit trace = response.trace();

@@ -5,7 +5,6 @@ import io.shareddb.proxy.core.Router;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.client.Session;
-import io.shareddb.proxy.mysql.sql.Statement.Kind;
 import io.shareddb.proxy.mysql.sql.Statement.Target;
 import org.jspecify.annotations.Nullable;
 
@@ -40,9 +39,8 @@ final class BackendSelector implements Router.RoutingContext {
         }
         Target target = request.statement().target();
         if (target == Target.ANY || target == Target.NO_TABLES) {
-            // Warnings can outlast a command without tables, and the client asks the last engine for them.
-            boolean noTables = target == Target.NO_TABLES || request.statement().kind() != Kind.READ;
-            return noTables && session.state().warnings().areOn(ConnectionRole.WRITER) && hasLeaderConnection()
+            // Warnings and counts can outlast a command without tables.
+            return request.statement().needsNoData() && hasLeaderConnection()
                     ? Router.EngineRequirement.LAST_ENGINE
                     : Router.EngineRequirement.ANY_ENGINE;
         }

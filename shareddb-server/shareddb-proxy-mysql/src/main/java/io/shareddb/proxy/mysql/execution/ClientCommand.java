@@ -8,8 +8,12 @@ import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.protocol.wire.Packets;
 import io.shareddb.proxy.core.ReadHint;
 import io.shareddb.proxy.mysql.backend.Backend;
+import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.replay.TransactionReplay;
 import io.shareddb.proxy.mysql.sql.ProxyStatement;
 import io.shareddb.proxy.mysql.sql.SessionPin;
+import io.shareddb.proxy.mysql.sql.StateKind;
+import io.shareddb.proxy.mysql.sql.StateUsage;
 import io.shareddb.proxy.mysql.sql.Statement;
 import io.shareddb.proxy.mysql.sql.TracedCommit;
 import io.shareddb.proxy.mysql.state.PreparedStatement;
@@ -19,10 +23,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A client's command, as the parser describes it. It owns its packet, which a step may rewrite. Event loop only. */
-public final class ClientCommand implements Request {
+public final class ClientCommand implements Request, TransactionReplay.Command {
     private static final int BODY_OFFSET = Packets.HEADER_BYTES + 1;
     private static final int STATEMENT_ID_BYTES = 4;
 
@@ -38,7 +43,7 @@ public final class ClientCommand implements Request {
     private @Nullable PreparedStatement prepared;
     private @Nullable Statement statementToPrepare;
     private boolean includesTypes;
-    private boolean usesInsertId;
+    private Set<StateKind> mentioned = Set.of();
     private ReadHint hint = ReadHint.NONE;
     private @Nullable Backend requiredBackend;
     private boolean rewritten;
@@ -183,13 +188,30 @@ public final class ClientCommand implements Request {
         return this;
     }
 
-    /** Returns whether this is a long statement that mentions {@code LAST_INSERT_ID()}. */
-    boolean usesInsertId() {
-        return usesInsertId;
+    boolean runsStatement() {
+        return command == CommandCode.QUERY || isExecute();
     }
 
-    ClientCommand usingInsertId(boolean value) {
-        usesInsertId = value;
+    /** Returns those of the {@code wanted} kinds that the command or its stored programs may read. */
+    Set<StateKind> reads(Session session, Set<StateKind> wanted) {
+        if (wanted.isEmpty() || (!runsStatement() && mentioned.isEmpty())) {
+            return Set.of();
+        }
+        String sql = executedText();
+        String database = prepared == null ? session.state().variables().database() : prepared.database();
+        boolean escapes = session.state().backslashEscapes();
+        Set<StateKind> found = StateUsage.reads(sql, escapes, wanted);
+        found.addAll(mentioned);
+        found.retainAll(wanted);
+        session.cluster()
+                .programs()
+                .ifPresent(programs -> found.addAll(programs.reads(sql, database, escapes, wanted)));
+        return found;
+    }
+
+    /** Records the state that a long statement mentions, because the command lacks its text. */
+    ClientCommand mentioning(Set<StateKind> kinds) {
+        mentioned = kinds;
         return this;
     }
 
@@ -330,6 +352,7 @@ public final class ClientCommand implements Request {
     }
 
     /** Returns the packet without retaining it, or null if there is none. */
+    @Override
     public @Nullable ByteBuf packet() {
         return packet;
     }

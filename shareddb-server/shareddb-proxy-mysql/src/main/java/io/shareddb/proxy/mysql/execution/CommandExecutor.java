@@ -3,6 +3,7 @@ package io.shareddb.proxy.mysql.execution;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.proxy.CommitGate;
 import io.shareddb.proxy.continuity.OutcomeResolver;
 import io.shareddb.proxy.core.NodeMemory;
@@ -35,6 +36,9 @@ import org.slf4j.LoggerFactory;
 public final class CommandExecutor implements Backend.Owner {
     private static final Logger log = LoggerFactory.getLogger(CommandExecutor.class);
 
+    /** The time in which a client or a node usually sends the question that belongs to its last command. */
+    private static final Duration FOLLOW_UP = Duration.ofMillis(70);
+
     private final Session session;
     private final ClientConnection client;
     private final StatementRecorder recorder;
@@ -45,6 +49,7 @@ public final class CommandExecutor implements Backend.Owner {
     private final ConnectionLossHandler lossHandler;
     private final ExecutionSteps steps;
     private final Shared shared;
+    private boolean expectsFollowUp;
 
     /**
      * The objects that the executors of one proxy share.
@@ -83,7 +88,8 @@ public final class CommandExecutor implements Backend.Owner {
                 continuity,
                 new EnginePath(session, active, events, tokens, attribution, shared.gate(), shared.queries()),
                 new ForwardingPath(session, active, events, shared.poisonQueries()),
-                listener -> new BackendFactory(session, shared.pool(), shared.connector(), this, listener),
+                listener -> new BackendFactory(
+                        session, shared.pool(), shared.idleReaper(), shared.connector(), this, listener),
                 shared.pool(),
                 shared.idleReaper(),
                 shared.watermark());
@@ -214,10 +220,24 @@ public final class CommandExecutor implements Backend.Owner {
         steps.releaseBackends();
     }
 
+    /** Reads the session's values from this leader's engine before a switchover. Returns true until that is done. */
+    public boolean prepareHandover(Backend writer) {
+        if (!session.cluster().role().switching()) {
+            return false;
+        }
+        boolean recent =
+                active.current() == null && System.nanoTime() - client.lastActivityNanos() < FOLLOW_UP.toNanos();
+        if (recent && (expectsFollowUp || session.state().inTransaction())) {
+            return expectsFollowUp; // The switchover treats an open transaction by its own rules.
+        }
+        return steps.readState(() -> {}) || writer.isBusy();
+    }
+
     /** Reacts to a change of the node's role or of the leader. */
     public void roleChanged() {
         if (!client.isClosed()) {
             steps.roleChanged(session.cluster().role());
+            lossHandler.dismissIdlePeer();
             session.nextCommand(); // The backend that blocked the next command may be closed now.
         }
     }
@@ -319,6 +339,7 @@ public final class CommandExecutor implements Backend.Owner {
         }
         lossHandler.onBackendLost(backend);
         steps.advance();
+        lossHandler.dismissIdlePeer();
         session.nextCommand();
     }
 
@@ -388,6 +409,13 @@ public final class CommandExecutor implements Backend.Owner {
                 return;
             }
             active.endInFlight();
+            expectsFollowUp = session.isPeer()
+                    && (response.failed() || !session.state().programs().isCurrent());
+            if (continuity.wrapper().isCommitting() && !response.failed()) {
+                response.backend().onInternalCommand(CommandCode.QUERY, false);
+            } else {
+                Diagnostics.onCompleted(session, response);
+            }
             tokens.onCompleted(response);
             continuity.onCompleted(response);
             if (active.isPartlySent()) {
@@ -409,11 +437,10 @@ public final class CommandExecutor implements Backend.Owner {
             boolean open =
                     session.state().inTransaction() || session.state().lost().transactionLost();
             if (wrapper.isActive() && !wrapper.isCommitting() && (open || !response.failed())) {
-                SessionWarnings.save(session, response.backend()).thenRun(() -> {
-                    active.finish();
-                    client.stopWithholding();
-                    start(wrapper.commit());
-                });
+
+                active.finish();
+                client.stopWithholding();
+                start(wrapper.commit());
                 return;
             }
             if (wrapper.isActive() && !open) {

@@ -13,6 +13,8 @@ import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.policy.FailurePolicy;
 import io.shareddb.proxy.mysql.policy.FailurePolicy.Outcome;
+import io.shareddb.proxy.mysql.sql.SessionReferences;
+import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.sql.Statement.Kind;
 import io.shareddb.proxy.mysql.state.SessionConnections;
 import io.shareddb.proxy.mysql.state.SessionState;
@@ -64,6 +66,23 @@ final class ConnectionLossHandler {
         return engineLost || session.state().lost().any();
     }
 
+    /** Returns the error that ends a peer's session, and hands over the values that this node has read for it. */
+    ErrPacket notLeader() {
+        return ProxyErrors.notLeader(session.state().deferred().handover());
+    }
+
+    /** Tells a peer at once that its session is over. The error also answers a command that is on its way. */
+    void dismissIdlePeer() {
+        if (session.isPeer()
+                && !session.isClosed()
+                && !session.client().isBusy()
+                && !session.client().isLoggingIn()
+                && session.state().loginDefaults() != null
+                && (engineLost || !session.cluster().role().writable())) {
+            session.client().refuseAndClose(notLeader(), 1);
+        }
+    }
+
     /** Reports state that was lost with an earlier backend. Returns true if the request must not be sent now. */
     boolean reportLostState(Execution execution) {
         Request request = execution.request();
@@ -71,18 +90,16 @@ final class ConnectionLossHandler {
             if (request instanceof Request.Login || !request.hasResponse()) {
                 session.client().close();
             } else {
-                session.client().refuseAndClose(ProxyErrors.notLeader());
+                session.client().refuseAndClose(notLeader());
             }
             return true;
         }
         SessionState state = session.state();
-        if (state.lost().stateLost()
-                || (state.lost().sequenceValuesLost() && InsertIdUsage.readsSequenceValue(request))) {
-            session.client().refuseAndClose(ProxyErrors.stateLost());
-            return true;
-        }
-        if (state.lost().insertIdLost() && InsertIdUsage.mayUseInsertId(request)) {
-            session.client().refuseAndClose(ProxyErrors.insertIdLost());
+        StateKind fatal = state.lost().fatal();
+        if (fatal != null) {
+            session.client()
+                    .refuseAndClose(
+                            continuity.mayHaveWritten() ? ProxyErrors.outcomeUnknown() : ProxyErrors.stateLost(fatal));
             return true;
         }
         if (!state.lost().transactionLost() || request instanceof Request.Login || isPrepare(request)) {
@@ -108,8 +125,9 @@ final class ConnectionLossHandler {
         Kind kind = execution.request().statement().kind();
         boolean ends = (kind == Kind.COMMIT || kind == Kind.ROLLBACK)
                 && session.state().inTransaction();
-        if (continuity.wrapper().isCommitting()) {
-            apply(Verdict.Action.REPORT_UNKNOWN, execution); // A non-transactional table keeps the write.
+        // A non-transactional table keeps a wrapped write.
+        if (continuity.wrapper().isCommitting() || continuity.mayHaveWritten()) {
+            apply(Verdict.Action.REPORT_UNKNOWN, execution);
         } else if (!session.isPeer() && (ends || continuity.isRecovering())) {
             rollBack(execution);
         } else {
@@ -194,8 +212,10 @@ final class ConnectionLossHandler {
         return request instanceof ClientCommand command && command.command() == CommandCode.STMT_PREPARE;
     }
 
+    /** Keeps the loss for the next command if this one has no response, or if drivers hide its error. */
     private void onRollbackReported(Request failed) {
-        if (!isPrepare(failed)) {
+        continuity.reset();
+        if (failed.hasResponse() && !isPrepare(failed) && !SessionReferences.isShowWarnings(failed.text())) {
             session.state().lost().transactionLossReported();
         }
     }
@@ -235,9 +255,10 @@ final class ConnectionLossHandler {
         if (backend.route().role() == ConnectionRole.WRITER && backends.contains(backend)) {
             engineLost |= session.isPeer();
             continuity.onWriterLost();
-            session.state().onWriterLost();
+            session.state().onWriterLost(backend);
             tokens.release();
         }
+        session.state().deferred().onLost(backend);
         backends.remove(backend);
     }
 

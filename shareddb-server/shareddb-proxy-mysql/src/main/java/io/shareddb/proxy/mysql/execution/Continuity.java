@@ -5,18 +5,21 @@ import io.shareddb.engine.history.outcome.CommitTrace;
 import io.shareddb.engine.history.outcome.CommitTrace.Proof;
 import io.shareddb.engine.history.outcome.EpochGeneration;
 import io.shareddb.engine.mysql.history.MarkerSavepoint;
+import io.shareddb.protocol.capability.StatusFlag;
 import io.shareddb.proxy.continuity.OutcomeResolver;
 import io.shareddb.proxy.continuity.Verdict;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
+import io.shareddb.proxy.mysql.backend.InternalQuery;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.policy.FailurePolicy.Outcome;
-import io.shareddb.proxy.mysql.programs.StoredPrograms;
+import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.sql.Statement.Kind;
 import io.shareddb.proxy.mysql.sql.TracedCommit;
 import io.shareddb.proxy.mysql.state.PreparedStatement;
 import io.shareddb.proxy.mysql.state.SessionState;
 import io.shareddb.proxy.stats.Obstacle;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -32,9 +35,11 @@ final class Continuity {
     private final TransactionJournal journal;
     private final AutocommitWrapper wrapper;
     private EpochGeneration writeGeneration = EpochGeneration.NONE; // In which the last command may still write.
+    private CompletionStage<Boolean> leaderChanged = CompletableFuture.completedFuture(false);
     private boolean replayDue;
-    private boolean interruptedBefore; // This field and the next one refer to the client's current command.
+    private boolean interruptedBefore; // This field and the next two refer to the client's current command.
     private boolean restarted;
+    private boolean mayHaveWritten;
 
     /** Creates an instance. {@code owner} discards a backend whose transaction must be rolled back. */
     Continuity(Session session, OutcomeResolver resolver, Backend.Owner owner) {
@@ -57,6 +62,10 @@ final class Continuity {
     boolean beginStep(Execution execution, ClientCommand request, Backend backend, Execution.StepListener step) {
         if (session.isPeer() || backend.route().role() != ConnectionRole.WRITER) {
             return false;
+        }
+        if (mayHaveWritten) {
+            proveReadOnly(request, backend, step);
+            return true;
         }
         if (!isReplayDue()) {
             return wrapper.begin(execution, request, backend, step);
@@ -90,7 +99,7 @@ final class Continuity {
 
     void onSending(ResponseListener response) {
         if (wrapper.isActive()) {
-            response.stream().hideTransaction();
+            response.stream().replaceSessionFlags(session.state().lastStatus().without(StatusFlag.IN_TRANSACTION));
         } else if (!session.isPeer() && response.backend().route().role() == ConnectionRole.WRITER) {
             replayDue = false;
             journal.onSending(response);
@@ -120,6 +129,7 @@ final class Continuity {
             session.metrics().failovers().recordReplayed();
         }
         restarted = false;
+        mayHaveWritten = false;
         interruptedBefore = false;
         if (!state.inTransaction() && !state.lost().transactionLost()) {
             reset();
@@ -135,6 +145,15 @@ final class Continuity {
     /** Called before the session's state reflects the loss of the connection to the leader. */
     void onWriterLost() {
         journal.onWriterLost();
+        if (!session.isPeer()
+                && journal.entries().isComplete()
+                && !session.state().lost().transactionLost()) {
+            // The search starts now, because a later failover does not explain this loss.
+            CommitTrace any = new CommitTrace(
+                    session.cluster().history().committedSeq(), journal.generation(), transaction -> Proof.ABSENT);
+            leaderChanged = resolver.resolve(any, session.config().timeouts().leaderWait())
+                    .thenApply(finding -> finding.proof() == Proof.ABSENT);
+        }
     }
 
     /** Returns whether the log can tell the outcome of the command, whatever the leader says about it. */
@@ -161,11 +180,17 @@ final class Continuity {
             return decide(true, Proof.MISSING, obstacle);
         }
         if (outcome == Outcome.CONNECTION_LOST || request.statement().kind() == Kind.ROLLBACK) {
-            return obstacle == null && request.readsRows() && session.state().isAutocommit()
-                    ? proveReadOnly(request).thenCompose(proof -> decide(true, proof, null))
-                    : decide(false, Proof.ABSENT, obstacle);
+            // A view or a function can write, whatever its name suggests.
+            mayHaveWritten = request.runsStatement()
+                    && request.statement().kind() == Kind.READ
+                    && session.state().isAutocommit()
+                    && (request.readsRows() || request.executedText().contains("("));
+            if (mayHaveWritten) {
+                response.execution().requireLeader();
+            }
+            return decide(false, Proof.ABSENT, obstacle);
         }
-        session.state().lost().markTransactionLost();
+        session.state().lost().add(StateKind.TRANSACTION);
         obstacle = obstacle == null ? replayObstacle() : obstacle;
         if (obstacle != null && !wrapper.isActive()) {
             return decide(false, Proof.MISSING, obstacle);
@@ -205,7 +230,10 @@ final class Continuity {
     }
 
     private @Nullable Obstacle replayObstacle() {
-        if (session.state().lost().stateLost()) {
+        if (!session.state().replaysTransactions(session.config())) {
+            return Obstacle.REPLAY_OFF;
+        }
+        if (session.state().lost().fatal() != null) {
             return Obstacle.STATE_LOST;
         }
         return session.client().isHeldPartSent()
@@ -213,28 +241,30 @@ final class Continuity {
                 : journal.entries().obstacle();
     }
 
-    /** Checks that an autocommit read uses no view or function that may have written. */
-    private CompletionStage<Proof> proveReadOnly(ClientCommand request) {
-        StoredPrograms programs = session.cluster().programs().orElse(null);
-        if (programs == null) {
-            return CompletableFuture.completedFuture(Proof.MISSING);
-        }
-        String sql = request.executedText();
-        PreparedStatement prepared = request.prepared();
-        String database = prepared == null ? session.state().variables().database() : prepared.database();
-        boolean escapes = session.state().backslashEscapes();
-        // The log must first have all committed definitions.
-        CommitTrace upToFence =
-                new CommitTrace(session.cluster().history().committedSeq(), EpochGeneration.NONE, any -> Proof.ABSENT);
-        return resolver.resolve(upToFence, session.config().timeouts().leaderWait())
-                .thenCompose(finding -> finding.proof() == Proof.MISSING
-                        ? CompletableFuture.completedFuture(false)
-                        : programs.refresh())
-                .thenApplyAsync(
-                        loaded -> !loaded || programs.isStale() || programs.needsLeader(() -> sql, database, escapes)
-                                ? Proof.MISSING
-                                : Proof.ABSENT,
-                        session.channel().eventLoop());
+    /** Returns whether the current command was interrupted, and the engine has not yet shown it to be read-only. */
+    boolean mayHaveWritten() {
+        return mayHaveWritten;
+    }
+
+    /** Prepares the read in a read-only transaction, which fails if any of its views or functions can write. */
+    private void proveReadOnly(ClientCommand request, Backend backend, Execution.StepListener step) {
+        backend.markNotReusable();
+        byte[] sql = request.executedText().getBytes(StandardCharsets.ISO_8859_1);
+        InternalQuery.run(backend, "START TRANSACTION READ ONLY")
+                .thenCompose(begun -> begun.error().isPresent()
+                        ? CompletableFuture.completedFuture(begun)
+                        : InternalQuery.prepare(backend, sql))
+                .thenCompose(prepared -> {
+                    if (prepared.error().isPresent()) {
+                        return CompletableFuture.completedFuture(prepared);
+                    }
+                    backend.closeOnServer(prepared.statementId());
+                    return InternalQuery.run(backend, "ROLLBACK AND NO CHAIN NO RELEASE");
+                })
+                .thenAccept(result -> result.error().ifPresentOrElse(step::stepFailed, () -> {
+                    mayHaveWritten = false;
+                    step.stepCompleted();
+                }));
     }
 
     private CompletionStage<Verdict> search(
@@ -252,7 +282,14 @@ final class Continuity {
                                     && (finding.proof() == Proof.COMMITTED || finding.proof() == Proof.ABSENT)) {
                                 session.metrics().failovers().recordResolved();
                             }
-                            return decide(mayHaveCommitted, finding.proof(), obstacle);
+                            return obstacle != null || finding.proof() != Proof.ABSENT
+                                    ? decide(mayHaveCommitted, finding.proof(), obstacle)
+                                    : leaderChanged.thenComposeAsync(
+                                            changed -> decide(
+                                                    mayHaveCommitted,
+                                                    Proof.ABSENT,
+                                                    changed ? null : Obstacle.SAME_LEADER),
+                                            session.channel().eventLoop());
                         },
                         session.channel().eventLoop());
     }

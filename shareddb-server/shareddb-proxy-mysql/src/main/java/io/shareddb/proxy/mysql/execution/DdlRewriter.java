@@ -61,7 +61,7 @@ final class DdlRewriter {
             step.stepFailed(ProxyErrors.refused(tooLarge(e)));
             return true;
         }
-        state.forgetResults(backend.route().role());
+        backend.diagnostics().clear();
         InternalQuery.run(backend, lookupSql).thenAccept(lookupResult -> {
             if (lookupResult.isLost() || request.packet() == null) { // A request without a packet has timed out.
                 step.stepCompleted();

@@ -8,13 +8,19 @@ import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.backend.InternalQuery;
 import io.shareddb.proxy.mysql.client.OneShotQueries;
 import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.programs.ProgramState;
 import io.shareddb.proxy.mysql.programs.StoredPrograms;
+import io.shareddb.proxy.mysql.sql.StateKind;
+import io.shareddb.proxy.mysql.sql.StateUsage;
 import io.shareddb.proxy.mysql.sql.Statement;
 import io.shareddb.proxy.mysql.sql.TracedCommit;
+import io.shareddb.proxy.mysql.state.LostState;
 import io.shareddb.proxy.mysql.state.PreparedStatement;
 import io.shareddb.proxy.mysql.state.SessionState;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -53,8 +59,37 @@ final class EnginePath extends BackendPath {
         }
         return rewriteDdl(request, backend, step)
                 || loadStoredPrograms(request, step)
+                || proveValues(execution, request, backend, step)
                 || writeMarker(execution, request, backend, step)
                 || tokens.prepare(request, backend, step);
+    }
+
+    /** Asks the engine whether the session has set a lost value again. Returns true if a step has begun. */
+    private boolean proveValues(
+            Execution execution, ClientCommand request, Backend backend, Execution.StepListener step) {
+        LostState lost = session.state().lost();
+        if (lost.values().isEmpty()) {
+            return false;
+        }
+        Set<StateKind> used = new HashSet<>(request.reads(session, lost.values()));
+        if (lost.values().contains(StateKind.INSERT_ID)
+                && ProgramState.mayRunPrograms(request.statement())
+                && session.cluster().programs().filter(StoredPrograms::isStale).isPresent()) {
+            used.add(StateKind.INSERT_ID);
+        }
+        used.removeAll(execution.provenValues());
+        used.stream().findFirst().ifPresent(kind -> InternalQuery.run(
+                        backend, "SELECT " + StateUsage.proofOf(kind, request.executedText()) + " LIMIT 1")
+                .thenAccept(result -> {
+                    if (result.value().equals(Optional.of("1"))) {
+                        execution.provenValues().add(kind);
+                        lost.values().removeIf(value -> value == kind && kind != StateKind.SEQUENCE_VALUE);
+                    } else if (!result.isLost()) {
+                        session.client().refuseAndClose(ProxyErrors.stateLost(kind));
+                    }
+                    step.stepCompleted();
+                }));
+        return !used.isEmpty();
     }
 
     /** Writes the marker of a peer's commit. Returns true if a step has begun. */

@@ -3,7 +3,10 @@ package io.shareddb.proxy.mysql.execution;
 import io.netty.channel.EventLoop;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.proxy.mysql.backend.Backend;
+import io.shareddb.proxy.mysql.sql.StateKind;
 import java.time.Duration;
+import java.util.EnumSet;
+import java.util.Set;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -59,6 +62,7 @@ public final class Execution {
     }
 
     private final Request request;
+    private final Set<StateKind> provenValues = EnumSet.noneOf(StateKind.class);
     private long startNanos;
     private Phase phase = Phase.ROUTING;
     private volatile @Nullable ResponseListener inFlight; // Monitoring reads its age from other threads.
@@ -209,6 +213,11 @@ public final class Execution {
 
     void requireLeader() {
         requiresLeader = true;
+    }
+
+    /** Returns the mutable set of lost values that the current backend has shown to have for this command. */
+    Set<StateKind> provenValues() {
+        return provenValues;
     }
 
     Tracing tracing() {

@@ -3,14 +3,12 @@ package io.shareddb.proxy.mysql.execution;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.shareddb.engine.backup.RestoreFence;
-import io.shareddb.engine.mysql.flavor.StatementPolicy.Refusal;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.transport.MemberAddress;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.OkPacket;
 import io.shareddb.protocol.packet.SqlException;
-import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.proxy.mysql.auth.Authentication;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
 import io.shareddb.proxy.mysql.backend.Backend;
@@ -20,8 +18,9 @@ import io.shareddb.proxy.mysql.backend.InternalQuery;
 import io.shareddb.proxy.mysql.client.AppliedWatermark;
 import io.shareddb.proxy.mysql.client.IdleReaper;
 import io.shareddb.proxy.mysql.client.Session;
-import io.shareddb.proxy.mysql.sql.SessionReferences;
 import io.shareddb.proxy.mysql.sql.Statement.Kind;
+import io.shareddb.proxy.mysql.state.DeferredReads;
+import io.shareddb.proxy.mysql.state.PreparedStatement;
 import io.shareddb.proxy.mysql.state.SessionConnections;
 import io.shareddb.proxy.mysql.state.SessionSettings;
 import io.shareddb.proxy.mysql.state.SessionState;
@@ -31,7 +30,6 @@ import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -122,21 +120,38 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
         execution.enterPhase(Execution.Phase.ROUTING);
         RoleView view = session.cluster().role();
         closeStaleBackends(view);
+        if (backends.staleWriter(view).isPresent()) { // Its handover is on the way.
+            startTimer(execution);
+            return;
+        }
         if (lossHandler.hasLostState() && lossHandler.reportLostState(execution)) {
             return;
         }
         Backend requiredBackend = request.requiredBackend();
-        if (requiredBackend != null && !backends.contains(requiredBackend)) {
+        PreparedStatement prepared = request.prepared();
+        if ((requiredBackend != null && !backends.contains(requiredBackend))
+                || (prepared != null && prepared.isLongDataLost())) {
             lossHandler.rollBack(execution); // A cursor or long data was lost with the backend.
             return;
         }
         ConnectionRole role = requiredBackend == null
                 ? backendSelector.select(view, execution)
                 : requiredBackend.route().role();
+        DeferredReads deferred = session.state().deferred();
+        if (!deferred.isEmpty()
+                && (role == null
+                        || !deferred.needs(backends.get(role))
+                        || deferred.isFull()
+                        || Diagnostics.allowsQueriesBefore(session, request))) {
+            stepPending = true;
+            startTimer(execution);
+            deferred.readAll(this::stepCompleted);
+            return;
+        }
         Backend backend = role == null ? null : closeIfDatabaseDropped(backends.get(role));
         if (role == null) {
             if (session.isPeer() && !view.switching()) {
-                active.fail(ProxyErrors.notLeader()); // The forwarding proxy can find the current leader.
+                active.fail(lossHandler.notLeader()); // The forwarding proxy can find the current leader.
             } else {
                 startTimer(execution);
             }
@@ -188,10 +203,12 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
         if (request instanceof ClientCommand command) {
             BackendPath path = backend.route().local() ? enginePath : forwardingPath;
             if (!continuity.beginStep(execution, command, backend, this)
-                    && !SessionWarnings.beginStep(session, command, backend, this::stepCompleted)
+                    && !Diagnostics.beginStep(session, command, backend, this::stepCompleted)
                     && !path.beginStep(execution, command, backend, this)) {
                 endSteps(execution);
-                sendOrAnswer(execution, command, backend, path);
+                if (!Diagnostics.answer(session, execution, command, backend, active::fail)) {
+                    path.send(execution, command, backend);
+                }
             }
         } else if (request instanceof Request.ProxyQuery query) {
             runQuery(execution, query, backend);
@@ -199,45 +216,6 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
             endSteps(execution);
             completeLogin(backend);
         }
-    }
-
-    /** Sends the command, unless it asks for a fact about its session which {@code backend} does not have. */
-    private void sendOrAnswer(Execution execution, ClientCommand command, Backend backend, BackendPath path) {
-        if (!SessionWarnings.answer(session, command, backend, active::fail)) {
-            checkContext(execution, command, backend)
-                    .ifPresentOrElse(
-                            refusal -> active.fail(ProxyErrors.refused(refusal)),
-                            () -> path.send(execution, command, backend));
-        }
-    }
-
-    /** Refuses a statement that asks for a fact about its session which {@code backend} does not have. */
-    private Optional<Refusal> checkContext(Execution execution, ClientCommand command, Backend backend) {
-        SessionState state = session.state();
-        ConnectionRole role = backend.route().role();
-        boolean knowsSelect = state.knowsLastSelect(role)
-                || (command.isRewritten() && !backend.route().local());
-        boolean knowsDatabase =
-                !execution.isDatabaseUnavailable() || !backend.database().isEmpty();
-        if (command.command() == CommandCode.STMT_PREPARE
-                || (knowsSelect && knowsDatabase && state.knowsRowCount(role))) {
-            return Optional.empty();
-        }
-        Set<String> used = SessionReferences.contextFunctions(command.executedText(), state.backslashEscapes());
-        if (!knowsDatabase && (used.contains("DATABASE") || used.contains("SCHEMA"))) {
-            return Optional.of(new Refusal("DATABASE()", "the default database is gone; select another one with USE"));
-        }
-        return used.stream()
-                .filter(name -> switch (name) {
-                    case "FOUND_ROWS" -> !knowsSelect;
-                    case "ROW_COUNT" -> !state.knowsRowCount(role);
-                    default -> false;
-                })
-                .findFirst()
-                .map(name -> new Refusal(
-                        name,
-                        "the previous statement ran on another engine connection (send both in one transaction),"
-                                + " or the node has since sent a statement of its own"));
     }
 
     private void endSteps(Execution execution) {
@@ -249,6 +227,7 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
 
     private void runQuery(Execution execution, Request.ProxyQuery query, Backend backend) {
         execution.stopTimer();
+        backend.diagnostics().clear();
         InternalQuery.run(backend, query.text()).thenAccept(result -> {
             stepPending = false;
             if (execution.isWaiting()) {
@@ -340,26 +319,44 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
     /** Releases the backends if no command is in progress and they hold no state that the session needs. */
     void releaseBackends() {
         SessionState state = session.state();
-        if (stepPending || active.current() != null || backends.all().isEmpty() || !state.isMultiplexable()) {
+        if (stepPending || active.execution() != null || backends.all().isEmpty()) {
             return;
         }
-        Backend writer = backends.get(ConnectionRole.WRITER);
-        if (writer == null || !state.insertIdUnknown()) {
+        boolean reading = (state.isMultiplexable() || !state.deferred().isEmpty()) && readState(this::releaseBackends);
+        if (!reading && state.isMultiplexable()) {
             session.metrics().increment(ProxyCounter.ENGINE_CONNECTIONS_GIVEN_BACK);
+            backends.writer().ifPresent(state::onWriterLost);
             backends.releaseAllTo(pool);
-            return;
         }
-        stepPending = true;
-        InternalQuery.run(writer, "SELECT LAST_INSERT_ID()").thenAccept(result -> {
-            if (result.value().isPresent() && session.state() == state) {
-                state.recordInsertId(result.value().get());
-                if (active.current() == null) {
-                    session.metrics().increment(ProxyCounter.ENGINE_CONNECTIONS_GIVEN_BACK);
-                    backends.releaseAllTo(pool);
-                }
-            }
-            stepCompleted();
-        });
+    }
+
+    /**
+     * Reads all values that only the backends know, and then runs {@code done}. Returns false if there is none. Does
+     * nothing while a backend is in use.
+     */
+    boolean readState(Runnable done) {
+        SessionState state = session.state();
+        if (!stepPending) {
+            backends.writer().ifPresent(state::deferInsertId);
+        }
+        boolean unread = !state.deferred().isEmpty();
+        readDeferred(done);
+        return unread;
+    }
+
+    private void readDeferred(Runnable done) {
+        DeferredReads deferred = session.state().deferred();
+        Execution execution = active.execution();
+        if (!stepPending
+                && !deferred.isEmpty()
+                && (execution == null || execution.isWaiting())
+                && backends.all().stream().noneMatch(Backend::isBusy)) {
+            stepPending = true;
+            deferred.readAll(() -> {
+                stepCompleted();
+                done.run();
+            });
+        }
     }
 
     private Duration timeoutFor(Request request) {
@@ -396,10 +393,28 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
                     }
                 }
                 case AWAIT_OUTCOME -> scheduleClose(writer, FORMER_LEADER_GRACE);
-                case CLOSE -> lossHandler.onBackendLost(writer);
+                case CLOSE -> {
+                    if (expectsHandover(writer)) {
+                        scheduleClose(writer, FORMER_LEADER_GRACE);
+                    } else {
+                        lossHandler.onBackendLost(writer);
+                    }
+                }
             }
         });
-        backends.closeStaleReader(view);
+        if (!session.state().deferred().needs(backends.get(ConnectionRole.READER))) {
+            backends.closeStaleReader(view);
+        }
+    }
+
+    private boolean expectsHandover(Backend writer) {
+        return !writer.route().local()
+                && (session.state().insertIdUnknown()
+                        || session.state().deferred().needs(writer))
+                && writer.route()
+                        .leader()
+                        .filter(session.cluster().runningNodes()::contains)
+                        .isPresent();
     }
 
     /** Bounds the wait for a former leader, which may be unreachable. */
@@ -422,6 +437,9 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
             stepPending = false;
         }
         resetBackoff();
+        if (session.state().deferred().needs(backends.get(ConnectionRole.READER))) { // The role may end the reader.
+            readDeferred(() -> {});
+        }
         advance();
     }
 
@@ -455,8 +473,13 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
         if (backend.route().role() == ConnectionRole.READER) {
             session.state().position().onReaderOpened();
         }
-        session.state().forgetResults(backend.route().role());
+        if (session.isPeer()) {
+            session.state().invalidateInsertId(); // Each handover must have it.
+        }
         Execution execution = active.execution();
+        if (execution != null) {
+            execution.provenValues().clear();
+        }
         if (execution != null
                 && execution.request() instanceof Request.Login
                 && session.state().holdsLeaderConnection()
@@ -554,7 +577,7 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
             return ProxyErrors.engineUnreachable(view.writable(), waited, FailureText.of(engineFailure));
         }
         if (session.isPeer()) {
-            return ProxyErrors.notLeader();
+            return lossHandler.notLeader();
         }
         return request.readsRows() && !view.readable()
                 ? ProxyErrors.noEngineForRead(waited, view.state())

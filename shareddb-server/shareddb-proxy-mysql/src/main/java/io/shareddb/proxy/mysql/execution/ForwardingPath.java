@@ -1,18 +1,14 @@
 package io.shareddb.proxy.mysql.execution;
 
-import io.shareddb.engine.mysql.sql.ClientCharset;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.OkPacket;
 import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.proxy.core.PoisonQueryGuard;
 import io.shareddb.proxy.mysql.backend.Backend;
-import io.shareddb.proxy.mysql.backend.ConnectionRole;
-import io.shareddb.proxy.mysql.backend.InternalQuery;
 import io.shareddb.proxy.mysql.client.Session;
-import io.shareddb.proxy.mysql.sql.SessionReferences;
+import io.shareddb.proxy.mysql.policy.FailurePolicy.Outcome;
 import io.shareddb.proxy.mysql.sql.Statement;
 import io.shareddb.proxy.mysql.sql.TracedCommit;
-import io.shareddb.proxy.mysql.state.SessionState;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import org.jspecify.annotations.Nullable;
 
@@ -27,39 +23,6 @@ final class ForwardingPath extends BackendPath {
             Session session, CurrentExecution active, ResponseListener.Events events, PoisonQueryGuard poisonQueries) {
         super(session, active, events);
         this.poisonQueries = poisonQueries;
-    }
-
-    /**
-     * Fetches {@code FOUND_ROWS()} from this follower's engine and inlines it in a statement that goes to the leader.
-     */
-    @Override
-    boolean beginStep(Execution execution, ClientCommand request, Backend backend, Execution.StepListener step) {
-        Backend reader = session.backends().get(ConnectionRole.READER);
-        SessionState state = session.state();
-        String sql = request.text();
-        if (reader == null
-                || !state.selectedLocally()
-                || request.command() != CommandCode.QUERY
-                || request.isRewritten()
-                || state.charset() != ClientCharset.PLAIN
-                || !SessionReferences.usesFoundRows(sql)
-                || SessionReferences.withFoundRows(sql, state.backslashEscapes(), 0)
-                        .equals(sql)) {
-            return false;
-        }
-        InternalQuery.run(reader, "SELECT BINARY FOUND_ROWS()").thenAccept(result -> {
-            if (execution.isWaiting() && result.value().isPresent()) {
-                request.rewrite(
-                        sql.length(),
-                        SessionReferences.withFoundRows(
-                                sql,
-                                state.backslashEscapes(),
-                                Long.parseLong(result.value().get())));
-            }
-            state.forgetResults(ConnectionRole.READER); // The query has replaced the value.
-            step.stepCompleted();
-        });
-        return true;
     }
 
     @Override
@@ -105,6 +68,7 @@ final class ForwardingPath extends BackendPath {
         boolean interceptError(ErrPacket error, boolean nothingForwarded) {
             if (nothingForwarded && ProxyErrors.isNotLeader(error)) {
                 backend.endResponse();
+                backend.onDismissed(error);
                 events.notExecuted(this);
                 return true;
             }
@@ -117,8 +81,16 @@ final class ForwardingPath extends BackendPath {
             if ((engineLost || error.equals(ProxyErrors.rolledBack())) && events.interrupted(this)) {
                 return true;
             }
+            if (nothingForwarded && error.equals(ProxyErrors.rolledBack())) { // The leader has ended its session.
+                backend.endResponse();
+                events.abandon(this, Outcome.ROLLED_BACK);
+                return true;
+            }
             if (engineLost) {
                 request.fingerprint().ifPresent(poisonQueries::recordCrash);
+                session.client().closeAfterCommand();
+            }
+            if (ProxyErrors.isStateLost(error)) {
                 session.client().closeAfterCommand();
             }
             if (ProxyErrors.isConnectionLost(error)) {

@@ -5,11 +5,14 @@ import io.shareddb.engine.mysql.sql.ClientCharset;
 import io.shareddb.engine.mysql.sql.DdlParser;
 import io.shareddb.engine.mysql.sql.TextTooLargeException;
 import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.proxy.mysql.sql.StateKind;
+import io.shareddb.proxy.mysql.sql.StateUsage;
 import io.shareddb.proxy.mysql.sql.Statement;
 import io.shareddb.proxy.mysql.sql.StatementClassifier;
 import io.shareddb.proxy.mysql.sql.TrackerChange;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -37,7 +40,7 @@ public record LongStatementCheck(
      *
      * @param statement the classification; the session is assumed to have state on its backend afterwards
      */
-    record Result(Optional<ErrPacket> refusal, Statement statement, boolean usesInsertId) {}
+    record Result(Optional<ErrPacket> refusal, Statement statement, Set<StateKind> mentioned) {}
 
     /** Checks {@code text}, which has one character per byte. */
     Result check(CharSequence text) {
@@ -45,7 +48,7 @@ public record LongStatementCheck(
         return new Result(
                 listenerCheck.apply(text).or(() -> refusal(sql).map(ProxyErrors::refused)),
                 StatementClassifier.classifyLong(sql, backslashEscapes, multiStatements),
-                InsertIdUsage.isMentionedIn(sql));
+                StateUsage.mentionedIn(sql, StateUsage.ALL));
     }
 
     private Optional<StatementPolicy.Refusal> refusal(CharSequence sql) {

@@ -129,7 +129,7 @@ final class ReadGate {
 
     /** Obtains the read index from the leader through {@code writer}. */
     void requestRemoteReadIndex(Backend writer, Execution execution) {
-        InternalQuery.run(writer, "SHOW SHAREDDB BARRIER").thenAccept(response -> {
+        InternalQuery.askProxy(writer, "SHOW SHAREDDB BARRIER").thenAccept(response -> {
             Optional<String> seq = response.value();
             if (seq.isPresent()) {
                 execution.readIndexKnown(Long.parseLong(seq.get()));

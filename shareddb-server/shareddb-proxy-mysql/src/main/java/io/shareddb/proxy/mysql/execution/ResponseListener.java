@@ -8,6 +8,7 @@ import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.OkPacket;
 import io.shareddb.protocol.packet.SessionChange;
 import io.shareddb.protocol.relay.ResponseStream;
+import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.client.Session;
@@ -90,6 +91,8 @@ public abstract class ResponseListener implements ResponseStream.Listener {
     private boolean stateChanged;
     private boolean stateChangeExplained; // True if the state change has a known cause.
     private boolean failed;
+    private boolean warned;
+    private boolean returnedRows;
     private boolean interrupted;
     private boolean detached;
     private final long startNanos = System.nanoTime();
@@ -148,6 +151,14 @@ public abstract class ResponseListener implements ResponseStream.Listener {
     @Nullable
     ResponseDigest digest() {
         return digest;
+    }
+
+    boolean warned() {
+        return warned;
+    }
+
+    boolean returnedRows() {
+        return returnedRows;
     }
 
     boolean failed() {
@@ -281,20 +292,20 @@ public abstract class ResponseListener implements ResponseStream.Listener {
         if (digest != null) {
             digest.add(ok);
         }
-        session.state().onResponse(backend.route().role(), ok.status());
+        if (!request.isContinuation()) {
+            session.state().onResponse(backend.route().role(), ok.status());
+        }
         stateChangeExplained |= isStateChangeExplained();
         backend.applySessionChanges(ok.changes());
         if (request.statement().hasOwnSettings()) {
             backend.expectSettingsRestore();
         }
-        SessionWarnings.onResult(session, request, backend.route().role(), ok.warnings());
+        // MySQL answers other commands, such as COM_INIT_DB, with the count of the previous statement.
+        warned |= ok.warnings() > 0 && (request.runsStatement() || request.command() == CommandCode.STMT_FETCH);
+        returnedRows |= ok.endOfRows();
         rowsChanged += ok.affectedRows();
         fullScan |= ok.status().has(StatusFlag.NO_INDEX_USED) || ok.status().has(StatusFlag.NO_GOOD_INDEX_USED);
-        trackInsertId(ok);
-        if (ok.endOfRows()) {
-            session.state().recordSelect(backend.route().role());
-        }
-
+        trackInsertId(ok.lastInsertId() != 0, ok.endOfRows());
         @Nullable String committed = null;
         long seq = 0;
         for (SessionChange change : ok.changes()) {
@@ -349,14 +360,11 @@ public abstract class ResponseListener implements ResponseStream.Listener {
         }
     }
 
-    private void trackInsertId(OkPacket ok) {
+    /** Only the plain OK of a single DML statement proves, by its lack of an id, that the value has not changed. */
+    private void trackInsertId(boolean hasId, boolean lacksOk) {
         Statement statement = request.statement();
-        boolean writes = statement.changesRows() || statement.kind() == Statement.Kind.OTHER;
-        boolean insertIdUnreported =
-                statement.kind() == Statement.Kind.LOAD || statement.callsRoutine() || ok.endOfRows();
-        if (ok.lastInsertId() != 0) {
-            session.state().onInsertIdGenerated();
-        } else if (backend.route().role() == ConnectionRole.WRITER && writes && insertIdUnreported) {
+        boolean unreported = statement.kind() == Statement.Kind.DML ? lacksOk : ProgramState.mayRunPrograms(statement);
+        if (backend.route().role() == ConnectionRole.WRITER && (hasId || unreported)) {
             session.state().invalidateInsertId();
         }
     }
@@ -424,15 +432,16 @@ public abstract class ResponseListener implements ResponseStream.Listener {
         failed = true;
         interrupted = ProxyErrors.bypassesHandlers(error);
         events.failed(error);
-        session.state().warnings().onReplaced(backend.route().role());
+
         if (session.client().isKilled() && !session.isPeer()) {
             events.disconnect(this); // Engines also close a killed session without an error packet.
             return false;
         }
         if (interceptError(error, nothingForwarded)) {
+            backend.spoilDiagnostics();
             return false;
         }
-        session.state().warnings().onRaised(backend.route().role());
+        trackInsertId(false, true);
         // A routine can raise any error after it has changed the session.
         if (nothingForwarded
                 && error.number() == ProxyErrors.SYNTAX_ERROR
@@ -453,7 +462,7 @@ public abstract class ResponseListener implements ResponseStream.Listener {
 
     @Override
     public long onPrepared(long statementId, int parameters) {
-        SessionWarnings.onResult(session, request, backend.route().role(), 0);
+
         Statement statement = request.statementToPrepare();
         if (statement == null) {
             return statementId;

@@ -4,6 +4,7 @@ import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.backend.InternalQuery;
+import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.sql.Statement.Kind;
 import io.shareddb.proxy.mysql.sql.Statement.Target;
 import io.shareddb.proxy.mysql.state.PreparedStatement;
@@ -175,7 +176,7 @@ final class SessionSync {
             // With an expired password, the session can only change its password.
             if (error == null || ProxyErrors.isPasswordExpired(error)) {
                 backend.variablesVersion(entry.version());
-            } else if (response.isLost() || ProxyErrors.isNotLeader(error)) {
+            } else if (response.isLost()) {
                 var unused = backend.channel().close();
             } else if (backend.route().role() == ConnectionRole.READER) {
                 execution.requireLeader();
@@ -184,7 +185,7 @@ final class SessionSync {
                         "closing a session, because its variable {} cannot be restored: {}",
                         String.join(",", entry.names()),
                         error.message());
-                state.lost().markSettingLost();
+                state.lost().add(StateKind.SETTING);
             }
             listener.stepCompleted();
         });

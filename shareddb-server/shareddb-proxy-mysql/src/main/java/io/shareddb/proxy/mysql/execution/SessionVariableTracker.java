@@ -7,6 +7,7 @@ import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.backend.InternalQuery;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.programs.ProgramState;
+import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.sql.Statement;
 import io.shareddb.proxy.mysql.sql.Statement.Effect;
 import io.shareddb.proxy.mysql.sql.Statement.Kind;
@@ -25,7 +26,7 @@ import java.util.regex.Pattern;
 
 /**
  * Records the session variables that a command has set, so that they can be replayed on other backends. The values come
- * from the statement text, from the engine's session tracking, or else from a query. Event loop only.
+ * from the statement text, from the engine's session tracking, or else from a deferred query. Event loop only.
  */
 final class SessionVariableTracker {
 
@@ -38,11 +39,8 @@ final class SessionVariableTracker {
     private final SessionState state;
     private final Backend backend;
     private final Runnable onComplete;
-    private final Deque<String> pendingVariables = new ArrayDeque<>(2);
-    private final Deque<String> pendingLocks = new ArrayDeque<>(0);
     private final Deque<String> cleanup = new ArrayDeque<>(0);
     private boolean trackersChanged;
-    private boolean warningsSaved;
 
     /**
      * Creates a tracker for one completed command.
@@ -76,7 +74,11 @@ final class SessionVariableTracker {
         if (!response.failed()) {
             state.pins().removeReleasedBy(statement);
         }
-        pendingLocks.addAll(state.pins().locksToVerify(statement));
+        for (String name : state.pins().locksToVerify(statement)) {
+            state.deferred().add(backend, "IS_USED_LOCK('" + name + "') <=> CONNECTION_ID()", result -> result.value()
+                    .filter("0"::equals)
+                    .ifPresent(free -> state.pins().removeLock(name)));
+        }
         if (response.interrupted()) {
             cleanup.addAll(request.cleanup());
         }
@@ -103,14 +105,14 @@ final class SessionVariableTracker {
      */
     private void refreshTransactionStatus(ResponseListener response) {
         if (!session.backends().contains(backend)) {
-            markSettingLost();
+            onStatusLost(response);
             runNextStep();
             return;
         }
         session.client().recordActivity(); // The backend must not be released in the meantime.
         (backend.route().local() ? InternalQuery.ping(backend) : fetchLeaderSeq()).thenAccept(result -> {
             if (result.error().isPresent()) {
-                markSettingLost();
+                onStatusLost(response);
             } else {
                 state.onResponse(ConnectionRole.WRITER, result.status());
             }
@@ -124,7 +126,7 @@ final class SessionVariableTracker {
      */
     private CompletionStage<InternalQuery.Result> fetchLeaderSeq() {
         session.client().recordActivity();
-        return InternalQuery.run(backend, "SELECT @@" + TrackedChanges.SEQ).thenApply(result -> {
+        return InternalQuery.askProxy(backend, "SELECT @@" + TrackedChanges.SEQ).thenApply(result -> {
             result.value().map(Long::parseLong).ifPresent(session::recordSeen);
             return result;
         });
@@ -149,12 +151,13 @@ final class SessionVariableTracker {
     }
 
     private void fetchLeaderProgramState() {
-        if (!session.backends().contains(backend)) {
+        state.programs().onChangeAnnounced();
+        if (!backend.isOpen()) {
             onProgramStateRefreshed();
             return;
         }
         session.client().recordActivity(); // The backend must not be released in the meantime.
-        InternalQuery.run(backend, ProgramState.STATE_QUERY).thenAccept(result -> {
+        InternalQuery.askProxy(backend, ProgramState.STATE_QUERY).thenAccept(result -> {
             result.value().ifPresent(state.programs()::onLeaderResponse);
             onProgramStateRefreshed();
         });
@@ -162,7 +165,7 @@ final class SessionVariableTracker {
 
     private void onProgramStateRefreshed() {
         if (state.programs().holdsState() && !session.backends().contains(backend)) {
-            markSettingLost();
+            state.lost().add(StateKind.ROUTINE);
         }
         runNextStep();
     }
@@ -216,17 +219,16 @@ final class SessionVariableTracker {
         if (statement.has(Effect.SETS_ACCESS_MODE)) {
             scheduleQuery(session.engine().isMariaDb() ? "tx_read_only" : "transaction_read_only");
         }
-        if (statement.has(Effect.SETS_ISOLATION) && session.isPeer()) {
-            state.markPeerSetting(); // No query is needed, because the engine reports the isolation level.
-        }
     }
 
     private void scheduleQuery(String variable) {
-        if (session.isPeer()) {
+        boolean tracker = TrackedChanges.isTrackingVariable(variable);
+        if (tracker && session.isPeer()) {
             // The forwarding proxy queries the value later, so this backend must keep it.
             state.markPeerSetting();
         } else if (VARIABLE.matcher(variable).matches()) {
-            pendingVariables.add(variable);
+            trackersChanged |= tracker;
+            state.deferred().add(backend, "@@SESSION." + variable, result -> onVariableRead(variable, result));
         } else {
             markNotReplayable();
         }
@@ -242,75 +244,44 @@ final class SessionVariableTracker {
         }
     }
 
-    /**
-     * Runs the next pending step: saves the warnings, queries a variable or a lock, runs a cleanup statement, restores
-     * session tracking, or finishes.
-     */
+    /** Runs the statements that cannot wait: a cleanup releases locks, and the commit gate needs session tracking. */
     private void runNextStep() {
-        boolean queries = !pendingVariables.isEmpty() || !pendingLocks.isEmpty() || !cleanup.isEmpty();
-        if (queries && !warningsSaved) {
-            warningsSaved = true;
-            state.forgetCounts(backend.route().role());
-            SessionWarnings.save(session, backend).thenRun(this::runNextStep);
-        } else if (!pendingVariables.isEmpty()) {
-            queryVariable(pendingVariables.remove());
-        } else if (!pendingLocks.isEmpty()) {
-            queryLock(pendingLocks.remove());
-        } else if (!cleanup.isEmpty() && session.backends().contains(backend)) {
+        if (!cleanup.isEmpty() && backend.isOpen()) {
             state.markHiddenState(); // The backend must not be released in the meantime.
             InternalQuery.run(backend, cleanup.remove()).thenRun(this::runNextStep);
         } else if (trackersChanged) {
             trackersChanged = false;
-            restoreTracking();
+            state.deferred().readAll(this::restoreTracking);
         } else {
             onComplete.run();
         }
     }
 
-    private void queryVariable(String variable) {
-        if (!session.backends().contains(backend)) {
-            markSettingLost();
-            runNextStep();
-            return;
-        }
-        InternalQuery.run(backend, "SELECT @@SESSION." + variable + " LIMIT 1").thenAccept(result -> {
-            if (result.isLost()) {
-                markSettingLost();
-            } else if (result.error().filter(ProxyErrors::isNoSessionVariable).isPresent()) {
-                runNextStep(); // Nothing was set: the engine skipped an executable comment meant for another engine.
-                return;
-            } else if (result.error().isPresent()) {
+    private void onVariableRead(String variable, InternalQuery.Result result) {
+        if (result.isLost()) {
+            state.lost().add(StateKind.SETTING);
+        } else if (result.error().isPresent()) {
+            // The engine skips an executable comment that sets a variable of another engine.
+            if (!ProxyErrors.isNoSessionVariable(result.error().get())) {
                 markNotReplayable();
-            } else if (TrackedChanges.isTrackingVariable(variable)) {
-                trackersChanged = true;
-                state.tracked().set(variable, result.value().orElse(""), requiredVariables());
-            } else {
-                boolean upToDate = isUpToDate();
-                recordValue(variable, result.value(), result.numeric());
-                markUpToDateIf(upToDate);
             }
-            runNextStep();
-        });
-    }
-
-    private void queryLock(String name) {
-        if (!session.backends().contains(backend)) {
-            runNextStep(); // The lock was lost with the backend, and the session will be notified of that.
-            return;
+        } else if (TrackedChanges.isTrackingVariable(variable)) {
+            state.tracked().set(variable, result.value().orElse(""), requiredVariables());
+        } else {
+            boolean upToDate = isUpToDate();
+            recordValue(variable, result.value(), result.numeric());
+            markUpToDateIf(upToDate);
         }
-        InternalQuery.run(backend, "SELECT IS_USED_LOCK('" + name + "') <=> CONNECTION_ID()")
-                .thenAccept(result -> {
-                    if (result.value().filter("0"::equals).isPresent()) {
-                        state.pins().removeLock(name);
-                    }
-                    runNextStep();
-                });
     }
 
-    /** Records that the backend was lost before the new values could be read. */
-    private void markSettingLost() {
-        pendingVariables.clear();
-        state.lost().markSettingLost();
+    /** Reports a rollback only if the failed statement cannot have committed the transaction. */
+    private void onStatusLost(ResponseListener response) {
+        state.lost()
+                .add(
+                        response.request().statement().mayCommit(true)
+                                ? StateKind.UNKNOWN_STATEMENT
+                                : StateKind.TRANSACTION);
+        var unused = backend.channel().close();
     }
 
     /** Returns the variables that the engine must report for the proxy's own use. */
@@ -332,7 +303,7 @@ final class SessionVariableTracker {
         String sql = dialect.get().setup(state.tracked().variables());
         boolean upToDate = isUpToDate();
         state.variables().add(TRACKERS, sql, false);
-        if (!session.backends().contains(backend)) {
+        if (!backend.isOpen()) {
             runNextStep();
             return;
         }

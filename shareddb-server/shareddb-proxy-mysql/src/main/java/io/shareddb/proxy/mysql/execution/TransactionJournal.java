@@ -1,13 +1,17 @@
 package io.shareddb.proxy.mysql.execution;
 
 import io.netty.buffer.ByteBuf;
+import io.shareddb.engine.history.outcome.EpochGeneration;
 import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.proxy.continuity.Journal;
 import io.shareddb.proxy.mysql.backend.Backend;
+import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.programs.StoredPrograms;
 import io.shareddb.proxy.mysql.replay.ResponseDigest;
 import io.shareddb.proxy.mysql.replay.TransactionReplay;
-import io.shareddb.proxy.mysql.sql.SessionReferences;
+import io.shareddb.proxy.mysql.sql.StateKind;
+import io.shareddb.proxy.mysql.sql.StateUsage;
 import io.shareddb.proxy.mysql.sql.Statement;
 import io.shareddb.proxy.mysql.sql.Statement.Kind;
 import io.shareddb.proxy.mysql.state.PreparedStatement;
@@ -17,13 +21,15 @@ import io.shareddb.proxy.stats.Obstacle;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Records a client's open transaction for a {@link TransactionReplay}, while that is safe. Event loop only. */
 final class TransactionJournal {
     private final Session session;
-    private final Journal<TransactionReplay.Command> journal;
+    private final Journal<ClientCommand> journal;
     private long afterSeq;
+    private EpochGeneration generation = EpochGeneration.NONE;
     private long settingsVersion;
     private boolean leadingSavepoint; // Engines keep it, although they do not report a transaction yet.
 
@@ -32,13 +38,25 @@ final class TransactionJournal {
         this.journal = new Journal<>(session.memory());
     }
 
-    Journal<TransactionReplay.Command> entries() {
+    Journal<ClientCommand> entries() {
         return journal;
     }
 
     /** Returns a sequence number that precedes all effects of the transaction. */
     long afterSeq() {
         return afterSeq;
+    }
+
+    /** Returns the generation in which the transaction has last run. */
+    EpochGeneration generation() {
+        return generation;
+    }
+
+    private void noteGeneration() {
+        if (journal.isComplete()) {
+            generation =
+                    session.cluster().archive().map(EpochGeneration::current).orElse(EpochGeneration.NONE);
+        }
     }
 
     /** Starts the journal, because the next statement may open a transaction. */
@@ -48,9 +66,11 @@ final class TransactionJournal {
         settingsVersion = state.variables().version();
 
         journal.restart(state.replaysTransactions(session.config()) ? null : Obstacle.REPLAY_OFF);
-        if (!recorded || !state.pins().isEmpty()) { // A pin may hold the characteristics of this transaction.
+        // A pin may hold the characteristics of this transaction.
+        if (journal.isComplete() && (!recorded || !state.pins().isEmpty() || state.mayExpireTransactions())) {
             journal.abandon(Obstacle.NOT_REPEATABLE);
         }
+        noteGeneration();
     }
 
     void onSending(ResponseListener response) {
@@ -98,11 +118,14 @@ final class TransactionJournal {
                 && request.leaderProxyStatement() == null
                 && request.requiredBackend() == null
                 && (prepared == null || isRepeatable(prepared))
-                && !InsertIdUsage.mayUseInsertId(request)
-                && SessionReferences.contextFunctions(
-                                request.executedText(), session.state().backslashEscapes())
-                        .stream()
-                        .allMatch(name -> name.equals("DATABASE") || name.equals("SCHEMA"));
+                && !readsLostState(request);
+    }
+
+    /** Returns whether the command may read a value that a failover changes. A comparison covers a list of warnings. */
+    private boolean readsLostState(ClientCommand request) {
+        return request.reads(session, StateUsage.ALL).stream()
+                .anyMatch(kind -> kind != StateKind.DATABASE
+                        && (kind != StateKind.WARNINGS || request.statement().changesRows()));
     }
 
     private boolean isRepeatable(PreparedStatement prepared) {
@@ -116,21 +139,32 @@ final class TransactionJournal {
     void onCompleted(ResponseListener response) {
         ClientCommand request = response.request();
         ResponseDigest digest = response.digest();
-        if (response.trace() != null || (digest != null && digest.openedCursor())) {
+        if (response.trace() != null
+                || (digest == null
+                        ? response.failed() && response.backend().route().role() == ConnectionRole.WRITER
+                        : !digest.isRepeatable())) {
             journal.abandon(Obstacle.NOT_REPEATABLE);
         } else if (digest != null && journal.isComplete()) {
-            ByteBuf packet = Objects.requireNonNull(request.copy().packet());
+            ClientCommand copy = request.copy();
+            ByteBuf packet = Objects.requireNonNull(copy.packet());
             PreparedStatement prepared = request.prepared();
             int bytes = packet.readableBytes()
+                    + copy.text().length()
                     + (prepared == null
                             ? 0
                             : PreparedStatement.OVERHEAD_BYTES + prepared.text().length());
-            journal.add(new TransactionReplay.Command(packet, prepared), bytes, digest.answer());
+            journal.add(copy, bytes, digest.answer());
+            noteGeneration();
         }
     }
 
     /** Called before the session's state reflects the loss of the backend. */
     void onWriterLost() {
+        if (leadingSavepoint) {
+            leadingSavepoint = false;
+            journal.abandon(Obstacle.NOT_REPEATABLE);
+            session.state().lost().add(StateKind.TRANSACTION);
+        }
         if (session.state().inTransaction() && session.state().variables().version() != settingsVersion) {
             journal.abandon(Obstacle.NOT_REPEATABLE); // A trigger has changed a setting.
         }
@@ -139,6 +173,18 @@ final class TransactionJournal {
     /** Starts a replay on an idle backend. The result is empty on success. */
     CompletionStage<Optional<Obstacle>> replay(Backend backend) {
         settingsVersion = session.state().variables().version();
-        return TransactionReplay.run(session.state(), backend, journal);
+        noteGeneration();
+        return session.cluster()
+                .programs()
+                .map(StoredPrograms::refresh)
+                .orElse(CompletableFuture.completedFuture(false))
+                .thenComposeAsync(
+                        loaded -> !loaded
+                                        || !backend.isOpen()
+                                        || !journal.isComplete()
+                                        || journal.entries().stream().anyMatch(entry -> readsLostState(entry.request()))
+                                ? CompletableFuture.completedFuture(Optional.of(Obstacle.NOT_REPEATABLE))
+                                : TransactionReplay.run(session.state(), backend, journal.entries()),
+                        session.channel().eventLoop());
     }
 }

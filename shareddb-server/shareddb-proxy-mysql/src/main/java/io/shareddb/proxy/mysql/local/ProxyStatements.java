@@ -19,6 +19,8 @@ import io.shareddb.proxy.mysql.client.SessionRegistry;
 import io.shareddb.proxy.mysql.cluster.ClusterAccess;
 import io.shareddb.proxy.mysql.programs.ProgramState;
 import io.shareddb.proxy.mysql.sql.ProxyStatement;
+import io.shareddb.proxy.mysql.sql.StateKind;
+import io.shareddb.proxy.mysql.state.LostState;
 import io.shareddb.proxy.mysql.state.SessionState;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import io.shareddb.proxy.stats.ProxyCounter;
@@ -31,6 +33,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** Executes the statements that concern the proxy itself. Event loop only. */
 public final class ProxyStatements {
@@ -96,9 +99,8 @@ public final class ProxyStatements {
         if (statement instanceof ProxyStatement.Select select) {
             if (session.isPeer()
                     && select.variable().equals(SEQ)
-                    && (session.state().lost().stateLost()
-                            || session.state().lost().transactionLost())) {
-                return failure(ProxyErrors.notLeader()); // The status flags of a result would hide the loss.
+                    && session.state().lost().any()) { // The status flags of a result would hide the loss.
+                return failure(ProxyErrors.notLeader(session.state().deferred().handover()));
             }
             return value(select.variable()).map(value -> new Reply.Result(TextResult.of(select.column(), value)));
         }
@@ -177,6 +179,14 @@ public final class ProxyStatements {
                 }
                 session.state().transactionReplay(assign.value().equalsIgnoreCase("DEFAULT") ? null : wanted.get());
             }
+            case LostState.VARIABLE -> {
+                if (!session.isPeer()) {
+                    return failure(ProxyErrors.peersOnly());
+                }
+                Stream.of(assign.value().split(","))
+                        .map(StateKind::valueOf)
+                        .forEach(session.state().lost()::add);
+            }
             case SEQ, LAST_ENGINE -> {
                 return failure(ProxyErrors.readOnlyVariable(assign.variable()));
             }
@@ -200,7 +210,10 @@ public final class ProxyStatements {
                 .history()
                 .readIndex()
                 .handleAsync(
-                        (seq, failure) -> failure == null ? seqResult(seq) : new Reply.Failure(ProxyErrors.notLeader()),
+                        (seq, failure) -> failure == null
+                                ? seqResult(seq)
+                                : new Reply.Failure(ProxyErrors.notLeader(
+                                        session.state().deferred().handover())),
                         session.channel().eventLoop());
     }
 

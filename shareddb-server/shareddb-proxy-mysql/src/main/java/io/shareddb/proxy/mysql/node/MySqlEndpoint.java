@@ -43,6 +43,8 @@ import io.shareddb.proxy.stats.StatementStatistics;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -78,7 +80,11 @@ public final class MySqlEndpoint implements ClientEndpoint {
         this.auth = new Authentication(
                 accounts, ApiLogin.create(random), failedLogins, new AuthWorker(authExecutor), random);
         this.sessions = new SessionRegistry(random, new Admission(config::get, node.metrics()));
-        this.pool = new BackendPool(initial.timeouts().engineIdle().dividedBy(2), node.metrics(), cluster::accountsSeq);
+        this.pool = new BackendPool(
+                Collections.min(List.of(initial.timeouts().engineIdle(), IdleReaper.SHORTAGE_DELAY))
+                        .dividedBy(2),
+                node.metrics(),
+                cluster::accountsSeq);
         this.watermark =
                 new AppliedWatermark(cluster.history(), initial.timeouts().ownWriteWait());
         this.outcomes = new OutcomeResolver(cluster);

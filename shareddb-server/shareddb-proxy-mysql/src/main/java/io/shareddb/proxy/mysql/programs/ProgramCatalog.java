@@ -31,6 +31,7 @@ final class ProgramCatalog {
             + " FROM information_schema.views WHERE table_schema";
 
     private final Map<String, Map<Scope, SessionEffects>> byName = new HashMap<>();
+    private SessionEffects all = SessionEffects.NONE;
     private boolean affectsReads;
 
     /**
@@ -96,6 +97,7 @@ final class ProgramCatalog {
         if (effects.isEmpty()) {
             return false;
         }
+        all = all.plus(effects);
         affectsReads |= effects.has(SessionEffects.Trait.NEEDS_LEADER);
         Map<Scope, SessionEffects> scopes = byName.computeIfAbsent(name, unused -> new HashMap<>(2));
         SessionEffects before = scopes.getOrDefault(scope, SessionEffects.NONE);
@@ -109,6 +111,11 @@ final class ProgramCatalog {
     /** Returns whether any view, or any function with the name of a built-in one, needs the leader. */
     boolean affectsReads() {
         return affectsReads;
+    }
+
+    /** Returns the effects of all programs together. */
+    SessionEffects all() {
+        return all;
     }
 
     boolean isReferencedIn(String text) {

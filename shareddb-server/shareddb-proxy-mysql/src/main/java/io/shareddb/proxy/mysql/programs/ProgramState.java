@@ -50,11 +50,11 @@ public final class ProgramState {
         boolean mayWait = !waitedForCatalog && (mayRunPrograms(statement) || statement.kind() == Statement.Kind.READ);
         waitedForCatalog = false;
         expected = SessionEffects.NONE;
-        if (untraceable || (!programs.isStale() && programs.catalog().isEmpty() && locks.isEmpty())) {
+        if (!programs.isStale() && (untraceable || (!programs.catalog().all().changesSession() && locks.isEmpty()))) {
             return Optional.empty(); // This is the common case.
         }
         UsedNames names = UsedNames.of(sql.get(), backslashEscapes);
-        if (programs.isStale() && !names.keys().isEmpty()) {
+        if (programs.isStale() && (statement.mayPin() || !names.keys().isEmpty())) {
             CompletableFuture<Boolean> refresh = programs.refresh();
             if (mayWait && !refresh.isDone()) {
                 waitedForCatalog = true;
@@ -62,7 +62,10 @@ public final class ProgramState {
             }
         }
         boolean writes = statement.kind() != Statement.Kind.READ && ProgramCatalog.containsWriteKeyword(names.keys());
-        expected = programs.catalog().effects(names.keys(), NameKey.of(database), writes);
+        boolean lacksText = statement.changesRows() && names.keys().isEmpty();
+        expected = lacksText
+                ? programs.catalog().all()
+                : programs.catalog().effects(names.keys(), NameKey.of(database), writes);
         if (names.dynamic() && !expected.locks().isEmpty()) {
             expected = SessionEffects.only(Trait.UNTRACEABLE);
         } else if (names.keys().contains("release_lock") || names.keys().contains("release_all_locks")) {
@@ -71,7 +74,7 @@ public final class ProgramState {
         return Optional.empty();
     }
 
-    private static boolean mayRunPrograms(Statement statement) {
+    public static boolean mayRunPrograms(Statement statement) {
         return statement.changesRows() || statement.callsRoutine() || statement.kind() == Statement.Kind.OTHER;
     }
 
@@ -102,7 +105,7 @@ public final class ProgramState {
      */
     public void refreshLocally(
             StoredPrograms programs, long connectionId, Channel engine, boolean maySet, Runnable onComplete) {
-        SessionEffects effects = expected.plus(new SessionEffects(locks, Set.of()));
+        SessionEffects effects = expected.plus(new SessionEffects(locks, Set.of(), Set.of()));
         expected = SessionEffects.NONE;
         untraceable |= effects.has(Trait.UNTRACEABLE) || (effects.has(Trait.SETS_VARIABLE) && maySet);
         locks = effects.locks();

@@ -1,5 +1,7 @@
 package io.shareddb.proxy.mysql.programs;
 
+import io.shareddb.proxy.mysql.sql.StateKind;
+import io.shareddb.proxy.mysql.sql.StateUsage;
 import io.shareddb.proxy.mysql.sql.SystemVariableNames;
 import java.util.EnumSet;
 import java.util.HashSet;
@@ -14,9 +16,10 @@ import java.util.stream.Stream;
  * much.
  *
  * @param locks the names of the locks that the program acquires
+ * @param reads the state that the program may read from its caller
  */
-record SessionEffects(Set<String> locks, Set<Trait> traits) {
-    static final SessionEffects NONE = new SessionEffects(Set.of(), Set.of());
+record SessionEffects(Set<String> locks, Set<Trait> traits, Set<StateKind> reads) {
+    static final SessionEffects NONE = new SessionEffects(Set.of(), Set.of(), Set.of());
 
     private static final int MAX_LOCKS = 64;
     private static final Pattern LOCK =
@@ -56,6 +59,7 @@ record SessionEffects(Set<String> locks, Set<Trait> traits) {
     SessionEffects {
         locks = Set.copyOf(locks);
         traits = Set.copyOf(traits);
+        reads = Set.copyOf(reads);
     }
 
     /**
@@ -82,21 +86,23 @@ record SessionEffects(Set<String> locks, Set<Trait> traits) {
         if (RELEASE.matcher(body).find()) {
             traits.add(Trait.RELEASES_LOCKS);
         }
-        return bounded(locks, traits);
+        Set<StateKind> reads = StateUsage.reads(body, true, StateUsage.ALL);
+        reads.removeAll(Set.of(StateKind.DATABASE, StateKind.WARNINGS)); // A program has its own.
+        return bounded(locks, traits, reads);
     }
 
-    private static SessionEffects bounded(Set<String> locks, Set<Trait> traits) {
+    private static SessionEffects bounded(Set<String> locks, Set<Trait> traits, Set<StateKind> reads) {
         return locks.size() > MAX_LOCKS || traits.contains(Trait.UNTRACEABLE)
-                ? only(Trait.UNTRACEABLE)
-                : new SessionEffects(locks, traits);
+                ? new SessionEffects(Set.of(), Set.of(Trait.UNTRACEABLE), reads)
+                : new SessionEffects(locks, traits, reads);
     }
 
     static SessionEffects only(Trait trait) {
-        return new SessionEffects(Set.of(), Set.of(trait));
+        return new SessionEffects(Set.of(), Set.of(trait), Set.of());
     }
 
     boolean isEmpty() {
-        return locks.isEmpty() && traits.isEmpty();
+        return locks.isEmpty() && traits.isEmpty() && reads.isEmpty();
     }
 
     boolean changesSession() {
@@ -112,7 +118,7 @@ record SessionEffects(Set<String> locks, Set<Trait> traits) {
     }
 
     SessionEffects plus(SessionEffects other) {
-        return bounded(union(locks, other.locks), union(traits, other.traits));
+        return bounded(union(locks, other.locks), union(traits, other.traits), union(reads, other.reads));
     }
 
     private static <T> Set<T> union(Set<T> one, Set<T> other) {

@@ -7,8 +7,11 @@ import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.mysql.sql.UsedNames;
 import io.shareddb.log.io.FailureText;
+import io.shareddb.proxy.mysql.sql.StateKind;
+import io.shareddb.proxy.mysql.sql.StateUsage;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -109,13 +112,32 @@ public final class StoredPrograms {
                         .needsLeader();
     }
 
+    /**
+     * Returns those of the {@code wanted} kinds that the programs in a statement may read from the session.
+     *
+     * @param sql the statement, or an empty string if it is too long to be known
+     */
+    public Set<StateKind> reads(String sql, String database, boolean backslashEscapes, Set<StateKind> wanted) {
+        ProgramCatalog current = catalog;
+        Set<StateKind> found = new HashSet<>(current.all().reads());
+        found.retainAll(wanted);
+        if (sql.isEmpty()) {
+            found.removeAll(StateUsage.DIAGNOSTICS);
+        } else if (!found.isEmpty()) {
+            Set<String> names = UsedNames.of(sql, backslashEscapes).keys();
+            found.retainAll(current.effects(names, NameKey.of(database), ProgramCatalog.containsWriteKeyword(names))
+                    .reads());
+        }
+        return found;
+    }
+
     ProgramCatalog catalog() {
         return catalog;
     }
 
     /**
-     * Reloads the catalog. Completes when the catalog is up to date or the wait times out. Never completes
-     * exceptionally.
+     * Reloads the catalog. Completes with true when the catalog is up to date, and with false after a timeout or a
+     * failure.
      */
     public synchronized CompletableFuture<Boolean> refresh() {
         CompletableFuture<Boolean> running = pendingLoad;
@@ -140,6 +162,7 @@ public final class StoredPrograms {
         } catch (SQLException | RuntimeException e) {
             log.warn("stored programs cannot be read: {}", FailureText.of(e));
             CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, executor).execute(this::finishLoad);
+            future.complete(false);
         }
         future.complete(true);
     }

@@ -3,6 +3,7 @@ package io.shareddb.proxy.mysql.replay;
 import io.shareddb.protocol.capability.StatusFlag;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.OkPacket;
+import io.shareddb.protocol.packet.SessionChange;
 import io.shareddb.protocol.relay.ResponseStream;
 import io.shareddb.proxy.continuity.AnswerDigest;
 
@@ -10,7 +11,7 @@ import io.shareddb.proxy.continuity.AnswerDigest;
 public final class ResponseDigest {
     private final AnswerDigest answer = new AnswerDigest();
     private boolean generatedId;
-    private boolean openedCursor;
+    private boolean repeatable = true;
 
     /** Creates a digest that receives the definitions and rows of {@code stream}. */
     public ResponseDigest(ResponseStream stream) {
@@ -23,16 +24,27 @@ public final class ResponseDigest {
         answer.add(ok.warnings());
         answer.add(ok.info());
         generatedId |= ok.lastInsertId() != 0;
-        openedCursor |= ok.status().has(StatusFlag.CURSOR_EXISTS);
+        answer.add(ok.status().sessionFlags().bits());
+        repeatable &= !ok.status().has(StatusFlag.CURSOR_EXISTS);
+        for (SessionChange change : ok.changes()) {
+            if (change instanceof SessionChange.TransactionState state) {
+                repeatable &= !state.letters().matches(".*[rw].*");
+            }
+        }
     }
 
     public void add(ErrPacket error) {
         answer.add(error.number());
-        answer.add(error.message());
+        answer.add(error.sqlState() + error.message());
+        generatedId = true; // An insert can fail after its first row.
     }
 
-    public boolean openedCursor() {
-        return openedCursor;
+    /**
+     * Returns false after a cursor, or if the engine reports the use of a non-transactional table. A failover can
+     * change such a table, as it does the cache of a sequence.
+     */
+    public boolean isRepeatable() {
+        return repeatable;
     }
 
     boolean generatedId() {

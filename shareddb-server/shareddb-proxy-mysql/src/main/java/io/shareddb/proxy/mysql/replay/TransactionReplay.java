@@ -15,6 +15,7 @@ import io.shareddb.proxy.mysql.state.SessionState;
 import io.shareddb.proxy.stats.Obstacle;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -31,27 +32,32 @@ public final class TransactionReplay {
 
     private final SessionState state;
     private final Backend backend;
-    private final Iterator<Journal.Entry<Command>> remaining;
+    private final Iterator<? extends Journal.Entry<? extends Command>> remaining;
     private final CompletableFuture<Optional<Obstacle>> result = new CompletableFuture<>();
 
-    /**
-     * A command in a journal.
-     *
-     * @param packet the packet with its header and any parameter types, on the heap
-     * @param prepared the statement that the packet executes, which the client may have closed; null for a query
-     */
-    public record Command(ByteBuf packet, @Nullable PreparedStatement prepared) {}
+    /** A command in a journal. */
+    public interface Command {
+        /** Returns the packet with its header and any parameter types, on the heap. */
+        @Nullable
+        ByteBuf packet();
 
-    private TransactionReplay(SessionState state, Backend backend, Journal<Command> journal) {
+        /** Returns the statement that the packet executes, which the client may have closed; null for a query. */
+        @Nullable
+        PreparedStatement prepared();
+    }
+
+    private TransactionReplay(
+            SessionState state, Backend backend, List<? extends Journal.Entry<? extends Command>> journal) {
         this.state = state;
         this.backend = backend;
-        this.remaining = journal.entries().iterator();
+        this.remaining = journal.iterator();
     }
 
     /** Starts a replay on an idle backend. The result is empty on success. Otherwise the caller must roll back. */
     public static CompletionStage<Optional<Obstacle>> run(
-            SessionState state, Backend backend, Journal<Command> journal) {
+            SessionState state, Backend backend, List<? extends Journal.Entry<? extends Command>> journal) {
         TransactionReplay replay = new TransactionReplay(state, backend, journal);
+        backend.spoilDiagnostics();
         replay.runNext();
         return replay.result;
     }
@@ -61,8 +67,8 @@ public final class TransactionReplay {
             result.complete(Optional.empty());
             return;
         }
-        Journal.Entry<Command> entry = remaining.next();
-        ByteBuf packet = entry.request().packet();
+        Journal.Entry<? extends Command> entry = remaining.next();
+        ByteBuf packet = Objects.requireNonNull(entry.request().packet());
         PreparedStatement prepared = entry.request().prepared();
         if (prepared == null) {
             backend.send(packet.retainedDuplicate(), new Comparison(ResponseType.RESULTS, entry.digest()).stream);
@@ -135,7 +141,7 @@ public final class TransactionReplay {
                 return;
             }
             if (digest.generatedId()) {
-                state.onInsertIdGenerated();
+                state.invalidateInsertId();
             }
             runNext();
         }

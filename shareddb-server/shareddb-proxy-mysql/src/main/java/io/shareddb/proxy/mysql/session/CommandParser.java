@@ -384,7 +384,7 @@ final class CommandParser {
 
     /** Returns the classification of the prepare step, which executes nothing but needs the statement's tables. */
     private static Statement preparation(Statement prepared) {
-        return Statement.of(Kind.READ, prepared.target());
+        return prepared.needsNoData() ? NO_TABLES : Statement.of(Kind.READ, prepared.target());
     }
 
     private Plan execute(int command, ByteBuf packet) {
@@ -393,17 +393,13 @@ final class CommandParser {
         if (prepared == null) {
             return reject(packet, ProxyErrors.unknownPrepared(id, "mysqld_stmt_execute"));
         }
-        if (prepared.isLongDataLost()) {
-            packet.release();
-            prepared.clearLongData();
-            return Plan.reject(ProxyErrors.rolledBack());
-        }
         listenerCall().ifPresent(call -> call.reportExecution(prepared.text()));
         trackCursor(command, packet, HEADER_BYTES);
         boolean includesTypes = prepared.recordTypes(command, packet, HEADER_BYTES);
         ClientCommand request = new ClientCommand(
                         command, prepared.statementFor(packet), ResponseType.EXECUTION, packet)
                 .withPrepared(prepared)
+                .withReplaySql(prepared.statement().kind() == Kind.SET ? prepared.text() : "")
                 .countedBy(recorder.counter(prepared))
                 .withHint(prepared.hint())
                 .withTypesIncluded(includesTypes);

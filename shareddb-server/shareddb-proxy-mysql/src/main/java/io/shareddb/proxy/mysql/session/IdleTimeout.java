@@ -4,6 +4,7 @@ import io.shareddb.protocol.capability.Capability;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.endpoint.OutputProgress;
+import io.shareddb.proxy.mysql.client.IdleReaper;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.execution.CommandExecutor;
 import io.shareddb.proxy.mysql.state.LoginDefaults;
@@ -25,12 +26,6 @@ final class IdleTimeout {
     private static final Logger log = LoggerFactory.getLogger(IdleTimeout.class);
 
     /**
-     * Multiplies the delay before backends are released if one holds warnings or an error, which the client may still
-     * query. The factor does not apply while other sessions wait for a connection.
-     */
-    private static final int DIAGNOSTICS_FACTOR = 6;
-
-    /**
      * Timeouts up to this length get their own timer. The periodic check of all sessions is frequent enough for longer
      * ones.
      */
@@ -40,6 +35,7 @@ final class IdleTimeout {
 
     private final Session session;
     private final CommandExecutor executor;
+    private final IdleReaper reaper;
 
     private final OutputProgress output = new OutputProgress();
     private Optional<Duration> globalTimeout = Optional.empty(); // The global value when the session started.
@@ -47,7 +43,8 @@ final class IdleTimeout {
     private @Nullable Future<?> timer;
     private boolean timerScheduled; // True while a check of the session's own timeout is scheduled.
 
-    IdleTimeout(Session session, CommandExecutor executor) {
+    IdleTimeout(Session session, CommandExecutor executor, IdleReaper reaper) {
+        this.reaper = reaper;
         this.session = session;
         this.executor = executor;
     }
@@ -137,7 +134,9 @@ final class IdleTimeout {
                     session.id(),
                     Duration.ofNanos(idleNanos).toMillis());
             disconnect();
-        } else if (idleNanos > releaseDelay(timeouts, underPressure).toNanos()) {
+        } else if (idleNanos > timeouts.engineIdle().toNanos()
+                || (reaper.isShort() && idleNanos > IdleReaper.SHORTAGE_DELAY.toNanos())
+                || (underPressure && idleNanos > RELEASE_DELAY_UNDER_PRESSURE.toNanos())) {
             executor.releaseBackends();
         }
     }
@@ -155,14 +154,6 @@ final class IdleTimeout {
     private Duration idleTimeout(ProxyConfig.Timeouts timeouts) {
         boolean interactive = session.capabilities().has(Capability.INTERACTIVE);
         return waitTimeout().orElse(interactive ? timeouts.interactiveIdle() : timeouts.idle());
-    }
-
-    private Duration releaseDelay(ProxyConfig.Timeouts timeouts, boolean underPressure) {
-        Duration delay = timeouts.engineIdle();
-        if (underPressure) {
-            return delay.compareTo(RELEASE_DELAY_UNDER_PRESSURE) > 0 ? RELEASE_DELAY_UNDER_PRESSURE : delay;
-        }
-        return session.state().warnings().areOnABackend() ? delay.multipliedBy(DIAGNOSTICS_FACTOR) : delay;
     }
 
     /**

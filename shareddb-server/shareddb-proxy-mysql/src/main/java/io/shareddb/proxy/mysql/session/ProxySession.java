@@ -26,9 +26,9 @@ import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.client.SessionHandle;
 import io.shareddb.proxy.mysql.client.SessionRegistry;
 import io.shareddb.proxy.mysql.execution.CommandExecutor;
+import io.shareddb.proxy.mysql.execution.Diagnostics;
 import io.shareddb.proxy.mysql.execution.LongStatement;
 import io.shareddb.proxy.mysql.execution.Request;
-import io.shareddb.proxy.mysql.execution.SessionWarnings;
 import io.shareddb.proxy.mysql.local.BinlogCommands;
 import io.shareddb.proxy.mysql.local.BinlogStatements;
 import io.shareddb.proxy.mysql.local.KillHandler;
@@ -36,8 +36,10 @@ import io.shareddb.proxy.mysql.local.ProxyStatements;
 import io.shareddb.proxy.mysql.local.SessionQueries;
 import io.shareddb.proxy.mysql.sql.ClassificationCache;
 import io.shareddb.proxy.mysql.sql.KillStatement;
+import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.sql.Statement;
 import io.shareddb.proxy.mysql.sql.StatementClassifier;
+import io.shareddb.proxy.mysql.state.SessionState;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -97,7 +99,7 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
         this.client = new ClientConnection(channel, commands, new Lifecycle());
         this.session = new Session(factory.node, shared.memory(), shared.watermark(), id, client);
         this.executor = new CommandExecutor(session, shared);
-        this.idleTimeout = new IdleTimeout(session, executor);
+        this.idleTimeout = new IdleTimeout(session, executor, shared.idleReaper());
         this.starter = new SessionStarter(session, auth, shared.watermark(), executor, idleTimeout);
         this.killHandler = new KillHandler(session, sessions, queries, auth.accounts());
         this.binlogCommands =
@@ -218,7 +220,7 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
 
         @Override
         public void commandFailed(ErrPacket error) {
-            SessionWarnings.onOwnError(session, error);
+            Diagnostics.onOwnError(session, error);
         }
 
         @Override
@@ -283,7 +285,7 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
         if (plan instanceof Plan.Forward forward) {
             executor.start(forward.command());
         } else if (plan instanceof Plan.Local local) {
-            SessionWarnings.onOwnStatement(session);
+            Diagnostics.onOwnStatement(session);
             local.reply().sendTo(session);
         } else if (plan instanceof Plan.Silent) {
             client.finish();
@@ -322,20 +324,21 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Answers {@code COM_PING}. Also pings the backend of a pinned session, so that it does not reach its
+     * Answers {@code COM_PING}. Also pings a backend that holds state, so that it does not reach its
      * {@code wait_timeout}.
      */
     private void ping() {
         if (!session.isPeer()) { // A peer also pings its idle connections.
-            session.state().forgetRowCount();
+            session.backends().forget(StateKind.ROW_COUNT, null);
         }
         Runnable response = () -> client.reply(OkPacket.of(session.state().lastStatus()));
-        Backend writer = session.backends().get(ConnectionRole.WRITER);
-        if (writer == null || !session.state().isPinned() || !writer.isIdle()) {
-            response.run();
-        } else {
-            InternalQuery.ping(writer).thenRun(response);
-        }
+        SessionState state = session.state();
+        session.backends().all().stream()
+                .filter(backend -> state.deferred().needs(backend)
+                        || (backend.route().role() == ConnectionRole.WRITER && state.isPinned()))
+                .filter(Backend::isIdle)
+                .findFirst()
+                .ifPresentOrElse(backend -> InternalQuery.ping(backend).thenRun(response), response);
     }
 
     private void kill(KillStatement kill) {

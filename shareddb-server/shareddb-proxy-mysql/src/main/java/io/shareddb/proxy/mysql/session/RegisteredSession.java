@@ -181,7 +181,9 @@ final class RegisteredSession implements SessionHandle {
             return WorkState.NONE;
         }
         ResponseListener inFlight = active.inFlight();
-        if (inFlight != null && inFlight.backend() == writer && !inFlight.isOnlyThrottled()) {
+        if (inFlight == null
+                ? executor.prepareHandover(writer)
+                : inFlight.backend() == writer && !inFlight.isOnlyThrottled()) {
             return WorkState.EXECUTING;
         }
         return session.state().inTransaction() ? WorkState.IN_TRANSACTION : WorkState.NONE;

@@ -140,20 +140,9 @@ final class ReadRules {
         return PinDetector.releasedLock(tokens).map(read::removingPins).orElse(read);
     }
 
-    /** Returns whether the result may depend on the data. A {@code FROM} inside a function call also counts. */
+    /** Returns whether the result may depend on the data. */
     private static boolean readsTables(List<Token> tokens) {
-        if (!tokens.get(0).isWord("SELECT") && !tokens.get(0).isWord("DO")) {
-            return true;
-        }
-        for (int i = 1; i < tokens.size(); i++) {
-            boolean dual = i + 1 < tokens.size() && tokens.get(i + 1).isWord("DUAL");
-            if ((tokens.get(i).isWord("FROM") && !dual)
-                    || tokens.get(i).isWord("TABLE")
-                    || tokens.get(i).isWord("JOIN")) {
-                return true;
-            }
-        }
-        return false;
+        return !(tokens.get(0).isWord("SELECT") || tokens.get(0).isWord("DO")) || StateUsage.namesTable(tokens);
     }
 
     /** Detects {@code SELECT * FROM information_schema.TABLES}, whose columns include the next auto-increment value. */

@@ -2,13 +2,10 @@ package io.shareddb.proxy.mysql.sql;
 
 import io.shareddb.engine.mysql.sql.HintScanner;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 /**
  * Finds and rewrites references to sessions, which an engine would resolve against its own connections. These are
@@ -22,7 +19,6 @@ public final class SessionReferences {
     private static final String IS_USED_LOCK = "IS_USED_LOCK";
     private static final int MAX_ALIAS_LENGTH = 255;
     private static final int MAX_REWRITTEN_LENGTH = 4 << 20;
-    private static final Pattern FOUND_ROWS = Pattern.compile("(?i)(?=[^;]*+;?\\s*$)[^;]*\\bFOUND_ROWS[(][)]");
 
     /**
      * Schemas and tables that contain the engine's connection ids, with which queries compare {@code CONNECTION_ID()}.
@@ -62,75 +58,7 @@ public final class SessionReferences {
     private static final HintScanner HINTS =
             new HintScanner(List.of("connection_id", "processlist", "kill", "is_used_lock"));
 
-    private static final List<String> CONTEXT_FUNCTIONS =
-            List.of("row_count", "found_rows", "diagnostics", "database", "schema");
-    private static final HintScanner CONTEXT_HINTS = new HintScanner(CONTEXT_FUNCTIONS);
-    private static final HintScanner WARNING_HINTS = new HintScanner(List.of("warning", "error", "diagnostics"));
-
     private SessionReferences() {}
-
-    /**
-     * Returns the functions, in upper case, with which the first statement of {@code sql} asks for its default
-     * database or about an earlier statement. {@code GET DIAGNOSTICS} counts as such a function.
-     */
-    public static Set<String> contextFunctions(String sql, boolean backslashEscapes) {
-        if (!CONTEXT_HINTS.occursIn(sql)) {
-            return Set.of();
-        }
-        List<Token> tokens = Tokenizer.tokenize(sql, backslashEscapes).list();
-        boolean definition = isDefinition(tokens);
-        Set<String> used = new HashSet<>();
-        for (int i = 0; !definition && i < tokens.size() && !tokens.get(i).isSymbol(";"); i++) {
-            String name = tokens.get(i).text();
-            if (CONTEXT_FUNCTIONS.contains(name.toLowerCase(Locale.ROOT))
-                    && (tokens.get(0).isWord("GET") || isCall(tokens, i, name))) {
-                used.add(name);
-            }
-        }
-        return used;
-    }
-
-    /** Returns whether the first statement of {@code sql} lists or counts the warnings or errors of an earlier one. */
-    public static boolean readsWarnings(String sql, boolean backslashEscapes) {
-        return firstReaderOfWarnings(sql, backslashEscapes) == 0;
-    }
-
-    /** Returns the index of the first statement in {@code sql} that lists or counts warnings or errors, or -1. */
-    public static int firstReaderOfWarnings(String sql, boolean backslashEscapes) {
-        List<Token> tokens = WARNING_HINTS.occursIn(sql)
-                ? Tokenizer.tokenize(sql, backslashEscapes).list()
-                : List.of();
-        int index = 0;
-        int start = 0;
-        for (int end = 1; end <= tokens.size(); end++) {
-            if (end == tokens.size() || tokens.get(end).isSymbol(";")) {
-                List<Token> statement = tokens.subList(start, end);
-                if (isDefinition(statement)) {
-                    return -1; // The statements that follow may be its body.
-                }
-                if (isDiagnosticStatement(statement)
-                        || statement.stream().anyMatch(SessionReferences::isDiagnosticVariable)) {
-                    return index;
-                }
-                index++;
-                start = end + 1;
-            }
-        }
-        return -1;
-    }
-
-    private static boolean isDiagnosticVariable(Token token) {
-        return token.kind() == Token.Kind.SYSTEM_VARIABLE && ReadRules.DIAGNOSTIC_VARIABLES.contains(token.text());
-    }
-
-    /** Returns whether {@code tokens} begin with a statement that only lists or counts warnings. */
-    static boolean isDiagnosticStatement(List<Token> tokens) {
-        if (tokens.size() < 2 || !tokens.get(0).isWord("SHOW")) {
-            return tokens.size() > 1 && tokens.get(0).isWord("GET");
-        }
-        Token subject = tokens.get(1);
-        return subject.isWord("WARNINGS") || subject.isWord("ERRORS") || subject.isWord("COUNT");
-    }
 
     /** Returns whether {@code sql} is {@code SHOW WARNINGS} without a limit or further statements. */
     public static boolean isShowWarnings(String sql) {
@@ -139,13 +67,6 @@ public final class SessionReferences {
                 && tokens.get(0).isWord("SHOW")
                 && tokens.get(1).isWord("WARNINGS")
                 && tokens.stream().skip(2).allMatch(token -> token.isSymbol(";"));
-    }
-
-    /** Returns whether the statement defines an object whose expressions run later. */
-    private static boolean isDefinition(List<Token> tokens) {
-        return !tokens.isEmpty()
-                && isDdlKeyword(tokens.get(0))
-                && tokens.stream().limit(5).noneMatch(token -> token.isWord("TABLE"));
     }
 
     /**
@@ -160,25 +81,8 @@ public final class SessionReferences {
      * routines and views are not changed, nor are queries that use the engine's connection ids.
      */
     public static String withConnectionId(String sql, boolean backslashEscapes, long id) {
-        Tokenizer.Tokens tokenized = Tokenizer.tokenize(sql, backslashEscapes);
-        return tokenized.list().stream().anyMatch(SessionReferences::isEngineIdTable)
-                ? sql
-                : replaceCalls(sql, tokenized, CONNECTION_ID, id);
-    }
-
-    /** Returns whether {@code sql} may read the {@code FOUND_ROWS()} of an earlier statement. */
-    public static boolean usesFoundRows(String sql) {
-        return sql.contains("()") && FOUND_ROWS.matcher(sql).lookingAt();
-    }
-
-    /** Replaces each {@code FOUND_ROWS()} with {@code rows}, like {@link #withConnectionId}. */
-    public static String withFoundRows(String sql, boolean backslashEscapes, long rows) {
-        return replaceCalls(sql, Tokenizer.tokenize(sql, backslashEscapes), "FOUND_ROWS", rows);
-    }
-
-    private static String replaceCalls(String sql, Tokenizer.Tokens tokenized, String function, long result) {
-        List<Token> tokens = tokenized.list();
-        if (tokens.isEmpty() || tokens.stream().anyMatch(SessionReferences::isDdlKeyword)) {
+        List<Token> tokens = Tokenizer.tokenize(sql, backslashEscapes).list();
+        if (tokens.stream().anyMatch(token -> isDdlKeyword(token) || isEngineIdTable(token))) {
             return sql;
         }
         StringBuilder text = new StringBuilder(sql.length() + 32);
@@ -191,12 +95,12 @@ public final class SessionReferences {
             if (depth == 0 && token.kind() == Token.Kind.WORD) {
                 inSelectList = token.isWord("SELECT") || (inSelectList && !AFTER_SELECT_LIST.contains(token.text()));
             }
-            if (!isCall(tokens, i, function)) {
+            if (!isCall(tokens, i, CONNECTION_ID)) {
                 continue;
             }
-            int start = tokenized.list().get(i).begin();
-            int end = tokenized.list().get(i + 2).begin() + 1;
-            text.append(sql, copied, start).append(result);
+            int start = token.begin();
+            int end = tokens.get(i + 2).begin() + 1;
+            text.append(sql, copied, start).append(id);
             if (inSelectList && depth == 0 && isWholeColumn(tokens, i, i + 2)) {
                 text.append(" AS `").append(sql, start, end).append('`');
             }
@@ -268,7 +172,7 @@ public final class SessionReferences {
         return -1;
     }
 
-    private static boolean isDdlKeyword(Token token) {
+    static boolean isDdlKeyword(Token token) {
         return token.isWord("CREATE") || token.isWord("ALTER");
     }
 
@@ -277,7 +181,7 @@ public final class SessionReferences {
                 && ENGINE_ID_TABLES.contains(Token.word(token.text()).text());
     }
 
-    private static boolean isCall(List<Token> tokens, int index, String function) {
+    static boolean isCall(List<Token> tokens, int index, String function) {
         return tokens.get(index).isWord(function)
                 && index + 2 < tokens.size()
                 && tokens.get(index + 1).isSymbol("(")

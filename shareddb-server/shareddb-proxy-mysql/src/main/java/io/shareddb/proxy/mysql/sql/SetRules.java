@@ -13,15 +13,8 @@ import java.util.Set;
 /** Decides which {@code SET} statements can be replayed on another connection with the same effect. */
 final class SetRules {
     /** Variables that act as commands rather than settings, or that belong to one engine session. */
-    private static final Set<String> NOT_REPLAYABLE = Set.of(
-            "INSERT_ID",
-            "LAST_INSERT_ID",
-            "IDENTITY",
-            "PSEUDO_THREAD_ID",
-            "TIMESTAMP",
-            "RAND_SEED1",
-            "RAND_SEED2",
-            "PROFILING");
+    private static final Set<String> NOT_REPLAYABLE =
+            Set.of("INSERT_ID", "PSEUDO_THREAD_ID", "TIMESTAMP", "RAND_SEED1", "RAND_SEED2", "PROFILING");
 
     /** Variables whose assignments change only part of the value, so that only the engine knows the complete value. */
     private static final Set<String> PARTIALLY_ASSIGNED =
@@ -142,6 +135,8 @@ final class SetRules {
                 return Statement.UNKNOWN;
             } else if (userVariable) {
                 pins.add(SessionPin.of(StateKind.USER_VARIABLE));
+            } else if (variable.equals("LAST_INSERT_ID") || variable.equals("IDENTITY")) {
+                pins.add(SessionPin.of(StateKind.INSERT_ID));
             } else if (NOT_REPLAYABLE.contains(variable)) {
                 boolean resets = tokens.size() == 3 && RESETTABLE.contains(variable) && isReset(value.get(0));
                 if (resets) {
@@ -182,7 +177,7 @@ final class SetRules {
     /** Returns the target on which the assigned expressions evaluate correctly. */
     private static Target targetOfValues(List<Token> tokens) {
         Statement read = ReadRules.classifyRead(tokens);
-        return read.kind() == Kind.READ ? read.target() : Target.LEADER;
+        return read.kind() == Kind.READ && !StateUsage.namesTable(tokens) ? read.target() : Target.LEADER;
     }
 
     /** Returns the index of the comma after the value, or the number of tokens. */

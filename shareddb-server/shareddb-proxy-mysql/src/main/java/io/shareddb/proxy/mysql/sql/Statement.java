@@ -193,6 +193,11 @@ public record Statement(
         return mayPin() && addsPins.stream().anyMatch(pin -> pin.reason() == StateKind.ROUTINE);
     }
 
+    /** Returns whether any engine can run the statement, and it uses no table. */
+    public boolean needsNoData() {
+        return target == Target.NO_TABLES || (target == Target.ANY && kind != Kind.READ);
+    }
+
     /** Returns whether the statement may need disk space. */
     public boolean needsDiskSpace() {
         return changesRows() || (kind == Kind.OTHER && !setsComputedValues());

@@ -54,8 +54,8 @@ public final class StatementClassifier {
     }
 
     /**
-     * Classifies a text that is too long for a token index. The result is conservative: it pins the session, and it
-     * reports a change of global variables or events whenever the text contains the keyword.
+     * Classifies a text that is too long for a token index. The result is conservative: all but plain DML pins the
+     * session, and counts as a change of global variables or events if it contains the keyword.
      *
      * @param multiStatements whether the engine would execute further statements after the first one
      */
@@ -63,16 +63,21 @@ public final class StatementClassifier {
         SqlTokens tokens = new SqlTokens(sql, backslashEscapes);
         tokens.advance();
         boolean dml = tokens.is("INSERT") || tokens.is("UPDATE") || tokens.is("DELETE") || tokens.is("REPLACE");
-        if (dml && !multiStatements && !tokens.sawExecutableComment()) {
-            return Statement.of(Kind.DML, Target.LEADER).addingPins(StateKind.LONG_STATEMENT);
-        }
+        dml &= !tokens.sawExecutableComment();
+        boolean plain = true;
         Set<Effect> effects = EnumSet.noneOf(Effect.class);
-        while (tokens.advance() != SqlTokens.Kind.END) {
+        for (boolean ended = false; tokens.advance() != SqlTokens.Kind.END; ended = tokens.isSymbol(';')) {
+            plain &= !ended && "@\"".indexOf(sql.charAt(tokens.begin())) < 0 && !tokens.is("GET_LOCK");
             if (tokens.is("GLOBAL") || tokens.is("PERSIST") || tokens.is("PERSIST_ONLY")) {
                 effects.add(Effect.SETS_GLOBALS);
             } else if (tokens.is("EVENT")) {
                 effects.add(Effect.CHANGES_EVENTS);
             }
+        }
+        plain &= !tokens.sawExecutableComment();
+        if (dml && (plain || !multiStatements)) {
+            return Statement.of(Kind.DML, Target.LEADER)
+                    .addingPins(plain ? StateKind.INSERT_ID : StateKind.LONG_STATEMENT);
         }
         return Statement.of(Kind.OTHER, Target.LEADER)
                 .addingPins(StateKind.LONG_STATEMENT)

@@ -22,11 +22,15 @@ public record LoginDefaults(List<String> variables, List<String> values) {
             "@@max_user_connections",
             "IFNULL(LENGTH(@@init_connect), 0)",
             "@@GLOBAL.wait_timeout",
-            "@@GLOBAL.interactive_timeout");
+            "@@GLOBAL.interactive_timeout",
+            "@@max_connections");
+    static final List<String> TRANSACTION_TIMEOUTS =
+            List.of("idle_transaction_timeout", "idle_write_transaction_timeout", "idle_readonly_transaction_timeout");
     private static final String RECENT =
             "transaction_read_only transaction_isolation block_encryption_mode explicit_defaults_for_timestamp";
     private static final String MARIADB_ONLY =
-            " max_statement_time old_mode default_regex_flags check_constraint_checks";
+            " max_statement_time old_mode default_regex_flags check_constraint_checks "
+                    + String.join(" ", TRANSACTION_TIMEOUTS);
     private static final List<String> MYSQL = withCommon(RECENT + " max_execution_time");
     private static final List<String> MARIADB = withCommon(RECENT + MARIADB_ONLY);
     private static final List<String> OLD_MARIADB = withCommon("tx_read_only tx_isolation" + MARIADB_ONLY);
@@ -64,6 +68,10 @@ public record LoginDefaults(List<String> variables, List<String> values) {
     /** Returns the account in the format of {@code CURRENT_USER()}. */
     public String account() {
         return values.get(0);
+    }
+
+    public int maxConnections() {
+        return Integer.parseInt(values.get(6));
     }
 
     boolean limitsConnections() {

@@ -1,52 +1,36 @@
 package io.shareddb.proxy.mysql.state;
 
-/**
- * The state that a session has lost with a connection. The proxy must report such a loss to the client. Event loop
- * only.
- */
+import io.shareddb.proxy.mysql.sql.StateKind;
+import java.util.EnumSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The state that a session has lost with a connection. {@link StateKind} gives the effects. Event loop only. */
 public final class LostState {
-    private boolean insertIdLost;
-    private boolean sequenceValuesLost;
+    /** The variable with which a node gives the leader the {@link #values}, separated by commas. */
+    public static final String VARIABLE = "shareddb_lost";
+
+    private final Set<StateKind> values = EnumSet.noneOf(StateKind.class);
+    private @Nullable StateKind fatal;
     private boolean transactionLost;
-    private boolean stateLost;
 
-    /** Records which state the connection to the leader held when it was lost. */
-    void add(boolean transaction, boolean state, boolean sequenceValues, boolean insertId) {
-        transactionLost |= transaction;
-        stateLost |= state;
-        sequenceValuesLost |= sequenceValues;
-        insertIdLost |= insertId;
+    public void add(StateKind kind) {
+        switch (kind.fate()) {
+            case ROLLS_BACK -> transactionLost = true;
+            case USE_ENDS_SESSION -> values.add(kind);
+            case ENDS_SESSION -> fatal = kind;
+            case CARRIED_OVER, USE_IS_REFUSED -> throw new IllegalArgumentException("the backends track " + kind);
+        }
     }
 
-    void insertIdReplaced() {
-        insertIdLost = false;
+    /** Returns the lost values that matter only if the session uses them. Only the engine's proof may remove one. */
+    public Set<StateKind> values() {
+        return values;
     }
 
-    void sequenceValuesReplaced() {
-        sequenceValuesLost = false;
-    }
-
-    /** Returns whether {@code LAST_INSERT_ID()} was lost with its connection and no insert has set it since. */
-    public boolean insertIdLost() {
-        return insertIdLost;
-    }
-
-    /**
-     * Returns whether the values of {@code LASTVAL} may have been lost with a connection, and no statement that could
-     * use a sequence has run since.
-     */
-    public boolean sequenceValuesLost() {
-        return sequenceValuesLost;
-    }
-
-    /** Records the loss of a setting that existed only on the lost connection. */
-    public void markSettingLost() {
-        stateLost = true;
-    }
-
-    /** Records the loss of a transaction whose first statement has had no response. */
-    public void markTransactionLost() {
-        transactionLost = true;
+    /** Returns a loss that ends the session, or null. */
+    public @Nullable StateKind fatal() {
+        return fatal;
     }
 
     public boolean transactionLost() {
@@ -57,11 +41,8 @@ public final class LostState {
         transactionLost = false;
     }
 
-    public boolean stateLost() {
-        return stateLost;
-    }
-
+    /** Returns whether the next command must report a loss. */
     public boolean any() {
-        return transactionLost || stateLost || sequenceValuesLost || insertIdLost;
+        return transactionLost || fatal != null;
     }
 }

@@ -26,9 +26,8 @@ public final class Pins {
         return pins.isEmpty();
     }
 
-    /** Returns whether any pin represents state that would be lost with its connection. */
-    boolean isIrreplaceable() {
-        return pins.stream().anyMatch(pin -> pin.reason() != StateKind.SESSION_STATUS);
+    void addKindsTo(LostState lost) {
+        pins.forEach(pin -> lost.add(pin.reason()));
     }
 
     void addLabelsTo(Set<String> labels) {

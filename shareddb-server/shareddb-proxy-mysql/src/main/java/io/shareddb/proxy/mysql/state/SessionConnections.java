@@ -4,6 +4,7 @@ import io.shareddb.engine.role.RoleView;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.BackendPool;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
+import io.shareddb.proxy.mysql.sql.StateKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -78,6 +79,16 @@ public final class SessionConnections {
 
     private static boolean isWritable(@Nullable Backend backend) {
         return backend == null || backend.channel().isWritable();
+    }
+
+    /** Records that no connection but {@code holder} has the session's diagnostic value {@code kind}. */
+    public void forget(StateKind kind, @Nullable Backend holder) {
+        if (writer != null && writer != holder) {
+            writer.diagnostics().remove(kind);
+        }
+        if (reader != null && reader != holder) {
+            reader.diagnostics().remove(kind);
+        }
     }
 
     public void closeAll() {

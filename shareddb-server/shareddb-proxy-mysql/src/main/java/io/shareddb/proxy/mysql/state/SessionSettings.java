@@ -109,14 +109,9 @@ public final class SessionSettings {
         return Optional.ofNullable(waitTimeout);
     }
 
-    /** Records the session's {@code LAST_INSERT_ID()}, which must be restored on every new connection. */
-    void insertId(String id) {
+    /** Records the session's {@code LAST_INSERT_ID()}, which each new connection gets; null if it is lost. */
+    void insertId(@Nullable String id) {
         insertId = id;
-    }
-
-    /** Clears the insert id after it was lost with the connection to the leader. */
-    void clearInsertId() {
-        insertId = null;
     }
 
     /** Returns the statement that a new connection to the leader must execute first. */

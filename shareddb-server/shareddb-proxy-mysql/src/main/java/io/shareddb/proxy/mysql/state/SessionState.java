@@ -4,7 +4,9 @@ import io.shareddb.engine.mysql.sql.ClientCharset;
 import io.shareddb.protocol.capability.CharacterSet;
 import io.shareddb.protocol.capability.ServerStatus;
 import io.shareddb.protocol.capability.StatusFlag;
+import io.shareddb.protocol.packet.TextRow;
 import io.shareddb.proxy.config.ProxyConfig;
+import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.programs.ProgramState;
 import io.shareddb.proxy.mysql.sql.SessionPin;
@@ -19,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The state that the proxy keeps for a session between commands. Event loop only. */
 public final class SessionState {
+    private static final String INSERT_ID = "LAST_INSERT_ID()";
+
     private final SessionSettings variables = new SessionSettings();
     private final PreparedStatements prepared = new PreparedStatements();
     private final TrackedChanges tracked = new TrackedChanges();
@@ -27,7 +31,8 @@ public final class SessionState {
     private final Pins pins = new Pins(variables);
     private final ReadPosition position = new ReadPosition();
     private final LostState lost = new LostState();
-    private final Warnings warnings = new Warnings();
+    private final DeferredReads deferred = new DeferredReads();
+    private @Nullable TextRow warnings;
     private CharacterSet characterSet = CharacterSet.UTF8;
     private ClientCharset charset = ClientCharset.PLAIN;
     private boolean hiddenState;
@@ -35,9 +40,6 @@ public final class SessionState {
     private boolean insertIdUnknown;
     private BinlogSettings binlog = BinlogSettings.NONE;
     private @Nullable ConnectionRole lastRole;
-    private @Nullable ConnectionRole selectRole;
-    private boolean rowCountLost;
-    private boolean lastSelectLost;
     private @Nullable LoginDefaults loginDefaults;
     private @Nullable Boolean transactionReplay;
 
@@ -136,10 +138,20 @@ public final class SessionState {
 
     /** Returns whether {@code COMMIT} certainly neither starts another transaction nor ends the session. */
     public boolean commitsPlainly() {
+        return isUnchanged("completion_type", "NO_CHAIN");
+    }
+
+    /** Returns whether the engine may roll back a transaction because it is idle. */
+    public boolean mayExpireTransactions() {
+        return !LoginDefaults.TRANSACTION_TIMEOUTS.stream().allMatch(timeout -> isUnchanged(timeout, "0"));
+    }
+
+    private boolean isUnchanged(String variable, String usual) {
         return loginDefaults != null
-                && loginDefaults.value("completion_type").equals("NO_CHAIN")
+                && (!loginDefaults.variables().contains(variable)
+                        || loginDefaults.value(variable).equals(usual))
                 && variables.entriesAfter(0, true).stream()
-                        .noneMatch(entry -> entry.names().contains("completion_type"));
+                        .noneMatch(entry -> entry.names().contains(variable));
     }
 
     /** Returns whether the session wants its interrupted transactions to be replayed. */
@@ -160,11 +172,6 @@ public final class SessionState {
                 || variables.autoIsNull()
                 || inTransaction()
                 || !transaction.isAutocommit();
-    }
-
-    /** Returns whether the connection to the leader holds state that cannot be restored on another connection. */
-    boolean hasIrreplaceableState() {
-        return variables.overflowed() || programs.holdsState() || pins.isIrreplaceable();
     }
 
     /**
@@ -195,8 +202,17 @@ public final class SessionState {
         peerSetting = true;
     }
 
-    public Warnings warnings() {
+    /** Returns null if the session has no warnings, and otherwise the row that stands for them once they are lost. */
+    public @Nullable TextRow warnings() {
         return warnings;
+    }
+
+    public void warnings(@Nullable TextRow substitute) {
+        warnings = substitute;
+    }
+
+    public DeferredReads deferred() {
+        return deferred;
     }
 
     /** Returns whether only the connection to the leader knows the current {@code LAST_INSERT_ID()}. */
@@ -204,21 +220,26 @@ public final class SessionState {
         return insertIdUnknown;
     }
 
-    /** Records that the engine generated an id, which may or may not be the new {@code LAST_INSERT_ID()}. */
-    public void onInsertIdGenerated() {
-        insertIdUnknown = true;
-        lost.insertIdReplaced();
-    }
-
-    /** Records that the engine may have generated an id without reporting it. */
+    /** Records that the engine may have changed {@code LAST_INSERT_ID()}. The id in an OK packet need not be it. */
     public void invalidateInsertId() {
         insertIdUnknown = true;
+        deferred.invalidate(INSERT_ID);
     }
 
-    /** Records the {@code LAST_INSERT_ID()} that the engine has reported. */
-    public void recordInsertId(String id) {
-        insertIdUnknown = false;
-        variables.insertId(id);
+    /** Adds an unknown {@code LAST_INSERT_ID()} to the deferred reads, because the session leaves {@code writer}. */
+    public void deferInsertId(Backend writer) {
+        if (insertIdUnknown) {
+            deferred.add(writer, INSERT_ID, result -> {
+                String id = result.value().filter(text -> text.matches("\\d+")).orElse(null);
+                insertIdUnknown = false;
+                variables.insertId(id);
+                if (id == null) {
+                    lost.add(StateKind.INSERT_ID);
+                } else if (!id.equals("0")) { // Each new connection starts with 0.
+                    lost.values().remove(StateKind.INSERT_ID);
+                }
+            });
+        }
     }
 
     /** Returns readable labels for the reasons that currently pin the session to the leader. */
@@ -246,12 +267,11 @@ public final class SessionState {
     /** Adds the pins of {@code statement} before it runs, because it may leave state even if it fails halfway. */
     public void beginStatement(Statement statement, ProxyMetrics metrics) {
         pins.beginStatement();
-        if (statement.changesRows() || statement.callsRoutine()) {
-            lost.sequenceValuesReplaced();
-        }
         for (SessionPin pin : statement.addsPins()) {
             if (pin.reason() == StateKind.ROUTINE) {
                 hiddenState = true;
+            } else if (pin.reason() == StateKind.INSERT_ID) {
+                invalidateInsertId();
             } else {
                 pins.add(pin, metrics);
             }
@@ -289,7 +309,7 @@ public final class SessionState {
 
     /** Returns an estimate of the heap that the client's statements, settings and names occupy, in bytes. */
     public long retainedBytes() {
-        return prepared.retainedBytes() + variables.retainedBytes() + pins.retainedBytes() + warnings.retainedBytes();
+        return prepared.retainedBytes() + variables.retainedBytes() + pins.retainedBytes();
     }
 
     /** Releases the prepared statements when the session is closed or reset. */
@@ -297,13 +317,23 @@ public final class SessionState {
         prepared.clear();
     }
 
-    /** Records that the connection to the leader was lost, together with the state that only this connection held. */
-    public void onWriterLost() {
-        lost.add(inTransaction(), hasIrreplaceableState(), hiddenState, insertIdUnknown);
-        if (insertIdUnknown) {
-            insertIdUnknown = false;
-
-            variables.clearInsertId();
+    /** Records that the session has lost or released its connection to the leader, and the state on it. */
+    public void onWriterLost(Backend writer) {
+        deferInsertId(writer);
+        deferred.onLost(writer);
+        pins.addKindsTo(lost);
+        if (programs.holdsState()) {
+            lost.add(StateKind.ROUTINE);
+        }
+        if (variables.overflowed() || variables.autoIsNull()) {
+            lost.add(StateKind.SETTING);
+        }
+        if (inTransaction()) {
+            lost.add(StateKind.TRANSACTION);
+        }
+        if (writer.isMariaDb() && lastRole != null) { // A column's default can use a sequence, without any sign.
+            lost.add(StateKind.SEQUENCE_VALUE);
+            lost.add(StateKind.LAST_GTID);
         }
         transaction.onTransactionEnded();
     }
@@ -313,50 +343,8 @@ public final class SessionState {
         return lastRole;
     }
 
-    /** Records that a command goes to the backend with {@code role}. A prepare does not replace {@code ROW_COUNT()}. */
-    public void onCommandSent(ConnectionRole role, boolean prepares) {
-        rowCountLost = prepares && !knowsRowCount(role);
+    public void lastRole(ConnectionRole role) {
         lastRole = role;
-    }
-
-    /** Records that the backend with {@code role} is new, or has otherwise lost the results of earlier statements. */
-    public void forgetResults(ConnectionRole role) {
-        warnings.forget(role);
-        forgetCounts(role);
-    }
-
-    /** Records that a query of the proxy replaces {@code ROW_COUNT()} and {@code FOUND_ROWS()} on a backend. */
-    public void forgetCounts(ConnectionRole role) {
-        rowCountLost |= role == lastRole;
-        lastSelectLost |= role == selectRole;
-    }
-
-    /** Records that the proxy itself has answered a command, so that no backend has its {@code ROW_COUNT()}. */
-    public void forgetRowCount() {
-        rowCountLost = true;
-    }
-
-    /** Returns whether the backend with {@code role} has the {@code ROW_COUNT()} of the session. */
-    public boolean knowsRowCount(ConnectionRole role) {
-        return (lastRole == null || role == lastRole) && !rowCountLost;
-    }
-
-    /** Returns whether the backend with {@code role} has the {@code FOUND_ROWS()} of the session. */
-    public boolean knowsLastSelect(ConnectionRole role) {
-        return selectRole == null || (role == selectRole && !lastSelectLost);
-    }
-
-    /**
-     * Returns whether the last result came from this follower's engine, which is the only one that knows its
-     * {@code FOUND_ROWS()}.
-     */
-    public boolean selectedLocally() {
-        return selectRole == ConnectionRole.READER && !lastSelectLost;
-    }
-
-    public void recordSelect(ConnectionRole role) {
-        selectRole = role;
-        lastSelectLost = false;
     }
 
     public BinlogSettings binlog() {

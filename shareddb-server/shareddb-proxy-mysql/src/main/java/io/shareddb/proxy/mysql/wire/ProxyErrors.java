@@ -4,6 +4,7 @@ import io.shareddb.engine.mysql.flavor.StatementPolicy;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.proxy.core.FailedLogins;
+import io.shareddb.proxy.mysql.sql.StateKind;
 import java.time.Duration;
 
 /**
@@ -23,8 +24,11 @@ public final class ProxyErrors {
     private static final int CONNECTION_LOST = 2013; // No engine sends this client-side error.
     private static final int NOT_LEADER = 9001; // No engine uses this number.
     private static final int UNTRACEABLE = 9002;
-    private static final String NOT_LEADER_SQL_STATE = "SD001";
+    private static final String NOT_LEADER_SQL_STATE = "sd001"; // SIGNAL cannot raise a state in lower case.
     private static final String OUTCOME_UNKNOWN_SQL_STATE = "08007";
+
+    private static final String STATE_LOST =
+            "the leader changed or the connection to its engine ended, and this session has lost state (";
 
     private ProxyErrors() {}
 
@@ -183,11 +187,17 @@ public final class ProxyErrors {
      * to other nodes, never to clients.
      */
     public static ErrPacket notLeader() {
-        return new ErrPacket(NOT_LEADER, NOT_LEADER_SQL_STATE, "this node does not lead; nothing was executed");
+        return notLeader("");
+    }
+
+    /** Returns that error with {@code handover}, the session's values that the other node has not read yet. */
+    public static ErrPacket notLeader(String handover) {
+        return new ErrPacket(
+                NOT_LEADER, NOT_LEADER_SQL_STATE, "this node does not lead; nothing was executed" + handover);
     }
 
     public static boolean isNotLeader(ErrPacket error) {
-        return error.equals(notLeader());
+        return error.number() == NOT_LEADER && NOT_LEADER_SQL_STATE.equals(error.sqlState());
     }
 
     /** Returns the error with which the leader asks another node to send its traced commit again as a plain one. */
@@ -336,20 +346,12 @@ public final class ProxyErrors {
         return new ErrPacket(1046, "3D000", "No database selected");
     }
 
-    public static ErrPacket stateLost() {
-        return new ErrPacket(
-                1053,
-                "08S01",
-                "the leader changed or its engine was lost, and with it this session's"
-                        + " user variables, temporary tables or locks; connect again");
+    public static ErrPacket stateLost(StateKind kind) {
+        return new ErrPacket(1053, "08S01", STATE_LOST + kind.label() + "); connect again");
     }
 
-    public static ErrPacket insertIdLost() {
-        return new ErrPacket(
-                1053,
-                "08S01",
-                "the leader changed or its engine was lost, and with it this session's"
-                        + " LAST_INSERT_ID(); connect again");
+    public static boolean isStateLost(ErrPacket error) {
+        return error.message().startsWith(STATE_LOST);
     }
 
     public static ErrPacket shutdown() {

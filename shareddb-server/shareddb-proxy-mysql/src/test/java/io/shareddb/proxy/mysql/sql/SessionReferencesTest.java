@@ -78,13 +78,15 @@ class SessionReferencesTest {
                     SELECT @@session.warning_count                | true  | false
                     SET @n = @@error_count                        | true  | false
                     GET DIAGNOSTICS @n = NUMBER                   | true  | false
-                    DO 1 / 0; SHOW WARNINGS                       | false | false
+                    DO 1; SHOW WARNINGS                           | true  | false
+                    DELETE FROM t; SHOW WARNINGS                  | false | false
                     SHOW COLUMNS FROM warnings                    | false | false
                     SELECT warning_count, '@@error_count' FROM t  | false | false
                     CREATE PROCEDURE p() SELECT @@warning_count   | false | false
                     """)
     void recognizesQueriesOfTheWarnings(String sql, boolean reads, boolean listsAll) {
-        assertThat(SessionReferences.readsWarnings(sql, true)).isEqualTo(reads);
+        assertThat(StateUsage.reads(sql, true, StateUsage.ALL).contains(StateKind.WARNINGS))
+                .isEqualTo(reads);
         assertThat(SessionReferences.isShowWarnings(sql)).isEqualTo(listsAll);
     }
 

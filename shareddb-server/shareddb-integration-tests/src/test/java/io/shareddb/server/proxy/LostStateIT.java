@@ -1,0 +1,208 @@
+package io.shareddb.server.proxy;
+
+import static io.shareddb.server.proxy.ProxyEngine.queryValue;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.shareddb.protocol.capability.Capabilities;
+import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.protocol.wire.CommandCode;
+import io.shareddb.proxy.config.Consistency;
+import io.shareddb.proxy.mysql.programs.StoredPrograms;
+import io.shareddb.proxy.stats.ProxyCounter;
+import io.shareddb.testing.Tags;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests which state of a session survives the end of its engine connection. Both proxies use one engine. */
+@Tag(Tags.BOTH_PRODUCTS)
+class LostStateIT {
+    private static final String UPSERT = "INSERT INTO orders (name) VALUES ('a') ON DUPLICATE KEY UPDATE n = n + 1";
+
+    @TempDir
+    static Path directory;
+
+    @SuppressWarnings("NullAway.Init") // Initialized by startEngine().
+    private static ProxyEngine engine;
+
+    private TestProxy leader;
+    private TestProxy follower;
+
+    @BeforeAll
+    static void startEngine() throws Exception {
+        engine = ProxyEngine.started(directory);
+        engine.execute(
+                "USE test",
+                "CREATE TABLE orders (id INT AUTO_INCREMENT PRIMARY KEY, name CHAR(1) UNIQUE, n INT)",
+                "CREATE TABLE line (order_id INT)",
+                "CREATE TRIGGER link BEFORE INSERT ON line FOR EACH ROW SET NEW.order_id = LAST_INSERT_ID()",
+                "CREATE FUNCTION bump() RETURNS INT DETERMINISTIC BEGIN UPDATE orders SET n = n + 1; RETURN 1; END",
+                "CREATE VIEW bumping AS SELECT bump() AS id");
+    }
+
+    @AfterAll
+    static void stopEngine() {
+        engine.close();
+    }
+
+    @BeforeEach
+    void start() throws Exception {
+        engine.execute("TRUNCATE test.orders", "INSERT INTO test.orders VALUES (40, 'a', 0)");
+        leader = TestProxy.startLeader(engine);
+        follower = TestProxy.startFollower(leader, engine, TestProxy.config().with(Consistency.EVENTUAL));
+        leader.cluster.usePrograms(
+                new StoredPrograms(() -> Optional.of(engine.administration()), (session, seq) -> true));
+    }
+
+    @AfterEach
+    void stop() {
+        follower.close();
+        leader.close();
+        TestProxy.eventually(() -> engine.clientCount() == 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void switchoverHandsOverTheValuesThatOnlyTheEngineKnows(boolean forwarded) throws Exception {
+        TestProxy entry = forwarded ? follower : leader;
+        try (Connection inserting = entry.connect();
+                Connection setting = entry.connect();
+                Connection unlocking = entry.connect()) {
+            run(inserting, "INSERT INTO orders (n) VALUES (LENGTH('" + "x".repeat(1_100_000) + "'))", UPSERT);
+            run(setting, UPSERT, "SET group_concat_max_len = 70 + 7");
+            run(unlocking, "DO GET_LOCK('job', 9)", "DO RELEASE_LOCK('job')");
+
+            leader.cluster.beginSwitchover();
+            TestProxy.eventually(() -> leader.proxy
+                            .clients()
+                            .activity()
+                            .toCompletableFuture()
+                            .join()
+                            .executing()
+                    == 0);
+            follower.cluster.runningNodes = List.of(FakeCluster.A, FakeCluster.B);
+            follower.cluster.becomeFollower(2, FakeCluster.A, leader); // The news overtakes the handover.
+            changeLeader();
+
+            assertThat(queryValue(inserting, "SELECT LAST_INSERT_ID()")).isEqualTo("41");
+            assertThat(queryValue(setting, "SELECT @@group_concat_max_len")).isEqualTo("77");
+            assertThat(queryValue(unlocking, "SELECT 1")).isEqualTo("1");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SELECT LAST_INSERT_ID()", "SELECT @@identity", "INSERT INTO line VALUES (0)"})
+    void insertIdStaysLostUntilTheEngineHasANewOne(String use) throws Exception {
+        try (Connection stale = follower.connect();
+                Connection renewed = follower.connect()) {
+            run(stale, "INSERT INTO orders VALUES ()");
+            run(renewed, "INSERT INTO orders VALUES ()");
+            changeLeader();
+
+            run(stale, UPSERT, "INSERT INTO orders (id) VALUES (7)");
+            assertThatThrownBy(() -> run(stale, use)).hasMessageContaining("lost state (insert_id)");
+            run(renewed, "INSERT INTO orders VALUES ()", use);
+        }
+    }
+
+    @Test
+    @Tag(Tags.MARIADB)
+    void eachSequenceValueStaysLostUntilItsSequenceIsUsed() throws Exception {
+        try (Connection connection = follower.connect()) {
+            run(
+                    connection,
+                    "CREATE SEQUENCE a",
+                    "CREATE SEQUENCE b",
+                    "CREATE TABLE u (id INT DEFAULT NEXTVAL(a))",
+                    "INSERT INTO u VALUES ()");
+            changeLeader();
+
+            run(connection, "DO NEXTVAL(b)");
+            assertThat(queryValue(connection, "SELECT LASTVAL(b)")).isEqualTo("1");
+            assertThatThrownBy(() -> run(connection, "SELECT LASTVAL(a)")).hasMessageContaining("sequence_value");
+        }
+    }
+
+    @Test
+    void failoverBeforeTheReadOfAComputedSettingEndsTheSession() throws Exception {
+        try (Connection connection = follower.connect()) {
+            run(connection, UPSERT, "SET group_concat_max_len = 70 + 7");
+            changeLeader();
+
+            assertThatThrownBy(() -> run(connection, UPSERT)).hasMessageContaining("lost state (setting)");
+        }
+    }
+
+    @Test
+    void commandWithoutAResponseDoesNotConsumeTheRollback() throws Exception {
+        try (CommandClient client = CommandClient.connect(follower.port(), Capabilities.NONE, Map.of())) {
+            client.query("BEGIN");
+            client.query(UPSERT);
+            client.request(CommandCode.STMT_PREPARE, "DO ?");
+            changeLeader();
+
+            client.request(CommandCode.STMT_SEND_LONG_DATA, "\1\0\0\0\0\0" + "x".repeat(1_100_000));
+            assertThat(ErrPacket.read(client.query(UPSERT).get(0).buffer()).number())
+                    .isEqualTo(1213);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"orders, 40", "bumping, 08007"})
+    void interruptedReadIsRepeatedOnlyIfTheEngineFindsNoWriteInIt(String table, String expected) throws Exception {
+        try (Connection connection = follower.connect();
+                Connection blocker = engine.connectAsOperator()) {
+            FutureTask<String> answer = new FutureTask<>(() -> {
+                try {
+                    return queryValue(connection, "SELECT id, @unset FROM " + table);
+                } catch (SQLException e) {
+                    return e.getSQLState();
+                }
+            });
+            try (PausableTcpRelay relay = new PausableTcpRelay(leader.cluster.clusterPort())) {
+                follower.cluster.becomeFollower(1, FakeCluster.B, leader, relay.port());
+                run(blocker, "LOCK TABLES test.orders WRITE");
+                new Thread(answer).start();
+                TestProxy.eventually(() -> engine.queryValue(
+                                "SELECT COUNT(*) FROM information_schema.processlist WHERE info LIKE 'SELECT id%'")
+                        .equals("1"));
+            }
+            TestProxy.eventually(() -> follower.proxy.metrics().count(ProxyCounter.RETRIED_STATEMENTS) == 1);
+            follower.cluster.becomeFollower(1, FakeCluster.B, leader);
+            run(blocker, "UNLOCK TABLES");
+
+            assertThat(answer.get(30, TimeUnit.SECONDS)).isEqualTo(expected);
+        }
+    }
+
+    private void changeLeader() {
+        leader.cluster.loseLeader(true);
+        TestProxy.eventually(() -> leader.proxy.sessionCount() == leader.proxy.clientCount());
+        leader.cluster.becomeLeader(2);
+    }
+
+    private static void run(Connection connection, String... statements) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            for (String sql : statements) {
+                statement.execute(sql);
+            }
+        }
+    }
+}

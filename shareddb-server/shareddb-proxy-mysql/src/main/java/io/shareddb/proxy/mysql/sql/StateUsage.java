@@ -1,0 +1,197 @@
+package io.shareddb.proxy.mysql.sql;
+
+import static io.shareddb.proxy.mysql.sql.StateKind.DATABASE;
+import static io.shareddb.proxy.mysql.sql.StateKind.FOUND_ROWS;
+import static io.shareddb.proxy.mysql.sql.StateKind.INSERT_ID;
+import static io.shareddb.proxy.mysql.sql.StateKind.LAST_GTID;
+import static io.shareddb.proxy.mysql.sql.StateKind.ROW_COUNT;
+import static io.shareddb.proxy.mysql.sql.StateKind.SEQUENCE_VALUE;
+import static io.shareddb.proxy.mysql.sql.StateKind.WARNINGS;
+
+import io.shareddb.engine.mysql.sql.HintScanner;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** Finds the values of earlier statements that a text may read, and those that it certainly replaces. Stateless. */
+public final class StateUsage {
+    /** The diagnostics of the previous statements, which only the connection that ran them has. */
+    public static final Set<StateKind> DIAGNOSTICS = Set.of(WARNINGS, ROW_COUNT, FOUND_ROWS);
+
+    public static final Set<StateKind> ALL = Set.of(StateKind.values());
+
+    private static final Map<StateKind, HintScanner> HINTS = Map.of(
+            DATABASE, new HintScanner(List.of("database", "schema")),
+            WARNINGS, new HintScanner(List.of("warning", "error", "diagnostics")),
+            ROW_COUNT, new HintScanner(List.of("row_count")),
+            FOUND_ROWS, new HintScanner(List.of("found_rows")),
+            INSERT_ID, new HintScanner(List.of("last_insert_id", "identity")),
+            SEQUENCE_VALUE, new HintScanner(List.of("lastval", "currval", "previous")),
+            LAST_GTID, new HintScanner(List.of("last_gtid")));
+
+    /** These patterns also match in strings, which a session may execute later. */
+    private static final Map<StateKind, Pattern> MENTIONS = Map.of(
+            INSERT_ID, Pattern.compile("(?i)last_insert_id|@@(?:\\w+\\s*[.]\\s*)?[`\"]?identity"),
+            SEQUENCE_VALUE,
+                    Pattern.compile("(?i)\\b(LASTVAL\\s*[(]\\s*[\\w$`.]{1,140}\\s*[)]"
+                            + "|PREVIOUS\\s+VALUE\\s+FOR\\s+[\\w$`.]{1,140})"
+                            + "|\\bLASTVAL\\s*[(/#]|\\bPREVIOUS\\s*(?:VALUE\\s*)?(?:/[*]|--|#|FOR\\b)"
+                            + "|[.]\\s*CURRVAL\\b"),
+            LAST_GTID, Pattern.compile("(?i)@@[\\w.`]{0,10}last_gtid"));
+
+    private static final Set<String> BEFORE_TABLE = Set.of("TABLE", "NEXTVAL", "LASTVAL", "SETVAL");
+    private static final Set<String> ON_A_TABLE = Set.of("INSERT", "UPDATE", "REPLACE", "TRUNCATE", "DESC", "DESCRIBE");
+
+    /** The subjects of {@code SHOW} that the engines read from a table of {@code information_schema}. */
+    private static final Set<String> SHOWN_FROM_A_TABLE =
+            Set.of("TABLES", "DATABASES", "VARIABLES", "STATUS", "COLUMNS", "INDEX");
+
+    private StateUsage() {}
+
+    /** Returns the kinds that outlive a statement and that a text of any length mentions. */
+    public static Set<StateKind> mentionedIn(CharSequence sql, Set<StateKind> wanted) {
+        Set<StateKind> found = EnumSet.noneOf(StateKind.class);
+        MENTIONS.forEach((kind, pattern) -> {
+            if (wanted.contains(kind)
+                    && isHinted(kind, sql)
+                    && pattern.matcher(sql).find()) {
+                found.add(kind);
+            }
+        });
+        return found;
+    }
+
+    private static boolean isHinted(StateKind kind, CharSequence sql) {
+        HintScanner hints = HINTS.get(kind);
+        return hints != null && hints.occursIn(sql);
+    }
+
+    /** Returns a condition that is true only if the connection itself has set the value that {@code sql} reads. */
+    public static String proofOf(StateKind kind, String sql) {
+        if (kind != SEQUENCE_VALUE) {
+            return kind == INSERT_ID ? "LAST_INSERT_ID() <> 0" : "LENGTH(@@last_gtid) > 0";
+        }
+        return Objects.requireNonNull(MENTIONS.get(kind))
+                .matcher(sql)
+                .results()
+                .map(call -> call.group(1) == null ? "0" : call.group(1) + " IS NOT NULL")
+                .distinct()
+                .reduce((one, other) -> one + " AND " + other)
+                .orElse("0");
+    }
+
+    /** Returns those of the {@code wanted} kinds that {@code sql} may read before it has replaced them. */
+    public static Set<StateKind> reads(String sql, boolean backslashEscapes, Set<StateKind> wanted) {
+        Set<StateKind> found = mentionedIn(sql, wanted);
+        for (StateKind kind : wanted) {
+            if (!MENTIONS.containsKey(kind) && isHinted(kind, sql) && readsFirst(kind, sql, backslashEscapes)) {
+                found.add(kind);
+            }
+        }
+        return found;
+    }
+
+    private static boolean readsFirst(StateKind kind, String sql, boolean backslashEscapes) {
+        for (List<Token> statement : split(sql, backslashEscapes)) {
+            if (isDefinition(statement)) {
+                return false; // The statements that follow may be its body.
+            } else if (isRead(kind, statement)) {
+                return true;
+            } else if (isReplaced(kind, statement)) {
+                return false;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isRead(StateKind kind, List<Token> tokens) {
+        Token verb = tokens.get(0);
+        for (int i = 0; i < tokens.size(); i++) {
+            Token token = tokens.get(i);
+            if (SessionReferences.isCall(tokens, i, kind.name())
+                    || (kind == DATABASE && SessionReferences.isCall(tokens, i, "SCHEMA"))
+                    || (verb.isWord("GET") && token.isWord(kind.name()))
+                    || (kind == WARNINGS
+                            && token.kind() == Token.Kind.SYSTEM_VARIABLE
+                            && ReadRules.DIAGNOSTIC_VARIABLES.contains(token.text()))
+                    || (verb.isWord("EXECUTE") && token.kind() == Token.Kind.STRING && isHinted(kind, token.text()))) {
+                return true;
+            }
+        }
+        return kind == WARNINGS && isDiagnosticStatement(tokens);
+    }
+
+    /**
+     * Returns whether a successful {@code sql} replaces the value. MySQL replaces the warnings for every statement
+     * except one that lists them, and MariaDB only for a statement that uses a table.
+     */
+    public static boolean replaces(StateKind kind, String sql, boolean backslashEscapes, boolean mariaDb) {
+        return (kind == FOUND_ROWS && sql.regionMatches(true, 0, "SELECT", 0, 6))
+                || split(sql, backslashEscapes).stream()
+                        .anyMatch(statement -> kind == WARNINGS && !mariaDb
+                                ? !isDiagnosticStatement(statement)
+                                : isReplaced(kind, statement));
+    }
+
+    private static boolean isReplaced(StateKind kind, List<Token> tokens) {
+        Token verb = tokens.get(0);
+        boolean showsTable = verb.isWord("SHOW")
+                && tokens.size() > 1
+                && SHOWN_FROM_A_TABLE.contains(
+                        tokens.get(tokens.size() > 2 && tokens.get(1).text().matches("GLOBAL|SESSION|FULL") ? 2 : 1)
+                                .text());
+        return switch (kind) {
+            case WARNINGS -> showsTable || ON_A_TABLE.contains(verb.text()) || namesTable(tokens);
+            case FOUND_ROWS ->
+                showsTable || (!isDefinition(tokens) && tokens.stream().anyMatch(token -> token.isWord("SELECT")));
+            case DATABASE -> verb.isWord("USE");
+            default -> true;
+        };
+    }
+
+    private static List<List<Token>> split(String sql, boolean backslashEscapes) {
+        return StatementClassifier.split(
+                Tokenizer.tokenize(sql, backslashEscapes).list());
+    }
+
+    /** Returns whether the statement defines an object whose expressions run later. */
+    private static boolean isDefinition(List<Token> tokens) {
+        return SessionReferences.isDdlKeyword(tokens.get(0))
+                && tokens.stream().limit(5).noneMatch(token -> token.isWord("TABLE"));
+    }
+
+    private static boolean isDiagnosticStatement(List<Token> tokens) {
+        return tokens.get(0).isWord("GET")
+                || (tokens.size() > 1
+                        && tokens.get(0).isWord("SHOW")
+                        && tokens.get(1).text().matches("WARNINGS|ERRORS|COUNT"));
+    }
+
+    static boolean namesTable(List<Token> tokens) {
+        // FROM also occurs in functions such as EXTRACT, whose parentheses contain no SELECT.
+        Deque<Boolean> outer = new ArrayDeque<>();
+        boolean inQuery = !tokens.get(0).isWord("PREPARE");
+        for (int i = 0; i + 1 < tokens.size(); i++) {
+            Token token = tokens.get(i);
+            Token next = tokens.get(i + 1);
+            if (token.isSymbol("(")) {
+                outer.push(inQuery);
+                inQuery = false;
+            } else if (token.isSymbol(")") && !outer.isEmpty()) {
+                inQuery = outer.pop();
+            } else if (token.isWord("SELECT")) {
+                inQuery = true;
+            } else if ((inQuery && token.isWord("FROM") && !next.isWord("DUAL"))
+                    || (token.isWord("VALUE") && next.isWord("FOR"))
+                    || (token.kind() == Token.Kind.WORD && BEFORE_TABLE.contains(token.text()))) {
+                return true;
+            }
+        }
+        return false;
+    }
+}
