@@ -38,7 +38,8 @@ final class MySqlTestFamily implements TestFamily {
 
     @Override
     public String clusterUrl(String addresses, String database) {
-        return "jdbc:mysql://" + addresses + "/" + database + "?failOverReadOnly=false";
+        return "jdbc:mysql://" + addresses + "/" + database
+                + "?failOverReadOnly=false&sessionVariables=shareddb_consistency=strong";
     }
 
     @Override

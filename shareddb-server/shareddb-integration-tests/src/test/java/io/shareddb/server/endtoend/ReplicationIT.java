@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestDatabase;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.Poll;
@@ -62,6 +63,16 @@ class ReplicationIT {
     @Test
     void sessionStateFromRoutinesAndTriggersIsNotLostSilently() throws Exception {
         new ProgramStateScenario(cluster).run();
+    }
+
+    @Test
+    void urlWithSeveralNodesSelectsStrongReads(TestDatabase database) throws Exception {
+        try (Connection connection = database.connect();
+                Statement statement = connection.createStatement();
+                ResultSet level = statement.executeQuery("SELECT @@shareddb_consistency")) {
+            assertThat(level.next()).isTrue();
+            assertThat(level.getString(1)).isEqualTo("strong");
+        }
     }
 
     @Test
