@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Installs, scales, restarts and upgrades the chart under writes, and checks that no acknowledged row is lost.
+# It also checks that a connection pool reads its own writes through the Services.
 #
 #   [ENGINE=postgresql|mongodb] docs/deploy/helm/test-chart.sh IMAGE:TAG [IMAGE:NEW_TAG]
 #
@@ -36,8 +37,10 @@ case $engine in
   mongodb)
     mongo() {
       /usr/bin/python3 -c "import os, pymongo
-db = pymongo.MongoClient('$1', 27018, username='root', password=os.environ['MYSQL_PWD'], serverSelectionTimeoutMS=3000,
-                         socketTimeoutMS=30000, readPreference='nearest').shop
+def connect(**options):
+    return pymongo.MongoClient('$1', 27018, username='root', password=os.environ['MYSQL_PWD'],
+                               serverSelectionTimeoutMS=3000, socketTimeoutMS=30000, **options).shop
+db = connect(readPreference='nearest')
 $2"
     }
     sql() { mongo "$1" "db.writes.insert_one({'_id': ${2//[!0-9]/}}) if '$2' != 'SELECT 1' else db.command('ping')"; }
@@ -110,6 +113,18 @@ has_rows() {
     [[ -z $(comm -23 "$work/expected" "$work/found") ]]
 }
 
+# Writes and reads through the Service, over several open connections.
+verify_pool() {
+  if [[ $engine == mongodb ]]; then
+    mongo "$service" "pool = [connect().pooled for _ in range(6)]
+for i in range(600):
+    assert pool[(i + 1) % 6].find_one(pool[i % 6].insert_one({}).inserted_id), 'the pool missed its own write'"
+  else
+    helm test shareddb --namespace "$namespace" >/dev/null || fail "helm test: $(k logs shareddb-test)"
+    step "  $(k logs shareddb-test)"
+  fi
+}
+
 upgrade() { helm upgrade shareddb "$chart" --namespace "$namespace" --reuse-values --timeout 10m "$@" >/dev/null; }
 
 step "Install one voter beside a Service named db, under the restricted Pod Security Standard"
@@ -134,6 +149,7 @@ verify 1 0
 step "Scale up to three voters"
 upgrade --set voters=3
 verify 3 0
+verify_pool
 
 step "Scale up to five voters"
 upgrade --set voters=5
@@ -145,6 +161,7 @@ await k exec shareddb-0 -- shareddb cluster switchover shareddb-4
 upgrade --set voters=3 --set replicas=1
 verify 3 1
 await sql "$(k get service shareddb-replica -o jsonpath='{.spec.clusterIP}')" "SELECT 1" >/dev/null
+verify_pool
 
 step "Try to scale up on the volumes of the removed nodes"
 if upgrade --set voters=5 2>"$work/refusal"; then

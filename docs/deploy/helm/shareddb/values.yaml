@@ -50,7 +50,11 @@ backup:
     existingSecret: ""
 
 # Further settings from docs/reference/settings.md, such as ENGINE_MEMORY: 512MiB. A change restarts the pods.
-settings: {}
+settings:
+  # The Services spread a pool's connections over the pods, so each read must see the commits of all pods. Such a read
+  # needs a leader and a round trip to the quorum. With "node", reads are faster, but a pool can miss its own writes.
+  # MongoDB ignores this setting.
+  READ_CONSISTENCY: strong
 
 # Further environment variables in the format of a container, for settings that come from a Secret.
 extraEnv: []

@@ -31,6 +31,12 @@ metadata:
   {{- end }}
 spec:
   type: {{ $.Values.service.type }}
+  {{- if eq $.Values.engine "mongodb" }}
+  # A driver takes the Service for one server, so all its connections must reach the pod that has its cursors.
+  sessionAffinity: ClientIP
+  sessionAffinityConfig:
+    clientIP: {timeoutSeconds: 86400}
+  {{- end }}
   selector:
     {{- include "shareddb.selector" $ | nindent 4 }}
     app.kubernetes.io/component: {{ $component }}
