@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.shareddb.junit.internal.Poll;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.stats.ProxyCounter;
 import java.io.IOException;
@@ -78,6 +79,29 @@ class IdleSessionsIT {
 
     private static void awaitBackendsReleased() {
         TestProxy.eventually(() -> engine.clientCount() == 0);
+    }
+
+    @Test
+    void byDefaultOnlyAShortageTakesTheBackendOfAnIdleSession() throws Exception {
+        String limit = engine.queryValue("SELECT @@max_connections");
+        List<Connection> crowd = new ArrayList<>();
+        try (TestProxy quiet = TestProxy.startLeader(engine);
+                TestProxy crowded = TestProxy.startLeader(engine);
+                Connection idle = quiet.connect()) {
+            idle.createStatement().execute("INSERT INTO t (name) VALUES ('a'), ('b')");
+            engine.execute("SET GLOBAL max_connections = 20");
+            while (crowd.size() < 11) {
+                crowd.add(crowded.connect());
+            }
+
+            Poll.until("the crowd releases backends", Duration.ofMinutes(1), () -> engine.clientCount() < 12);
+            assertThat(ProxyEngine.queryValue(idle, "SELECT ROW_COUNT()")).isEqualTo("2");
+        } finally {
+            engine.execute("SET GLOBAL max_connections = " + limit);
+            for (Connection connection : crowd) {
+                connection.close();
+            }
+        }
     }
 
     @Test

@@ -339,6 +339,9 @@ final class ConnectionLossHandler {
         if (response == null || response.backend() != backend || response.isHeld() || response.trace() != null) {
             return FailurePolicy.Drain.CLOSE;
         }
+        if (!backend.route().local() && response.request().statement().needsNoData()) {
+            return FailurePolicy.Drain.AWAIT_OUTCOME; // A pool's health check must not wait for a frozen node.
+        }
         boolean inTransaction =
                 isTransactional(response.request(), session.state().inTransaction());
         return FailurePolicy.onLeaderChange(
