@@ -151,6 +151,17 @@ class LostStateIT {
     }
 
     @Test
+    void sqlStatementCannotReadTheCountOfAnInternalCommand() throws Exception {
+        try (Connection connection = leader.connect()) {
+            run(connection, "PREPARE p FROM 'SELECT ROW_COUNT()'", "BEGIN", UPSERT);
+            assertThat(queryValue(connection, "EXECUTE p")).isEqualTo("2");
+            assertThatThrownBy(() -> run(connection, "SELECT missing")).hasMessageContaining("missing");
+
+            assertThatThrownBy(() -> run(connection, "EXECUTE p")).hasMessageContaining("refuses ROW_COUNT");
+        }
+    }
+
+    @Test
     void commandWithoutAResponseDoesNotConsumeTheRollback() throws Exception {
         try (CommandClient client = CommandClient.connect(follower.port(), Capabilities.NONE, Map.of())) {
             client.query("BEGIN");

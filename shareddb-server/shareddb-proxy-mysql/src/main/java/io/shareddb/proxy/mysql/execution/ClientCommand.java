@@ -21,6 +21,7 @@ import io.shareddb.proxy.stats.StatementCounter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -202,6 +203,10 @@ public final class ClientCommand implements Request, TransactionReplay.Command {
         boolean escapes = session.state().backslashEscapes();
         Set<StateKind> found = StateUsage.reads(sql, escapes, wanted);
         found.addAll(mentioned);
+        if (!session.state().quotedReads().isEmpty()
+                && sql.toUpperCase(Locale.ROOT).contains("EXECUTE")) {
+            found.addAll(session.state().quotedReads());
+        }
         found.retainAll(wanted);
         session.cluster()
                 .programs()

@@ -382,6 +382,7 @@ final class ConnectionLossHandler {
                 onRollbackReported(response.request());
                 metrics.increment(ProxyCounter.ROLLBACKS);
                 if (canSendError) {
+                    Diagnostics.onOwnError(session, ProxyErrors.rolledBack());
                     session.client().write(ProxyErrors.rolledBack(), sequenceId);
                     session.client().flush();
                     session.client().finish();

@@ -91,7 +91,14 @@ public final class Diagnostics {
                 && (command.statement().callsRoutine() || replaces(session, command, backend, FOUND_ROWS))) {
             held.add(FOUND_ROWS);
         }
-        StateUsage.DIAGNOSTICS.forEach(kind -> session.backends().forget(kind, backend));
+        for (StateKind kind : StateUsage.DIAGNOSTICS) {
+            session.backends().forget(kind, backend);
+            if (command.statement().mayPin()
+                    && StateUsage.isQuoted(
+                            kind, command.executedText(), session.state().backslashEscapes())) {
+                session.state().quotedReads().add(kind);
+            }
+        }
     }
 
     private static boolean replaces(Session session, ClientCommand command, Backend backend, StateKind kind) {

@@ -100,13 +100,26 @@ public final class StateUsage {
         for (List<Token> statement : split(sql, backslashEscapes)) {
             if (isDefinition(statement)) {
                 return false; // The statements that follow may be its body.
-            } else if (isRead(kind, statement)) {
+            } else if (isRead(kind, statement) || (statement.get(0).isWord("EXECUTE") && isQuoted(kind, statement))) {
                 return true;
             } else if (isReplaced(kind, statement)) {
                 return false;
             }
         }
         return false;
+    }
+
+    /** Returns whether a string in {@code sql}, which the session may execute later, reads the value. */
+    public static boolean isQuoted(StateKind kind, String sql, boolean backslashEscapes) {
+        return isHinted(kind, sql)
+                && isQuoted(kind, Tokenizer.tokenize(sql, backslashEscapes).list());
+    }
+
+    private static boolean isQuoted(StateKind kind, List<Token> tokens) {
+        return tokens.stream()
+                .filter(token -> token.kind() == Token.Kind.STRING)
+                .flatMap(token -> split(token.text(), true).stream())
+                .anyMatch(statement -> isRead(kind, statement));
     }
 
     private static boolean isRead(StateKind kind, List<Token> tokens) {
@@ -118,8 +131,7 @@ public final class StateUsage {
                     || (verb.isWord("GET") && token.isWord(kind.name()))
                     || (kind == WARNINGS
                             && token.kind() == Token.Kind.SYSTEM_VARIABLE
-                            && ReadRules.DIAGNOSTIC_VARIABLES.contains(token.text()))
-                    || (verb.isWord("EXECUTE") && token.kind() == Token.Kind.STRING && isHinted(kind, token.text()))) {
+                            && ReadRules.DIAGNOSTIC_VARIABLES.contains(token.text()))) {
                 return true;
             }
         }

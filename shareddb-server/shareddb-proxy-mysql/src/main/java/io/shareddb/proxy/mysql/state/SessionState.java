@@ -13,6 +13,7 @@ import io.shareddb.proxy.mysql.sql.SessionPin;
 import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.sql.Statement;
 import io.shareddb.proxy.stats.ProxyMetrics;
+import java.util.EnumSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -32,6 +33,7 @@ public final class SessionState {
     private final ReadPosition position = new ReadPosition();
     private final LostState lost = new LostState();
     private final DeferredReads deferred = new DeferredReads();
+    private final Set<StateKind> quotedReads = EnumSet.noneOf(StateKind.class);
     private @Nullable TextRow warnings;
     private CharacterSet characterSet = CharacterSet.UTF8;
     private ClientCharset charset = ClientCharset.PLAIN;
@@ -209,6 +211,11 @@ public final class SessionState {
 
     public void warnings(@Nullable TextRow substitute) {
         warnings = substitute;
+    }
+
+    /** Returns the mutable set of the diagnostics that an {@code EXECUTE} of this session may read. */
+    public Set<StateKind> quotedReads() {
+        return quotedReads;
     }
 
     public DeferredReads deferred() {
