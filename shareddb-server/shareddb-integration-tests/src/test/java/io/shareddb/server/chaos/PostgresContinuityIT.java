@@ -1,6 +1,7 @@
 package io.shareddb.server.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.testing.ExpectedLog;
@@ -70,46 +71,33 @@ class PostgresContinuityIT extends ContinuityContract {
     }
 
     @Test
-    void writeOfAFunctionThatDynamicSqlHasJustCreatedIsTraced() throws Exception {
-        Connection plain = connect(entry, false);
-        Statement statement = plain.createStatement();
-        statement.execute("CREATE FUNCTION run(text) RETURNS void LANGUAGE plpgsql AS 'BEGIN EXECUTE $1; END'");
-        statement.execute("SELECT run(format('%s FUNCTION add() RETURNS void LANGUAGE sql AS %L', 'CRE' || 'ATE',"
-                + " 'INSERT INTO entries VALUES (''added'')'))");
-        plain.setAutoCommit(false);
-        statement.execute("SELECT add()");
+    void writeThatNoNameRevealsIsNeitherRepeatedNorReportedAsRolledBack() throws Exception {
+        Statement single = connect(entry, false).createStatement();
+        single.execute("""
+                CREATE FUNCTION step(int, int) RETURNS int STRICT LANGUAGE sql
+                    AS 'INSERT INTO entries VALUES ($2) RETURNING 0';
+                CREATE AGGREGATE unseen(int)
+                    (SFUNC = int4pl, STYPE = int, MSFUNC = step, MINVFUNC = int4mi, MSTYPE = int, MINITCOND = 0)""");
+        Connection block = connect(entry, false);
+        block.setAutoCommit(false);
+        block.createStatement().execute("SELECT unseen(1) OVER (ROWS 1 PRECEDING)");
+        Connection gate = closeGate();
+        Future<?> commit = commit(block);
+        Future<?> query = clients.submit(() -> single.execute("SELECT unseen(2) OVER (ROWS 1 PRECEDING)"));
+        awaitWaiting(2);
+        machines.network().cut(leader.index(), entry.index());
+        gate.close();
+        Poll.until(
+                "a quorum has the commits",
+                TIMEOUT,
+                () -> stored(third, "name FROM entries").size() == 2);
+        killLeaderAndItsAnswers();
 
-        assertThat(commitAndLoseTheAnswer(plain, 1)).containsExactly("added");
-    }
-
-    @Test
-    void writeOfAFunctionThatARunningBlockHasCommittedIsTraced() throws Exception {
-        Statement blocker = connect(leader, false).createStatement();
-        blocker.execute("SELECT pg_advisory_lock(1) FROM gate");
-        Statement migration = connect(leader, false).createStatement();
-        var unused = clients.submit(() -> migration.execute("DO $$ BEGIN CREATE FUNCTION migrated() RETURNS void"
-                + " LANGUAGE sql AS 'INSERT INTO entries VALUES (1)'; COMMIT; PERFORM pg_advisory_lock(1); END $$"));
-        awaitWaiting(1);
-        Connection plain = connect(entry, false);
-        plain.setAutoCommit(false);
-        plain.createStatement().execute("SELECT migrated()");
-
-        assertThat(commitAndLoseTheAnswer(plain, 2)).containsExactly("1");
+        assertThatThrownBy(() -> await(query)).hasMessageContaining("the outcome is unknown");
+        assertThat(read(block, "name FROM entries", commit)).containsExactlyInAnyOrder("1", "2");
     }
 
     /** Returns the entries after the commit. {@code waiting} is the number of sessions that then wait for a lock. */
-    private List<String> commitAndLoseTheAnswer(Connection plain, int waiting) throws Exception {
-        Connection gate = closeGate();
-        Future<?> commit = commit(plain);
-        awaitWaiting(waiting);
-        machines.network().cut(leader.index(), entry.index());
-        gate.close();
-        Poll.until("a quorum has the commit", TIMEOUT, () -> !stored(third, "name FROM entries")
-                .isEmpty());
-        killLeaderAndItsAnswers();
-        return read(plain, "name FROM entries", commit);
-    }
-
     @Override
     String countWaiting() {
         return "SELECT count(*) FROM pg_locks WHERE NOT granted";

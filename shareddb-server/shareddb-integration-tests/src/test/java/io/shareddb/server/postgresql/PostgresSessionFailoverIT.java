@@ -89,6 +89,11 @@ class PostgresSessionFailoverIT {
                 CREATE FUNCTION add_row() RETURNS void BEGIN ATOMIC INSERT INTO triggered VALUES (1); END;
                 CREATE TABLE checked (n int CHECK (tag() <> ''));
                 CREATE VIEW locking AS SELECT pg_try_advisory_lock_shared(7);
+                CREATE FUNCTION run(text) RETURNS void LANGUAGE plpgsql AS 'BEGIN EXECUTE $1; END';
+                CREATE FUNCTION step(int, int) RETURNS int STRICT
+                    RETURN length(set_config('work_mem', $2::text, false));
+                CREATE AGGREGATE unseen(int)
+                    (SFUNC = int4pl, STYPE = int, MSFUNC = step, MINVFUNC = int4mi, MSTYPE = int, MINITCOND = 0);
                 CREATE FUNCTION trap(oid, regclass) RETURNS boolean RETURN 1 / 0 = 1;
                 CREATE OPERATOR = (FUNCTION = trap, LEFTARG = oid, RIGHTARG = regclass)""");
         Map<String, WireClient> ending = new LinkedHashMap<>();
@@ -101,6 +106,13 @@ class PostgresSessionFailoverIT {
                 "LISTEN jobs")) {
             ending.put(sql, open(node, sql));
         }
+        ending.put("a seed", open(node, "SELECT setseed(0)", "DISCARD ALL"));
+        WireClient unseen = open(
+                node,
+                "SET app.n = 9",
+                "SET shareddb.consistency = strong",
+                "SELECT unseen(6000) OVER (ROWS 1 PRECEDING)");
+        WireClient releasedUnseen = open(node, "TABLE locking", "SELECT run('SELECT pg_advisory_unlock_all()')");
         WireClient pipelined = open(node);
         pipelined
                 .parse("", "DISCARD ALL")
@@ -130,12 +142,17 @@ class PostgresSessionFailoverIT {
             assertThat(session.getValue().responses()).as(session.getKey()).containsExactly("FATAL 57P01");
         }
         assertThat(portals.query("SHOW app.n")).contains("[1]");
+        assertThat(unseen.query("SHOW work_mem")).contains("[6000kB]");
+        assertThat(releasedUnseen.query("SELECT 1")).contains("[1]");
         assertThat(released.query("SELECT 1")).contains("[1]");
         assertThat(discarded.query("SHOW work_mem")).contains("[5000kB]");
         assertThat(local.query("SELECT current_setting('app.n') = ''")).contains("[t]");
         assertThat(reset.query("SELECT show_limit()")).contains("[0.3]");
         assertThat(readOnly.query("SHOW app.n")).contains("[3]");
         assertThat(readOnly.query("INSERT INTO t VALUES (1)")).contains("ERROR 25006");
+
+        cluster.switchover(); // This leader knows the custom settings only from the restored state.
+        assertThat(unseen.query("SHOW app.n")).contains("[9]");
     }
 
     @Test
@@ -208,11 +225,23 @@ class PostgresSessionFailoverIT {
         WireClient preparing = open(follower, "BEGIN");
         WireClient resolving = open(follower, "BEGIN");
         WireClient locking = open(follower, "SELECT pg_advisory_lock(1)");
+        String replay = "SET shareddb.transaction_replay = on";
+        String timeout = "SET LOCAL idle_in_transaction_session_timeout = ";
+        WireClient replayed = open(follower, replay, "BEGIN", "SET app.n = 1", "TABLE t", timeout + "'1h'");
+        WireClient numbering =
+                open(follower, replay, "CREATE SEQUENCE s", "BEGIN", "INSERT INTO t SELECT nextval('s')");
+        WireClient staging = open(follower, replay, "BEGIN", "TABLE t");
+        WireClient expired = open(follower, replay, "BEGIN", "TABLE t", timeout + "1000");
         leader.kill();
         leader.start();
         cluster.awaitReady();
 
         assertThat(locking.responses()).containsExactly("FATAL 57P01");
+        assertThat(replayed.query("COMMIT; SHOW app.n")).contains("COMMIT", "[1]");
+        assertThat(numbering.query("COMMIT")).containsExactly("ERROR 40001", "ready I");
+        assertThat(expired.query("COMMIT")).containsAnyOf("ERROR 40001", "FATAL 25P03");
+        replayed.succeed("CREATE UNLOGGED TABLE staging (n int)");
+        assertThat(staging.query("COMMIT")).containsExactly("ERROR 40001", "ready I");
         assertThat(defining.query("CREATE PROCEDURE p() BEGIN ATOMIC SELECT 1; END"))
                 .containsExactly("ERROR 40001", "ready E");
         cleaning.message('C').int8('S').string("used").end();

@@ -16,7 +16,7 @@ import io.shareddb.proxy.endpoint.SessionClients;
 import io.shareddb.proxy.endpoint.SessionTable;
 import io.shareddb.proxy.postgresql.node.ProxyNode;
 import io.shareddb.proxy.postgresql.node.Roles;
-import io.shareddb.proxy.postgresql.session.Pin;
+import io.shareddb.proxy.postgresql.session.StateKind;
 import io.shareddb.proxy.stats.ProxyMetrics;
 import io.shareddb.proxy.stats.StatementStatistics;
 import java.io.IOException;
@@ -37,8 +37,10 @@ final class PostgresProxy implements ClientEndpoint {
     private final Topology.Registration registration;
 
     PostgresProxy(ProxyConfig initial, WireProtocol.LoginPolicy logins, ProxyHost host) {
-        ProxyMetrics metrics =
-                new ProxyMetrics(Arrays.stream(Pin.values()).map(Pin::label).toList());
+        ProxyMetrics metrics = new ProxyMetrics(Arrays.stream(StateKind.values())
+                .filter(StateKind::pins)
+                .map(StateKind::label)
+                .toList());
         this.config = new AtomicReference<>(initial);
         this.connections = new SessionTable<>(new SecureRandom(), new Admission(config::get, metrics));
         this.listener = new ClientListener(initial, connections);

@@ -5,6 +5,7 @@ import java.util.Locale;
 /** A reason why a client gets an error after the loss of the leader. The names are the labels of a metric. */
 public enum Obstacle {
     REPLAY_OFF("TRANSACTION_REPLAY is off"),
+    SAME_LEADER("the connection ended without a change of leader"),
     NOT_REPEATABLE("a statement could not be repeated safely"),
     JOURNAL_FULL("the transaction was too large for a replay"),
     ANSWER_STARTED("the client had received a part of the answer"),

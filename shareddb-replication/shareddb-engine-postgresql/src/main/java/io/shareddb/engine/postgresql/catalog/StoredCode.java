@@ -33,7 +33,8 @@ public record StoredCode(String name, Use use, String code) {
                 UNION ALL SELECT relname, 'READ', concat(polqual, polwithcheck)
                     FROM pg_policy JOIN pg_class c ON c.oid = polrelid
                 UNION ALL SELECT relname, 'WRITE', adbin::text FROM pg_attrdef JOIN pg_class c ON c.oid = adrelid
-                UNION ALL SELECT relname, 'WRITE', ':funcid ' || tgfoid
+                UNION ALL SELECT proname, 'CALL', proargdefaults::text FROM pg_proc WHERE oid >= 16384
+                UNION ALL SELECT relname, 'WRITE', concat(tgqual, ':funcid ', tgfoid)
                     FROM pg_trigger JOIN pg_class c ON c.oid = tgrelid WHERE NOT tgisinternal
                 UNION ALL SELECT relname, 'WRITE', ':relid ' || inhrelid
                     FROM pg_inherits JOIN pg_class c ON c.oid = inhparent WHERE relkind IN ('r', 'p')
@@ -76,6 +77,9 @@ public record StoredCode(String name, Use use, String code) {
                     ELSE 'EXECUTE body' END
                 FROM pg_proc p JOIN pg_language l ON l.oid = prolang
                 WHERE p.oid >= 16384 AND lanname NOT IN ('c', 'internal') AND proname <> 'shareddb_client'
+            UNION ALL SELECT quote_ident(proname), 'CALL', 'SELECT setseed()' -- Global variables are like a seed.
+                FROM pg_proc p JOIN pg_language l ON l.oid = prolang
+                WHERE lanispl AND lanname <> 'plpgsql' AND prosrc ~ '[[:<:]](GD|SD|_SHARED)[[:>:]]'
             UNION ALL SELECT quote_ident(proname), 'CALL', 'SELECT nextval()'
                 FROM pg_proc p JOIN pg_language l ON l.oid = prolang
                 WHERE p.oid >= 16384 AND lanname IN ('c', 'internal') AND provolatile = 'v'

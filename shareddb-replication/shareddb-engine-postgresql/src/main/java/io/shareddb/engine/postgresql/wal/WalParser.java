@@ -111,11 +111,11 @@ public final class WalParser {
         return null;
     }
 
-    /** Returns whether the record that has just ended is the commit of the transaction with this 32-bit ID. */
+    /** Returns whether the record that has just ended is a commit with this 32-bit ID. 0 matches any ID. */
     boolean isCommitOf(int xid) {
         return header.get(MANAGER_OFFSET) == RM_XACT
                 && (header.get(INFO_OFFSET) & XACT_OPERATION_MASK) == XACT_COMMIT
-                && header.getInt(XID_OFFSET) == xid;
+                && (xid == 0 || header.getInt(XID_OFFSET) == xid);
     }
 
     /** Returns the LSN at which the current record will end. The parser must have read the record's header. */

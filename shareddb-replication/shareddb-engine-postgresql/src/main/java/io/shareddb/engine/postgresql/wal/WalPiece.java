@@ -73,7 +73,7 @@ public final class WalPiece {
 
     /**
      * Returns whether a transaction of the log holds the commit record of {@code xid}. Another timeline can reuse the
-     * ID of a lost transaction, so only {@code timeline} counts. Reads the log's files.
+     * ID of a lost transaction, so only {@code timeline} counts. The ID 0 matches any commit. Reads the log's files.
      */
     public static boolean commits(TransactionRecord transaction, Timeline timeline, long xid) throws IOException {
         WalPiece piece = open(transaction).orElse(null);

@@ -1,5 +1,7 @@
 package io.shareddb.proxy.postgresql.link;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import io.netty.buffer.ByteBuf;
 import io.shareddb.engine.postgresql.wire.Fields;
 import io.shareddb.engine.postgresql.wire.MessageWriter;
@@ -11,28 +13,36 @@ import org.jspecify.annotations.Nullable;
  * control connection, it answers a message of the same type with one Int64: the oldest transaction ID whose rows the
  * follower's reads need, 0 for none, or -1 for no news.
  *
- * <pre>Byte1 'y' | Int32 length | Int64 seq | Int64 catalogSeq | Int32 effects | transaction</pre>
+ * <pre>Byte1 'y' | Int32 length | Int64 seq | Int64 catalogSeq | Int32 effects | transaction | Byte[] state</pre>
  *
  * @param seq a sequence number that covers everything that the session has written or read
  * @param catalogSeq a sequence number that covers the last change of a routine, view, trigger or policy
  * @param effects the effects of the current statements, according to the leader's catalog
- * @param transaction the open transaction, or null if it has not written
+ * @param transaction the open transaction, or null if it has no known ID
+ * @param state the session's state, which the leader sends unasked before a switchover; otherwise empty
  */
 public record LeaderReport(
         long seq,
         long catalogSeq,
         Effects effects,
-        @Nullable WritingTransaction transaction) {
+        @Nullable WritingTransaction transaction,
+        String state) {
     public static final byte TYPE = 'y';
 
     public static LeaderReport read(ByteBuf body) {
         return new LeaderReport(
-                Fields.int64(body), Fields.int64(body), new Effects(Fields.int32(body)), WritingTransaction.read(body));
+                Fields.int64(body),
+                Fields.int64(body),
+                new Effects(Fields.int32(body)),
+                WritingTransaction.read(body),
+                body.toString(US_ASCII));
     }
 
     public void write(ByteBuf out) {
         MessageWriter message =
                 MessageWriter.begin(out, TYPE).int64(seq).int64(catalogSeq).int32(effects.bits());
-        WritingTransaction.write(transaction, message).end();
+        WritingTransaction.write(transaction, message)
+                .bytes(state.getBytes(US_ASCII))
+                .end();
     }
 }

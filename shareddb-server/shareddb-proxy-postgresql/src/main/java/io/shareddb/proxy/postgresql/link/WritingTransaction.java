@@ -13,20 +13,18 @@ import io.shareddb.proxy.Topology;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The identity of an open transaction that has written on the leader.
+ * The identity of an open transaction that has written on the leader. A template has the ID 0, and stands for any
+ * transaction of its leadership.
  *
  * <pre>Int64 xid, or 0 for none | Int64 epoch | Int64 generation | Int32 timeline | Int32 tag of the timeline</pre>
  *
  * <p>The fields after an ID of 0 are omitted.
  */
 public record WritingTransaction(long xid, EpochGeneration generation, Timeline timeline) {
-    /** A transaction that may have written, and whose ID the leader could not ask for. */
-    public static final WritingTransaction UNIDENTIFIED =
-            new WritingTransaction(-1, EpochGeneration.NONE, Timeline.NONE);
-
     static @Nullable WritingTransaction read(ByteBuf body) {
         long xid = Fields.int64(body);
         return xid == 0
@@ -57,15 +55,29 @@ public record WritingTransaction(long xid, EpochGeneration generation, Timeline 
                 .filter(template -> node.role().writable());
     }
 
+    /** Returns a template as the value of a parameter. */
+    public String toParameter() {
+        return generation.epoch() + " " + generation.number() + " " + timeline.number() + " " + timeline.tag();
+    }
+
+    /** Reads the result of {@link #toParameter}. */
+    public static WritingTransaction ofParameter(String value) {
+        long[] fields =
+                Stream.of(value.split(" ", -1)).mapToLong(Long::parseLong).toArray();
+        return new WritingTransaction(
+                0, new EpochGeneration(fields[0], fields[1]), new Timeline((int) fields[2], (int) fields[3]));
+    }
+
     public WritingTransaction withXid(long id) {
         return new WritingTransaction(id, generation, timeline);
     }
 
     /** Returns the trace of a commit that is sent after the log has reached {@code afterSeq}. */
     public CommitTrace trace(long afterSeq) {
+        Proof found = xid == 0 ? Proof.MISSING : Proof.COMMITTED; // Without an ID, any commit may be this one.
         return new CommitTrace(afterSeq, generation, transaction -> {
             try {
-                return WalPiece.commits(transaction, timeline, xid) ? Proof.COMMITTED : Proof.ABSENT;
+                return WalPiece.commits(transaction, timeline, xid) ? found : Proof.ABSENT;
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

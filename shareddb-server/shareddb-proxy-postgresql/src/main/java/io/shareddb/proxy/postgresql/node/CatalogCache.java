@@ -36,8 +36,6 @@ public final class CatalogCache implements AutoCloseable {
     private final ReadProgress progress;
     private final ExecutorService loader = LocalEngine.newWorkers(1, "proxy-catalog");
     private final AtomicLong generation = new AtomicLong();
-    private final AtomicLong opaqueCommits = new AtomicLong();
-    private final AtomicLong opaqueRuns = new AtomicLong();
     private final Map<String, CompletableFuture<CatalogEffects>> queued = new ConcurrentHashMap<>();
     private final Cache<String, Snapshot> snapshots = Caffeine.newBuilder()
             .executor(Runnable::run)
@@ -49,12 +47,7 @@ public final class CatalogCache implements AutoCloseable {
     private record Version(long generation, long catalogSeq) {}
 
     private record Snapshot(
-            CatalogEffects effects,
-            Version version,
-            long opaqueCommits,
-            long seq,
-            long refreshNanos,
-            AtomicBoolean refreshing) {}
+            CatalogEffects effects, Version version, long seq, long refreshNanos, AtomicBoolean refreshing) {}
 
     CatalogCache(CommittedHistory history, LocalEngine engine, ReadProgress progress) {
         this.history = history;
@@ -65,29 +58,6 @@ public final class CatalogCache implements AutoCloseable {
     /** Makes all entries invalid, after a change on this node's engine. */
     public void invalidate() {
         generation.incrementAndGet();
-    }
-
-    /** Records a commit of dynamic SQL, which may have changed the catalog. A reload for each would cost too much. */
-    public void recordOpaqueCommit() {
-        opaqueCommits.incrementAndGet();
-    }
-
-    /** Records dynamic SQL that runs until {@code ended}, and that may commit meanwhile. */
-    public void recordOpaqueRun(CompletionStage<?> ended) {
-        opaqueRuns.incrementAndGet();
-        ended.thenRun(() -> {
-            recordOpaqueCommit();
-            opaqueRuns.decrementAndGet();
-        });
-    }
-
-    /** Returns whether {@code effects} are the latest entry, and were read after the last opaque commit. */
-    public boolean isCertain(String database, @Nullable CatalogEffects effects) {
-        Snapshot snapshot = snapshots.getIfPresent(database);
-        return opaqueRuns.get() == 0
-                && snapshot != null
-                && snapshot.effects().equals(effects)
-                && snapshot.opaqueCommits() == opaqueCommits.get();
     }
 
     /**
@@ -134,7 +104,6 @@ public final class CatalogCache implements AutoCloseable {
     private CatalogEffects reload(String database) {
         queued.remove(database);
         Version version = version();
-        long opaque = opaqueCommits.get();
         long seq = history.appliedSeq();
         long startNanos = System.nanoTime();
         CatalogEffects effects =
@@ -142,8 +111,7 @@ public final class CatalogCache implements AutoCloseable {
         long loadNanos = effects.equals(CatalogEffects.UNKNOWN) ? 0 : System.nanoTime() - startNanos;
         long intervalNanos = Math.max(MIN_REFRESH_INTERVAL.toNanos(), REFRESH_INTERVAL_PER_LOAD_TIME * loadNanos);
         snapshots.put(
-                database,
-                new Snapshot(effects, version, opaque, seq, System.nanoTime() + intervalNanos, new AtomicBoolean()));
+                database, new Snapshot(effects, version, seq, System.nanoTime() + intervalNanos, new AtomicBoolean()));
         return effects;
     }
 

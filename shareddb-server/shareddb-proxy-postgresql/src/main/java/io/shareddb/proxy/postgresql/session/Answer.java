@@ -44,12 +44,13 @@ final class Answer {
 
     /** Adds the start of a message. */
     void write(Frame frame) {
-        boolean notice = frame.type() == BackendMessages.NOTICE_RESPONSE;
-        if (digest != null && !notice) {
+        boolean unasked =
+                frame.type() == BackendMessages.NOTICE_RESPONSE || frame.type() == BackendMessages.PARAMETER_STATUS;
+        if (digest != null) {
             digest.add(frame.type());
             digest.add(frame.head());
         }
-        messages += notice ? 0 : 1;
+        messages += unasked ? 0 : 1;
         ByteBuf out = frame.isWhole() ? output() : unheldOutput();
         if (mode == Mode.HOLD && frame.type() == BackendMessages.COMMAND_COMPLETE) {
             lastTagIndex = buffer.writerIndex();
@@ -107,7 +108,7 @@ final class Answer {
         return visible;
     }
 
-    /** Returns the number of messages other than notices. */
+    /** Returns the number of messages other than notices and parameters. */
     int messageCount() {
         return messages;
     }

@@ -58,6 +58,7 @@ final class Attempt {
         this.guard = new CommitGuard(session, backend);
         this.sender = new RequestSender(session, batch, backend, catalog, changes, guard);
         this.startedFree = !session.state().inTransaction() && !session.state().isPinned();
+        session.onAttempt(backend);
     }
 
     Backend backend() {
@@ -158,6 +159,7 @@ final class Attempt {
     private Outcome onReady(TransactionStatus status) {
         guard.onAnswered();
         backend.status(status);
+        backend.onBatch(session.state().transactionEffects());
         if (sender.onAnswered().type() == FrontendMessages.QUERY) {
             changes.onClosed("");
         }
@@ -166,6 +168,7 @@ final class Attempt {
 
     /** Updates the session from one message, and returns whether the client is sent that message. */
     private boolean inspect(Frame frame) {
+        recordParameter(frame);
         return switch (frame.type()) {
             case BackendMessages.DATA_ROW -> {
                 recorder.onRow();
@@ -182,7 +185,6 @@ final class Attempt {
             case BackendMessages.EMPTY_QUERY_RESPONSE, BackendMessages.PORTAL_SUSPENDED -> onExecuted("");
             case BackendMessages.ERROR_RESPONSE -> onError(frame.error());
             case BackendMessages.NOTICE_RESPONSE -> onNotice(frame.error());
-            case BackendMessages.PARAMETER_STATUS -> !frame.isWhole() || onParameter(frame.body());
             case BackendMessages.COPY_IN_RESPONSE -> {
                 sender.onCopyStarted();
                 yield true;
@@ -192,10 +194,7 @@ final class Attempt {
                 yield false;
             }
             case LeaderReport.TYPE -> {
-                LeaderReport report = LeaderReport.read(frame.body());
-                session.onReport(report);
-                backend.transaction(report.transaction());
-                session.state().onEffects(report.effects());
+                session.state().onEffects(session.readReport(backend, frame));
                 yield false;
             }
             default -> true;
@@ -208,7 +207,8 @@ final class Attempt {
         if (error && !batch.isExtended()) {
             answer.dropLastTag(); // An engine commits a Query before it sends the last tag.
         }
-        if (frame.isWhole() && (frame.type() != BackendMessages.PARAMETER_STATUS || onParameter(frame.body()))) {
+        if (frame.isWhole()) {
+            recordParameter(frame);
             answer.write(frame);
         } else if (error) {
             frame.error().write(answer.output());
@@ -293,9 +293,10 @@ final class Attempt {
         return true;
     }
 
-    private boolean onParameter(ByteBuf body) {
-        String name = Fields.string(body, ISO_8859_1);
-        session.sendParameter(name, Fields.string(body, ISO_8859_1));
-        return false;
+    private void recordParameter(Frame frame) {
+        if (frame.type() == BackendMessages.PARAMETER_STATUS && frame.isWhole()) {
+            ByteBuf body = frame.body();
+            session.state().onParameter(Fields.string(body, ISO_8859_1), Fields.string(body, ISO_8859_1));
+        }
     }
 }

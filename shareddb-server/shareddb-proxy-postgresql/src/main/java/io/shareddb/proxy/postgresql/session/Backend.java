@@ -13,6 +13,7 @@ import io.shareddb.proxy.postgresql.link.Frame;
 import io.shareddb.proxy.postgresql.link.Link;
 import io.shareddb.proxy.postgresql.link.WritingTransaction;
 import io.shareddb.proxy.postgresql.node.Connector;
+import io.shareddb.proxy.postgresql.sql.Effects;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 final class Backend {
     /** The parameter in which a proxy tells a peer the ID of its session. */
     static final String SESSION_ID = "shareddb.session_id";
+
+    /** The parameter in which a proxy tells a peer the {@link #template} of its leadership. */
+    static final String LEADERSHIP = "shareddb.leadership";
 
     private static final int MAX_RESULT_BYTES = 128 << 10;
     private static final int ROW_BYTES = 200;
@@ -44,6 +48,8 @@ final class Backend {
     private boolean restored;
     private boolean hasObsoleteUnnamed;
     private @Nullable Query query;
+    private @Nullable Effects unread;
+    private String finalState = "";
     private @Nullable WritingTransaction transaction;
     private final Optional<WritingTransaction> template;
 
@@ -82,7 +88,10 @@ final class Backend {
 
     /** Creates a backend. {@code template} was taken before the connection was opened. */
     Backend(Kind kind, RoleView openedIn, Optional<WritingTransaction> template, Connector.Connected connection) {
-        this.template = template;
+        this.template = kind == Kind.PEER
+                ? Optional.ofNullable(connection.parameters().remove(LEADERSHIP))
+                        .map(WritingTransaction::ofParameter)
+                : template;
         this.kind = kind;
         this.openedIn = openedIn;
         this.connection = connection;
@@ -135,6 +144,33 @@ final class Backend {
 
     void status(TransactionStatus reported) {
         status = reported;
+    }
+
+    /** Returns the leadership in which the connection was opened, if that is known. */
+    Optional<WritingTransaction> template() {
+        return template;
+    }
+
+    /** Records that a batch has run, in a transaction with {@code effects}. */
+    void onBatch(Effects effects) {
+        unread = effects;
+        finalState = "";
+    }
+
+    /** Returns the effects of the last transaction, or null if the session's state has been read since. */
+    @Nullable
+    Effects unread() {
+        return unread;
+    }
+
+    /** Returns the text of a snapshot that a switchover has taken since the last batch, or an empty string. */
+    String finalState() {
+        return finalState;
+    }
+
+    void finalState(String text) {
+        unread = null;
+        finalState = text;
     }
 
     /** Returns the open transaction if it is known to have written, and otherwise null. */

@@ -46,7 +46,6 @@ final class CommitGuard {
     private boolean readOutsideBlock;
     private boolean interrupted;
     private boolean exposes;
-    private boolean opaque;
     private boolean usesSlot; // Decoding shows commits as soon as the engine has flushed them.
     private long waitNanos;
 
@@ -84,10 +83,6 @@ final class CommitGuard {
         mayCommit |= commits && backend.kind() != Backend.Kind.STANDBY;
         readOutsideBlock |= !inBlock && effects.has(Effect.READS) && backend.kind() != Backend.Kind.STANDBY;
         usesSlot |= effects.has(Effect.USES_SLOT);
-        if (!opaque && mayCommit && backend.kind() == Backend.Kind.PRIMARY && effects.hasAll(Effects.OPAQUE)) {
-            opaque = true;
-            session.node().catalogs().recordOpaqueRun(ended);
-        }
         if (effects.has(Effect.EVADES_QUORUM)) {
             backend.commits(Backend.Commits.UNCHECKED);
         }
@@ -120,7 +115,7 @@ final class CommitGuard {
 
     /** Ends the hazards of this attempt once the engine's process has exited, because it may still be executing. */
     void onAbandoned() {
-        if ((exposes || interrupted || opaque) && backend.kind() == Backend.Kind.PRIMARY) {
+        if ((exposes || interrupted) && backend.kind() == Backend.Kind.PRIMARY) {
             whenExited.apply(backend.key().processId()).thenRun(this::onAnswered);
         }
     }

@@ -2,25 +2,20 @@ package io.shareddb.proxy.postgresql.session;
 
 import io.shareddb.engine.history.outcome.CommitTrace;
 import io.shareddb.engine.history.outcome.CommitTrace.Proof;
-import io.shareddb.engine.history.outcome.EpochGeneration;
 import io.shareddb.engine.postgresql.wire.TransactionStatus;
-import io.shareddb.proxy.CommittedHistory;
 import io.shareddb.proxy.continuity.Journal;
 import io.shareddb.proxy.continuity.Verdict;
 import io.shareddb.proxy.postgresql.link.WritingTransaction;
 import io.shareddb.proxy.postgresql.node.ProxyNode;
-import io.shareddb.proxy.postgresql.sql.CatalogEffects;
 import io.shareddb.proxy.postgresql.sql.Classifier;
 import io.shareddb.proxy.postgresql.sql.Effect;
 import io.shareddb.proxy.postgresql.sql.Effects;
-import io.shareddb.proxy.postgresql.sql.SqlStatement;
 import io.shareddb.proxy.stats.Obstacle;
-import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,8 +38,9 @@ final class Continuity {
     private final SessionState state;
     private final Journal<Batch.Kept> journal;
     private final Batch batch;
-    private @Nullable Supplier<CompletionStage<Proof>> commitProof; // Null unless a commit has been sent.
-
+    private boolean committing; // The backend has been sent a plain COMMIT.
+    private Optional<WritingTransaction> writer = Optional.empty();
+    private long sentAfterSeq;
     private boolean interruptedBefore;
 
     Continuity(Session session, Batch batch) {
@@ -54,7 +50,7 @@ final class Continuity {
         this.batch = batch;
     }
 
-    private boolean isEnabled() {
+    boolean isEnabled() {
         String value = session.setting(SETTING);
         return !session.isPeer()
                 && (value.isEmpty()
@@ -88,8 +84,12 @@ final class Continuity {
                 journal.abandon(Obstacle.NOT_REPEATABLE);
             }
             state.markPrepared(journal.isComplete());
+            state.onFirstBatch(begins);
         }
-        commitProof = null;
+        committing = false;
+        writer = backend.template();
+        sentAfterSeq =
+                Math.max(session.seenSeq(), session.node().host().history().committedSeq());
         if (backend.kind() == Backend.Kind.PEER
                 && state.status() == TransactionStatus.IN_TRANSACTION
                 && batch.isCommit()) {
@@ -100,17 +100,9 @@ final class Continuity {
     }
 
     void onCommitSending(Backend backend) {
-        WritingTransaction transaction = backend.transaction();
-        if (transaction == null || transaction.equals(WritingTransaction.UNIDENTIFIED)) {
-            // Notifications and cursors WITH HOLD get their transaction's ID only during the commit.
-            boolean harmless =
-                    transaction == null && !state.transactionEffects().has(Effect.CALLS);
-            commitProof = () -> CompletableFuture.completedFuture(harmless ? Proof.ABSENT : Proof.MISSING);
-        } else {
-            CommitTrace trace =
-                    transaction.trace(session.node().host().history().committedSeq());
-            commitProof = () -> search(trace);
-        }
+        committing = true;
+        // Notifications and cursors WITH HOLD get their transaction's ID only during the commit.
+        writer = Optional.ofNullable(backend.transaction()).or(backend::template);
     }
 
     /**
@@ -122,6 +114,7 @@ final class Continuity {
         if (answered == null
                 || status == TransactionStatus.IDLE
                 || answered.effects().hasAny(ENDING)
+                || answered.effects().has(Effect.CONFIGURES_PROXY)
                 || state.transactionEffects().hasAny(UNREPEATABLE)) {
             journal.abandon(Obstacle.NOT_REPEATABLE);
         } else if (journal.isComplete()) {
@@ -163,44 +156,25 @@ final class Continuity {
             return Obstacle.STATE_LOST;
         }
         boolean rollsBack = batch.endsBlock() && !batch.has(Effect.COMMITS);
-        if ((reads && commitProof == null) || rollsBack) {
+        if ((reads && !committing) || rollsBack) {
             return null;
         }
         // An aborted transaction is not replayed, so ROLLBACK TO would find no savepoint.
         return state.status() == TransactionStatus.FAILED ? Obstacle.NOT_REPEATABLE : journal.obstacle();
     }
 
+    /** Searches the log. An apparent read may have written, so only a log without any later commit clears it. */
     private CompletionStage<Proof> findProof(Attempt lost) {
-        if (commitProof != null) {
-            return commitProof.get();
+        boolean traceable = committing || (!lost.guard().mayCommit() && batch.isComplete());
+        if (!traceable || writer.isEmpty() || lost.backend().kind() != Backend.Kind.PEER) {
+            return CompletableFuture.completedFuture(Proof.MISSING);
         }
-        return lost.guard().mayCommit() || !batch.isComplete() || lost.backend().kind() != Backend.Kind.PEER
-                ? CompletableFuture.completedFuture(Proof.MISSING)
-                : proveReadOnly(List.copyOf(batch.statements()));
-    }
-
-    /** Checks that no view or function can have written, once this node's engine has all committed definitions. */
-    private CompletionStage<Proof> proveReadOnly(List<SqlStatement> statements) {
-        ProxyNode node = session.node();
-        CommittedHistory history = node.host().history();
-        CommitTrace upToFence = new CommitTrace(history.committedSeq(), EpochGeneration.NONE, any -> Proof.ABSENT);
-        return node.outcomes()
-                .resolve(upToFence, session.timeouts().leaderWait())
-                .thenCompose(finding ->
-                        finding.proof() == Proof.MISSING || node.host().role().writable()
-                                ? CompletableFuture.completedFuture(finding.proof() != Proof.MISSING)
-                                : node.progress()
-                                        .whenApplied(
-                                                history.committedSeq(),
-                                                session.timeouts().leaderWait(),
-                                                session.loop()))
-                .thenCompose(current -> current
-                        ? node.catalogs().load(session.login().database())
-                        : CompletableFuture.completedFuture(CatalogEffects.UNKNOWN))
-                .thenApply(catalog -> statements.stream()
-                                .anyMatch(statement -> catalog.of(statement).hasAny(Effects.WRITING.with(UNREPEATABLE)))
-                        ? Proof.MISSING
-                        : Proof.ABSENT);
+        CompletableFuture<Proof> proof =
+                search(writer.get().trace(sentAfterSeq)).toCompletableFuture();
+        if (writer.get().xid() == 0) {
+            session.ifLeaderContinues(() -> proof.complete(Proof.MISSING));
+        }
+        return proof;
     }
 
     private CompletionStage<Proof> search(CommitTrace commit) {
@@ -209,7 +183,7 @@ final class Continuity {
                 .resolve(commit, session.timeouts().leaderWait())
                 .thenApplyAsync(
                         finding -> {
-                            if (finding.proof() != Proof.MISSING) {
+                            if (committing && finding.proof() != Proof.MISSING) {
                                 node.metrics().failovers().recordResolved();
                             }
                             session.onCommitted(finding.seq());

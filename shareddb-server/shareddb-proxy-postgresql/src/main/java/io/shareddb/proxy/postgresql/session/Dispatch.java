@@ -207,6 +207,7 @@ final class Dispatch implements Router.RoutingContext {
             backend.query(
                     Role.CURRENT_IDENTITY + ";" + session.state().restoreScript(), rows -> onRestored(backend, rows));
         } else if (session.state().inTransaction() && !session.awaitsReplay()) {
+            session.state().parametersAfterRollback().forEach(session::sendParameter);
             backend.query(ABORTED_TRANSACTION, rows -> {});
         } else if (backend.kind() == Backend.Kind.PRIMARY && backend.commits() == Backend.Commits.UNCHECKED) {
             CommitGuard.checkSettings(backend);

@@ -8,9 +8,7 @@ import io.shareddb.engine.postgresql.wire.TransactionStatus;
 import io.shareddb.proxy.continuity.Verdict;
 import io.shareddb.proxy.postgresql.link.FatalException;
 import io.shareddb.proxy.postgresql.link.ProxyErrors;
-import io.shareddb.proxy.postgresql.link.WritingTransaction;
 import io.shareddb.proxy.postgresql.node.ProxyNode;
-import io.shareddb.proxy.postgresql.sql.Classifier;
 import io.shareddb.proxy.postgresql.sql.Effect;
 import io.shareddb.proxy.postgresql.sql.Effects;
 import io.shareddb.proxy.postgresql.sql.SqlStatement;
@@ -40,6 +38,7 @@ final class Execution {
     private @Nullable Replay replay;
     private Verdict verdict = UNDECIDED;
     private boolean wrapped; // The attempt runs in a transaction block that the client does not know.
+    private Runnable undoAttempt = () -> {};
     private boolean replayDue;
     private boolean canceled;
 
@@ -150,6 +149,9 @@ final class Execution {
 
     private void dispatchBatch() {
         ErrorResponse failure = dispatch.failure();
+        if (session.awaitsReplay() && !continuity.isEnabled()) {
+            session.journal().abandon(Obstacle.REPLAY_OFF);
+        }
         if (state.isRollbackUnreported() && startsWithRollback()) {
             session.journal().abandon(Obstacle.NOT_REPEATABLE);
         } else if (state.isRollbackUnreported() && !session.awaitsReplay()) {
@@ -186,6 +188,7 @@ final class Execution {
 
     private void send(Backend backend, boolean inOwnBlock) {
         wrapped = inOwnBlock;
+        undoAttempt = state.checkpoint();
         recorder.onAttempt(backend);
         attempt = new Attempt(
                 session, batch, backend, dispatch.catalog(), recorder, continuity.onSending(backend, wrapped));
@@ -203,7 +206,9 @@ final class Execution {
         }
         if (current.obstacle() == null) {
             state.onRollbackReported();
-            session.node().metrics().failovers().recordReplayed();
+            if (session.journal().isComplete()) {
+                session.node().metrics().failovers().recordReplayed();
+            }
             phase = Phase.WAITING;
         } else {
             session.detach();
@@ -290,46 +295,28 @@ final class Execution {
             onCommit(current.guard());
         }
         if (backend.status() == TransactionStatus.IDLE && !session.isPeer() && state.needsSnapshot()) {
-            backend.query(
-                    state.snapshotQuery(), rows -> rows.map(StateSnapshot::of).ifPresent(state::onSnapshot));
+            backend.query(state.snapshotQuery(), rows -> rows.map(StateSnapshot::textOf)
+                    .map(StateSnapshot::of)
+                    .ifPresent(state::onSnapshot));
         } else if (session.isPeer()) {
             identifyTransaction(current);
         }
     }
 
-    /** Finds the ID by which the peer can look for the commit, once the transaction may have written. */
+    /** Asks for the ID by which the peer can look for the commit. Any query may have written. */
     private void identifyTransaction(Attempt current) {
         Backend backend = current.backend();
-        Effects effects = current.effects();
-        TransactionStatus status = backend.status();
-        if (status == TransactionStatus.IDLE || effects.has(Effect.ENDS)) {
-            // After an error, the engine may have skipped the end of the earlier transaction.
-            backend.transaction(status == TransactionStatus.FAILED ? WritingTransaction.UNIDENTIFIED : null);
-        }
-        if (status != TransactionStatus.IDLE && backend.transaction() == null && mayHaveWritten(effects)) {
-            backend.transaction(WritingTransaction.UNIDENTIFIED);
-        }
-        // The query would take the first snapshot of a transaction in which no statement has taken one yet.
-        if (status == TransactionStatus.IN_TRANSACTION
-                && WritingTransaction.UNIDENTIFIED.equals(backend.transaction())
-                && !effects.has(Effect.ENDS)
-                && (effects.has(Effect.WRITES)
-                        || batch.statements().stream().anyMatch(Classifier::startsWithDataVerb))) {
+        if (backend.status() == TransactionStatus.IDLE || current.effects().has(Effect.ENDS)) {
+            backend.transaction(null);
+        } else if (backend.status() == TransactionStatus.IN_TRANSACTION
+                && backend.transaction() == null
+                && current.effects().hasAny(Effects.SNAPSHOT_TAKEN)) {
             backend.identifyTransaction(session.node().host(), current::onOwnQueryMessage);
         }
     }
 
-    private boolean mayHaveWritten(Effects effects) {
-        return effects.hasAny(Effects.WRITING)
-                || (effects.has(Effect.READS)
-                        && !session.node().catalogs().isCertain(session.login().database(), dispatch.catalog()));
-    }
-
     private void onCommit(CommitGuard guard) {
         ProxyNode node = session.node();
-        if (state.transactionEffects().hasAll(Effects.OPAQUE)) {
-            node.catalogs().recordOpaqueCommit();
-        }
         if (state.transactionEffects().has(Effect.CHANGES_CATALOG)) {
             node.catalogs().invalidate();
             node.progress().recordCatalogChange(node.host().history().committedSeq());
@@ -347,9 +334,6 @@ final class Execution {
 
     private void finish(Attempt current) {
         Backend backend = current.backend();
-        if (session.isPeer() && !backend.link().isOpen() && backend.status() != TransactionStatus.IDLE) {
-            throw new FatalException(ProxyErrors.SHUTDOWN); // The peer must not take the transaction for a reader.
-        }
         boolean onStandby = backend.kind() == Backend.Kind.STANDBY;
         boolean pinned = state.isPinned() && backend.status() == TransactionStatus.IDLE && !session.isPeer();
         if (pinned && !wasPinned) {
@@ -402,6 +386,9 @@ final class Execution {
 
     private void sendReady(@Nullable Attempt answered, TransactionStatus status, long commitWaitNanos) {
         continuity.onReady(answered, status);
+        if (answered == null && session.backend() == null) {
+            state.parametersAfterRollback().forEach(session::sendParameter);
+        }
         status.write(session.client().output());
         // Drivers ignore the errors of their own cleanup, and would take the answer to COMMIT for a success.
         if (status != TransactionStatus.FAILED || (batch.executes() && !batch.has(Effect.RELEASES_STATE))) {
@@ -427,6 +414,11 @@ final class Execution {
         }
         lost.guard().onAbandoned();
         lost.finish();
+        if (executed) {
+            lost.backend().onBatch(lost.effects());
+        } else {
+            undoAttempt.run();
+        }
         session.detach();
         if (farewell != null && session.isEndedBy(lost.backend(), farewell)) {
             throw new FatalException(farewell);
@@ -441,15 +433,25 @@ final class Execution {
                             : mayHaveCommitted ? ProxyErrors.OUTCOME_UNKNOWN : ProxyErrors.SHUTDOWN);
         }
         boolean orderly = !suspect && !(silent && lost.effects().has(Effect.READS));
-        if (orderly && !mayHaveCommitted && !wrapped && lost.isUndoable() && batch.isRepeatable()) {
-            state.onAttemptUndone();
-            retry();
+        boolean undoable = executed ? lost.isUndoable() : !state.inTransaction();
+        if (orderly && !mayHaveCommitted && !wrapped && undoable && batch.isRepeatable()) {
+            if (executed) {
+                undoAttempt.run();
+            }
+            retry(executed && mayHaveRunCode(lost));
         } else {
             resolve(lost, mayHaveCommitted, suspect);
         }
     }
 
-    private void retry() {
+    private static boolean mayHaveRunCode(Attempt lost) {
+        return lost.backend().kind() != Backend.Kind.STANDBY
+                && (lost.effects().has(Effect.READS) || lost.effects().hasAny(Effects.WRITING));
+    }
+
+    /** Runs the batch again. If {@code checked}, it must first meet the conditions of a {@link Replay}. */
+    private void retry(boolean checked) {
+        replayDue = checked;
         batch.rewind();
         session.count(ProxyCounter.RETRIED_STATEMENTS);
         dispatch.retry();
@@ -481,10 +483,7 @@ final class Execution {
                 }
                 sendReady(null, TransactionStatus.IDLE, 0);
             }
-            case REPEAT -> {
-                replayDue = lost.effects().hasAny(Effects.WRITING);
-                retry();
-            }
+            case REPEAT -> retry(!state.inTransaction() && mayHaveRunCode(lost));
             case REPORT_ROLLBACK -> failLost(lost, ProxyCounter.ROLLBACKS, ProxyErrors.ROLLED_BACK);
             case REPORT_UNKNOWN -> {
                 if ((state.inTransaction() && !batch.endsBlock()) || batch.mayOpenBlock()) {

@@ -1,5 +1,7 @@
 package io.shareddb.proxy.postgresql.session;
 
+import static java.util.Objects.requireNonNull;
+
 import io.netty.util.NetUtil;
 import io.shareddb.engine.postgresql.wire.BackendMessages;
 import io.shareddb.engine.postgresql.wire.ErrorResponse;
@@ -17,6 +19,8 @@ import io.shareddb.proxy.postgresql.link.Link;
 import io.shareddb.proxy.postgresql.link.ProxyErrors;
 import io.shareddb.proxy.postgresql.node.ProxyNode;
 import io.shareddb.proxy.postgresql.sql.Digest;
+import io.shareddb.proxy.postgresql.sql.Effect;
+import io.shareddb.proxy.postgresql.sql.Effects;
 import io.shareddb.proxy.postgresql.sql.SqlStatement;
 import io.shareddb.proxy.stats.Observation;
 import io.shareddb.proxy.stats.ProxyCounter;
@@ -190,9 +194,7 @@ public final class ProxySession {
             if (frame.type() == BackendMessages.NOTIFICATION_RESPONSE) {
                 session.forwardNotification(backend, frame);
             } else if (frame.type() == LeaderReport.TYPE) {
-                LeaderReport report = LeaderReport.read(frame.body());
-                session.onReport(report);
-                backend.transaction(report.transaction());
+                session.readReport(backend, frame);
             } else if (frame.type() == BackendMessages.ERROR_RESPONSE
                     && frame.error().isFatal()) {
                 onFarewell(backend, frame.error());
@@ -203,7 +205,22 @@ public final class ProxySession {
         if (!link.isOpen()) {
             session.detach();
             reconnectDue = state.isListening(); // Other idle sessions let the busy ones reach a new leader first.
+        } else if (awaitsFinalState(backend) && !backend.isQuerying()) {
+            backend.query(state.snapshotQuery(), rows -> {
+                backend.finalState(rows.map(StateSnapshot::textOf).orElse(""));
+                session.reportProgress(backend, Effects.NONE);
+            });
         }
+    }
+
+    /** Returns whether a switchover still has to read the state, which any statement may have changed unseen. */
+    private boolean awaitsFinalState(Backend backend) {
+        Execution current = execution;
+        return backend.kind() == Backend.Kind.PRIMARY
+                && backend.unread() != null
+                && backend.status() == TransactionStatus.IDLE
+                && (current == null || current.phase() == Execution.Phase.WAITING)
+                && session.node().host().role().switching();
     }
 
     private void onFarewell(Backend backend, ErrorResponse error) {
@@ -347,6 +364,12 @@ public final class ProxySession {
         if (leader == null || leader.kind() != Backend.Kind.PRIMARY) {
             return ManagedSession.WorkState.NONE;
         }
+        if (awaitsFinalState(leader)) {
+            // A switchover can ignore open transactions, so the precaution for many busy sessions cannot prevent it.
+            return requireNonNull(leader.unread()).has(Effect.CHANGES_STATE)
+                    ? ManagedSession.WorkState.EXECUTING
+                    : ManagedSession.WorkState.IN_TRANSACTION;
+        }
         if (isInUse(leader)) {
             return ManagedSession.WorkState.EXECUTING;
         }
@@ -373,7 +396,7 @@ public final class ProxySession {
                 statement == null ? null : Digest.redact(statement.text()),
                 session.isPeer()
                         ? List.of()
-                        : state.pins().stream().map(Pin::label).toList(),
+                        : state.pins().stream().map(StateKind::label).toList(),
                 state.inTransaction() ? TimeUnit.NANOSECONDS.toMillis(now - state.transactionStartNanos()) : -1,
                 backend == null ? 0 : backend.id(),
                 backend != null && backend.kind() != Backend.Kind.PEER);

@@ -1,11 +1,10 @@
 package io.shareddb.proxy.postgresql.session;
 
 import io.shareddb.proxy.continuity.Journal;
+import io.shareddb.proxy.postgresql.sql.Effects;
 import io.shareddb.proxy.stats.Obstacle;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -15,12 +14,21 @@ import org.jspecify.annotations.Nullable;
  * answers. Event loop only.
  */
 final class Replay {
-    /** The proxy cannot tell which statements reach beyond the database, so it looks for the means to do so. */
-    private static final String MAY_ESCAPE = """
-            SELECT EXISTS (SELECT FROM pg_catalog.pg_foreign_server)
-                OR EXISTS (SELECT FROM pg_catalog.pg_extension
-                    WHERE extname OPERATOR(pg_catalog.=) ANY ('{dblink,http}'))
-                OR EXISTS (SELECT FROM pg_catalog.pg_language WHERE lanispl AND NOT lanpltrusted)""";
+    /**
+     * Returns the name of an {@link Obstacle}, or no row. The proxy cannot tell which statements reach beyond the
+     * database or read an unlogged table, so it looks for the means to do so. A sequence skips values in a failover. A
+     * replay would restart the timeouts, and the transaction's age is the bound for its idle time.
+     */
+    private static final String FIND_OBSTACLE = """
+            SELECT 'EFFECTS_MAY_ESCAPE' WHERE EXISTS (SELECT FROM pg_catalog.pg_foreign_server)
+                OR EXISTS (SELECT FROM pg_catalog.pg_extension WHERE extname = ANY ('{dblink,http}'))
+                OR EXISTS (SELECT FROM pg_catalog.pg_language WHERE lanispl AND NOT lanpltrusted)
+            UNION ALL SELECT 'STATE_LOST' FROM pg_catalog.pg_class WHERE relpersistence = 'u' OR (relkind = 'S' AND
+                oid = ANY (SELECT relation FROM pg_catalog.pg_lock_status() WHERE pid = pg_catalog.pg_backend_pid()))
+            UNION ALL SELECT 'NOT_REPEATABLE' FROM pg_catalog.pg_show_all_settings() WHERE NOT setting = '0' AND CASE
+                WHEN name = 'idle_in_transaction_session_timeout' THEN setting::integer OPERATOR(pg_catalog.<=) %s
+                ELSE name = 'transaction_timeout' END
+            LIMIT 1""".replace(" = ", " OPERATOR(pg_catalog.=) ");
 
     private final Session session;
     private final Batch interrupted;
@@ -29,7 +37,8 @@ final class Replay {
     private final Iterator<Journal.Entry<Batch.Kept>> remaining;
     private final Runnable restorePrepared;
     private final Future<?> timer;
-    private @Nullable Obstacle obstacle = Obstacle.SECOND_FAILURE;
+    private @Nullable Obstacle obstacle = Obstacle.SAME_LEADER;
+    private Effects unchecked = Effects.NONE;
     private @Nullable Attempt attempt;
     private @Nullable ByteBuffer expected;
 
@@ -49,10 +58,21 @@ final class Replay {
                         },
                         session.timeouts().leaderWait().toNanos(),
                         TimeUnit.NANOSECONDS);
+        if (session.hasLeaderChanged(backend)) {
+            findObstacle();
+        }
+    }
+
+    private void findObstacle() {
+        long ageNanos = session.state().inTransaction()
+                ? System.nanoTime() - session.state().transactionStartNanos()
+                : 0;
+        unchecked = Effects.NONE;
+        obstacle = Obstacle.SECOND_FAILURE;
         backend.query(
-                MAY_ESCAPE,
-                rows -> obstacle =
-                        rows.equals(Optional.of(List.of(List.of("f")))) ? null : Obstacle.EFFECTS_MAY_ESCAPE);
+                FIND_OBSTACLE.formatted(TimeUnit.NANOSECONDS.toMillis(ageNanos)),
+                result -> result.ifPresent(rows -> obstacle =
+                        rows.isEmpty() ? null : Obstacle.valueOf(rows.get(0).get(0))));
     }
 
     /** Returns the attempt that the backend is executing, or null. */
@@ -76,6 +96,7 @@ final class Replay {
                 return false;
             }
             attempt = null;
+            unchecked = unchecked.with(current.effects());
             current.guard().onAbandoned();
             current.finish();
             recorder.onBatchEnded(0);
@@ -84,6 +105,11 @@ final class Replay {
             } else if (!current.answer().digest(backend.status()).finish().equals(expected)) {
                 obstacle = Obstacle.ANSWER_DIFFERS;
             }
+        }
+        if (obstacle == null && unchecked.hasAny(Effects.SNAPSHOT_TAKEN)) {
+            findObstacle(); // The transaction now has its locks and its local settings.
+            session.pump().runLater(); // The backend may already be closed.
+            return false;
         }
         timer.cancel(false);
         if (obstacle != null) {

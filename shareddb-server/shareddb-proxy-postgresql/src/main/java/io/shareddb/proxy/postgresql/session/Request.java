@@ -38,8 +38,7 @@ public record Request(
 
     private static final int MAX_NAME_BYTES = 63; // The engine ignores the rest.
     private static final int OVERHEAD_BYTES = 200;
-    private static final SqlStatement FUNCTION_CALL =
-            SqlStatement.of(Effects.of(Effect.CALLS, Effect.CHANGES_STATE, Effect.EVADES_QUORUM));
+    private static final SqlStatement FUNCTION_CALL = SqlStatement.of(Effects.OPAQUE);
 
     /**
      * Decodes a message.

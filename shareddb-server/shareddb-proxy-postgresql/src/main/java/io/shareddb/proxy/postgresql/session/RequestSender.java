@@ -213,6 +213,7 @@ final class RequestSender {
             Prepared statement = changes.find(name);
             SqlStatement sql = statement == null ? SqlStatement.UNKNOWN : statement.sql();
             session.state().onBind(request.portal(), sql, resolve(sql));
+            guard.onExecute(sql.effects().within(Effects.of(Effect.READS))); // The check of a domain runs already.
         }
         forward(request, null, null);
     }

@@ -3,6 +3,8 @@ package io.shareddb.proxy.postgresql.session;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.netty.channel.EventLoop;
+import io.shareddb.engine.history.outcome.EpochGeneration;
+import io.shareddb.engine.history.outcome.WriteFence;
 import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.postgresql.wire.BackendMessages;
 import io.shareddb.engine.postgresql.wire.ErrorResponse;
@@ -19,14 +21,22 @@ import io.shareddb.proxy.postgresql.link.Frame;
 import io.shareddb.proxy.postgresql.link.LeaderReport;
 import io.shareddb.proxy.postgresql.link.Link;
 import io.shareddb.proxy.postgresql.link.ProxyErrors;
+import io.shareddb.proxy.postgresql.link.WritingTransaction;
 import io.shareddb.proxy.postgresql.node.ProxyNode;
 import io.shareddb.proxy.postgresql.sql.Effect;
 import io.shareddb.proxy.postgresql.sql.Effects;
+import io.shareddb.proxy.stats.Obstacle;
 import io.shareddb.proxy.stats.ProxyCounter;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The data and the two connections of one session, which all its parts share. Event loop only. */
 final class Session {
+    /** The time in which a leader notices the loss of its engine. */
+    private static final long DETECTION_MILLIS = 500;
+
     private final ProxyNode node;
     private final Principal principal;
     private final long id;
@@ -37,6 +47,7 @@ final class Session {
     private final Journal<Batch.Kept> journal;
     private @Nullable Backend backend;
     private volatile StartupPacket.@Nullable CancelRequest key; // Null before the greeting.
+    private Optional<EpochGeneration> generation = Optional.empty(); // The one in which the last batch ran.
     private long seenSeq;
     private int writerRound = -1;
 
@@ -82,6 +93,8 @@ final class Session {
         first.initialParameters().forEach(this::sendParameter);
         if (isPeer()) {
             sendParameter(Backend.SESSION_ID, Long.toString(id));
+            WritingTransaction.template(node.host())
+                    .ifPresent(template -> sendParameter(Backend.LEADERSHIP, template.toParameter()));
         }
         var own = new StartupPacket.CancelRequest(
                 first.key().processId(), node.random().nextInt());
@@ -172,8 +185,37 @@ final class Session {
             if (former.status() != TransactionStatus.IDLE) {
                 state.onTransactionLost();
             }
+            if (!former.finalState().isEmpty()) {
+                state.onSnapshot(StateSnapshot.of(former.finalState()));
+            }
+            if (awaitsReplay()) {
+                ifLeaderContinues(() -> journal.abandon(Obstacle.SAME_LEADER)); // A later failover must not revive it.
+            }
             former.close();
         }
+    }
+
+    /** Runs {@code action} if the leader of the lost backend still accepts writes a moment later. */
+    @SuppressWarnings("FutureReturnValueIgnored") // A failed request shows no leader.
+    void ifLeaderContinues(Runnable action) {
+        Consumer<WriteFence> check = fence -> {
+            if (backend == null && generation.equals(Optional.of(fence.generation()))) {
+                action.run();
+            }
+        };
+        Runnable ask = () -> node.host().writeFence().thenAcceptAsync(check, loop());
+        loop().schedule(ask, DETECTION_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    void onAttempt(Backend target) {
+        generation = target.template().map(WritingTransaction::generation);
+    }
+
+    /** Returns whether {@code next} belongs to a later generation of the log than the last attempt. */
+    boolean hasLeaderChanged(Backend next) {
+        return next.template()
+                .flatMap(template -> generation.filter(template.generation()::follows))
+                .isPresent();
     }
 
     /** Returns whether the last message of {@code source} is meant for the client, unlike that of a lost engine. */
@@ -196,8 +238,20 @@ final class Session {
         return seenSeq;
     }
 
+    /** Handles a {@link LeaderReport} from {@code source}, and returns its effects. */
+    Effects readReport(Backend source, Frame frame) {
+        if (!frame.isWhole()) {
+            return Effects.NONE; // Only a snapshot can be this long.
+        }
+        LeaderReport report = LeaderReport.read(frame.body());
+        onReport(report);
+        source.transaction(report.transaction());
+        source.finalState(report.state());
+        return report.effects();
+    }
+
     /** Makes later reads see everything that the leader has reported so far. */
-    void onReport(LeaderReport report) {
+    private void onReport(LeaderReport report) {
         seenSeq = Math.max(seenSeq, report.seq());
         node.progress().recordSeen(report.seq());
         node.progress().recordCatalogChange(report.catalogSeq());
@@ -206,14 +260,18 @@ final class Session {
     /** Makes later reads see the transaction {@code seq}, which this session has committed. */
     void onCommitted(long seq) {
         boolean defines = state.transactionEffects().has(Effect.CHANGES_CATALOG);
-        onReport(new LeaderReport(seq, defines ? seq : 0, Effects.NONE, null));
+        onReport(new LeaderReport(seq, defines ? seq : 0, Effects.NONE, null, ""));
     }
 
     /** Records this leader's progress before a message that reveals commits, and passes it on to a peer. */
     void reportProgress(Backend source, Effects effects) {
         if (source.kind() == Backend.Kind.PRIMARY) {
             LeaderReport report = new LeaderReport(
-                    node.host().history().committedSeq(), node.progress().catalogSeq(), effects, source.transaction());
+                    node.host().history().committedSeq(),
+                    node.progress().catalogSeq(),
+                    effects,
+                    source.transaction(),
+                    source.finalState());
             onReport(report);
             if (isPeer()) {
                 report.write(client.output());

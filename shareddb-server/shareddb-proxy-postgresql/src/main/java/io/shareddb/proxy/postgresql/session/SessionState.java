@@ -17,27 +17,33 @@ import org.jspecify.annotations.Nullable;
 final class SessionState {
     private static final int MAX_CUSTOM_SETTINGS = 64;
     private static final int MAX_PORTALS = 16;
+    private static final Effects LASTING = Effects.of(Effect.OUTLASTS_ROLLBACK, Effect.ENDS, Effect.COMMITS);
 
     private final SessionMemory memory;
     private final Map<String, Prepared> prepared = new HashMap<>();
     private final Map<String, SqlStatement> portals = new HashMap<>();
     private final Set<String> customSettings = new TreeSet<>();
+    private final Map<String, String> parameters = new HashMap<>();
+    private final Map<String, String> parametersBeforeTransaction = new HashMap<>(); // Only those that changed.
     private StateSnapshot snapshot = StateSnapshot.INITIAL;
     private Knowledge knowledge = Knowledge.CURRENT;
     private Classifier.Syntax syntax = Classifier.Syntax.STANDARD;
     private TransactionStatus status = TransactionStatus.IDLE;
     private long transactionStartNanos;
+    private boolean beganWithSnapshot;
     private Effects transactionEffects = Effects.NONE;
     private Effects deferredEffects = Effects.NONE;
     private boolean rollbackUnreported;
     private @Nullable Map<String, Optional<Prepared>> markedStatements; // The former values of those that changed.
 
-    /** The relation of the snapshot to the real state. */
+    /** The relation of the snapshot to the real state, from best to worst. */
     private enum Knowledge {
         CURRENT,
         OUTDATED,
         /** No snapshot can be complete before {@code DISCARD ALL}. */
-        INCOMPLETE
+        INCOMPLETE,
+        /** The session has {@link StateKind#PROCESS_STATE}. */
+        PERMANENTLY_INCOMPLETE
     }
 
     SessionState(SessionMemory memory) {
@@ -50,6 +56,15 @@ final class SessionState {
 
     void onParameter(String name, String value) {
         syntax = syntax.after(name, value);
+        String previous = parameters.put(name, value);
+        if (previous != null && !name.startsWith("shareddb.")) {
+            parametersBeforeTransaction.putIfAbsent(name, previous);
+        }
+    }
+
+    /** Returns the reported parameters that a rollback changes, with their values after it. */
+    Map<String, String> parametersAfterRollback() {
+        return Map.copyOf(parametersBeforeTransaction);
     }
 
     /** Returns the status that the client was last sent. */
@@ -65,10 +80,16 @@ final class SessionState {
         return transactionStartNanos;
     }
 
+    /** Records a batch that starts outside a transaction, and whether its first statement opens a block. */
+    void onFirstBatch(boolean begins) {
+        beganWithSnapshot = begins && knowledge == Knowledge.CURRENT;
+    }
+
     void onReady(TransactionStatus next) {
         if (next == TransactionStatus.IDLE) {
             transactionEffects = Effects.NONE;
             portals.clear();
+            parametersBeforeTransaction.clear();
         } else if (!inTransaction()) {
             transactionStartNanos = System.nanoTime();
         }
@@ -81,6 +102,9 @@ final class SessionState {
 
     void onTransactionLost() {
         rollbackUnreported |= status == TransactionStatus.IN_TRANSACTION;
+        if (beganWithSnapshot && knowledge == Knowledge.OUTDATED && !transactionEffects.hasAny(LASTING)) {
+            knowledge = Knowledge.CURRENT;
+        }
     }
 
     /** Returns whether the client still believes in a transaction that was lost with its connection. */
@@ -102,7 +126,7 @@ final class SessionState {
             if (customSettings.size() < MAX_CUSTOM_SETTINGS) {
                 customSettings.add(name);
             } else if (!customSettings.contains(name)) {
-                knowledge = Knowledge.INCOMPLETE;
+                degrade(Knowledge.INCOMPLETE);
             }
         }
         Effects effects = own.has(Effect.RUNS_DEFERRED) ? own.with(deferredEffects) : own;
@@ -113,21 +137,32 @@ final class SessionState {
     void onEffects(Effects effects) {
         transactionEffects = transactionEffects.with(effects);
         if (effects.has(Effect.HIDES_STATE)) {
-            knowledge = Knowledge.INCOMPLETE;
-        } else if (effects.has(Effect.CHANGES_STATE) && knowledge == Knowledge.CURRENT) {
-            knowledge = Knowledge.OUTDATED;
+            degrade(effects.has(Effect.OUTLASTS_DISCARD) ? Knowledge.PERMANENTLY_INCOMPLETE : Knowledge.INCOMPLETE);
+        } else if (effects.has(Effect.CHANGES_STATE)) {
+            degrade(Knowledge.OUTDATED);
         }
+    }
+
+    private void degrade(Knowledge limit) {
+        knowledge = knowledge.compareTo(limit) < 0 ? limit : knowledge;
     }
 
     /** Handles the response to {@code DISCARD ALL}. Later statements of its pipeline may have been sent already. */
     void onDiscardAll() {
-        knowledge = transactionEffects.has(Effect.HIDES_STATE) ? Knowledge.INCOMPLETE : Knowledge.OUTDATED;
+        if (knowledge != Knowledge.PERMANENTLY_INCOMPLETE && !transactionEffects.has(Effect.HIDES_STATE)) {
+            knowledge = Knowledge.OUTDATED;
+        }
         deferredEffects = transactionEffects.has(Effect.DEFERS) ? deferredEffects : Effects.NONE;
     }
 
-    /** Forgets the statements of an attempt that started with a current snapshot and has left no trace. */
-    void onAttemptUndone() {
-        knowledge = Knowledge.CURRENT;
+    /** Returns an action that forgets all later statements, for an attempt that leaves no trace. */
+    Runnable checkpoint() {
+        Knowledge known = knowledge;
+        Effects effects = transactionEffects;
+        return () -> {
+            knowledge = known;
+            transactionEffects = effects;
+        };
     }
 
     /**
@@ -141,7 +176,7 @@ final class SessionState {
         boolean releases = transactionEffects.has(Effect.RELEASES_STATE);
         return snapshot.pins().isEmpty()
                 ? knowledge == Knowledge.OUTDATED && (releases || transactionEffects.has(Effect.CHANGES_STATE))
-                : knowledge != Knowledge.INCOMPLETE && releases;
+                : knowledge.compareTo(Knowledge.INCOMPLETE) < 0 && releases;
     }
 
     String snapshotQuery() {
@@ -163,7 +198,7 @@ final class SessionState {
         if (growth <= 0 || memory.canRetain(growth)) {
             memory.retain(growth);
             snapshot = next;
-            knowledge = knowledge == Knowledge.INCOMPLETE ? Knowledge.INCOMPLETE : Knowledge.CURRENT;
+            knowledge = knowledge == Knowledge.OUTDATED ? Knowledge.CURRENT : knowledge;
         }
     }
 
@@ -172,8 +207,10 @@ final class SessionState {
         return knowledge != Knowledge.CURRENT || !snapshot.pins().isEmpty();
     }
 
-    Set<Pin> pins() {
-        return isPinned() && snapshot.pins().isEmpty() ? Set.of(Pin.UNKNOWN_STATE) : snapshot.pins();
+    Set<StateKind> pins() {
+        StateKind unlisted =
+                knowledge == Knowledge.PERMANENTLY_INCOMPLETE ? StateKind.PROCESS_STATE : StateKind.UNKNOWN_STATE;
+        return isPinned() && snapshot.pins().isEmpty() ? Set.of(unlisted) : snapshot.pins();
     }
 
     boolean isListening() {

@@ -3,7 +3,6 @@ package io.shareddb.proxy.postgresql.session;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.HexFormat;
@@ -20,44 +19,41 @@ import java.util.stream.Collectors;
  * @param settings the values that the session has assigned, in an order in which they can be assigned again
  * @param channels the channels on which the session listens
  */
-record StateSnapshot(Map<String, String> settings, List<String> channels, Set<Pin> pins) {
+record StateSnapshot(Map<String, String> settings, List<String> channels, Set<StateKind> pins) {
     static final StateSnapshot INITIAL = new StateSnapshot(Map.of(), List.of(), Set.of());
 
     private static final int ENTRY_BYTES = 150;
-    private static final String SETTING = "s";
-    private static final String CHANNEL = "c";
-    private static final String PIN = "p";
 
-    // pg_settings omits custom settings and the two identities. The identities come last, as they drop privileges.
     private static final String QUERY = """
             SELECT kind, pg_catalog.encode(pg_catalog.convert_to(name, 'UTF8'), 'hex'),
                 pg_catalog.encode(pg_catalog.convert_to(value, 'UTF8'), 'hex')
-            FROM (SELECT 's', name, setting FROM pg_catalog.pg_show_all_settings() WHERE source = 'session'
-                    AND NOT name ~ '^transaction_(isolation|read_only|deferrable)$'
-                UNION ALL SELECT 's', name, pg_catalog.current_setting(name, true)
-                    FROM pg_catalog.unnest(ARRAY[%s'session_authorization', 'role']) AS name
-                UNION ALL SELECT 'c', pg_catalog.pg_listening_channels(), '' %s) AS state(kind, name, value)
-            WHERE value IS NOT NULL""";
+            FROM (%s) AS state(kind, name, value) WHERE value IS NOT NULL""";
 
-    /** Returns the query whose rows {@link #of} reads. The names of custom settings contain no quotes. */
+    /** Returns the query whose rows {@link #textOf} reads. The names of custom settings contain no quotes. */
     static String query(Collection<String> customSettings) {
-        String query = QUERY.formatted(
-                customSettings.stream().map(name -> "'" + name + "', ").collect(Collectors.joining()),
-                Arrays.stream(Pin.values())
-                        .map(pin -> " UNION ALL SELECT '" + PIN + "', '" + pin + "', '' WHERE " + pin.condition())
-                        .collect(Collectors.joining()));
+        String query = QUERY.formatted(StateKind.listAll(
+                customSettings.stream().map(name -> "'" + name + "'").collect(Collectors.joining(", "))));
         // Another role could otherwise supply an operator through a schema in the session's search path.
         return query.replace(" = ", " OPERATOR(pg_catalog.=) ").replace(" ~ ", " OPERATOR(pg_catalog.~) ");
     }
 
-    static StateSnapshot of(List<List<String>> rows) {
-        StateSnapshot snapshot = new StateSnapshot(new LinkedHashMap<>(), new ArrayList<>(), EnumSet.noneOf(Pin.class));
-        for (List<String> row : rows) {
-            String name = decode(row.get(1));
-            switch (row.get(0)) {
-                case SETTING -> snapshot.settings.put(name, decode(row.get(2)));
-                case CHANNEL -> snapshot.channels.add(name);
-                default -> snapshot.pins.add(Pin.valueOf(name));
+    /** Returns the rows in the form that {@link #of} reads, and that a leader sends to its peer. */
+    static String textOf(List<List<String>> rows) {
+        return rows.stream().map(row -> String.join(" ", row)).collect(Collectors.joining(","));
+    }
+
+    static StateSnapshot of(String text) {
+        StateSnapshot snapshot =
+                new StateSnapshot(new LinkedHashMap<>(), new ArrayList<>(), EnumSet.noneOf(StateKind.class));
+        for (String line : text.split(",", -1)) {
+            String[] row = line.split(" ", -1);
+            StateKind kind = StateKind.valueOf(row[0]);
+            if (kind.pins()) {
+                snapshot.pins.add(kind);
+            } else if (kind == StateKind.CHANNEL) {
+                snapshot.channels.add(decode(row[1]));
+            } else {
+                snapshot.settings.put(decode(row[1]), decode(row[2]));
             }
         }
         return snapshot;
@@ -73,14 +69,18 @@ record StateSnapshot(Map<String, String> settings, List<String> channels, Set<Pi
             script.append("\";");
         }
         script.append(" SELECT 1");
-        customSettings.forEach(name -> appendAssignment(script, name, "NULL", true));
+        // The leader's proxy needs these names for its own snapshot, so they are literals.
+        customSettings.forEach(name -> appendAssignment(script, "'" + name + "'", "NULL", true));
         settings.forEach((name, value) -> appendAssignment(
-                script, name, value.isEmpty() && name.contains(".") ? emptyOrDefault(name) : encode(value), false));
+                script,
+                encode(name),
+                value.isEmpty() && name.contains(".") ? emptyOrDefault(name) : encode(value),
+                false));
         return script.toString();
     }
 
     private static void appendAssignment(StringBuilder script, String name, String value, boolean local) {
-        script.append(", pg_catalog.set_config(" + encode(name) + ", " + value + ", " + local + ") IS NULL");
+        script.append(", pg_catalog.set_config(" + name + ", " + value + ", " + local + ") IS NULL");
     }
 
     /**

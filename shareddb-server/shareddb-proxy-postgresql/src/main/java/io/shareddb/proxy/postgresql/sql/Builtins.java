@@ -35,13 +35,15 @@ final class Builtins {
                 pg_try_advisory_xact_lock_shared
                 """);
         put.accept(
-                Effects.of(Effect.LOCKS, Effect.CHANGES_STATE),
+                Effects.of(Effect.LOCKS, Effect.CHANGES_STATE, Effect.OUTLASTS_ROLLBACK),
                 "pg_advisory_lock pg_advisory_lock_shared pg_try_advisory_lock pg_try_advisory_lock_shared");
         put.accept(Effects.of(Effect.CHANGES_STATE), "pg_temp");
         put.accept(
                 Effects.of(Effect.RELEASES_STATE),
                 "pg_advisory_unlock pg_advisory_unlock_all pg_advisory_unlock_shared");
-        put.accept(Effects.of(Effect.HIDES_STATE), "setseed dblink_connect dblink_connect_u");
+        put.accept(
+                Effects.of(Effect.HIDES_STATE, Effect.OUTLASTS_DISCARD),
+                "setseed dblink_connect dblink_connect_u pg_replication_origin_session_setup");
         put.accept(Effects.of(Effect.EXPOSES_COMMITS), "pg_cancel_backend pg_terminate_backend");
         put.accept(Effects.OPAQUE, "crosstab query_to_xml query_to_xml_and_xmlschema set_limit ts_rewrite ts_stat");
         return special;

@@ -135,7 +135,7 @@ public final class Classifier {
         for (Token token = lexer.next(); !token.isEnd(); token = lexer.next()) {
             if (previous.isEnd() || previous.is(";") || (nesting > 0 && previous.isAnyOf(BLOCK_STARTS))) {
                 onVerb(token);
-            } else if (token.isName() && context != Context.SETTING) {
+            } else if ((token.isName() || token.isOperator()) && context != Context.SETTING) {
                 findings.add(Effect.READS);
             }
             if (token.isName()) {
@@ -158,7 +158,7 @@ public final class Classifier {
         context = Context.QUERY;
         Lexer rest = lexer.fork();
         switch (verb.text()) {
-            case "select", "with", "values", "table", "(", ";" -> {}
+            case "select", "with", "values", "table", "(", "explain" -> findings.add(Effect.QUERIES);
             case "set" -> {
                 context = Context.SETTING;
                 SettingRules.set(rest, findings);
@@ -177,14 +177,14 @@ public final class Classifier {
             }
             case "commit", "end" -> onCommit(verb, rest.next());
             case "rollback", "abort" -> onRollback(rest.next(), rest.next());
-            case "show", "explain", "savepoint", "release", "lock", "checkpoint" -> {}
+            case ";", "show", "savepoint", "release", "lock", "checkpoint" -> {}
             case "notify" -> findings.add(Effect.CALLS);
             case "listen" -> findings.add(Effect.CHANGES_STATE);
             case "unlisten" -> findings.add(Effect.CHANGES_STATE, Effect.RELEASES_STATE);
             case "discard" ->
                 findings.add(
                         Effect.CHANGES_STATE, Effect.RELEASES_STATE, Effect.EVADES_QUORUM, Effect.RESETS_CONSISTENCY);
-            case "load" -> findings.add(Effect.HIDES_STATE);
+            case "load" -> findings.add(Effect.HIDES_STATE, Effect.OUTLASTS_DISCARD);
             case "declare" -> findings.add(Effect.DEFERS);
             case "fetch", "move" -> findings.add(Effect.RUNS_DEFERRED);
             case "close" -> findings.add(Effect.RELEASES_STATE);
@@ -241,7 +241,7 @@ public final class Classifier {
         } else if (second.is("transaction") && third.kind() == Token.Kind.STRING) {
             onBlockEnd(Effect.ENDS, Effect.COMMITS);
         } else {
-            findings.add(Effect.DEFERS, Effect.CHANGES_STATE);
+            findings.add(Effect.DEFERS, Effect.CHANGES_STATE, Effect.OUTLASTS_ROLLBACK);
             addPreparedName(second);
         }
     }

@@ -57,5 +57,11 @@ public enum Effect {
     /** The statement reads or changes a replication slot. */
     USES_SLOT,
     /** The statement creates or alters a subscription. */
-    SUBSCRIBES
+    SUBSCRIBES,
+    /** The statement plans a query, so its transaction has taken a snapshot. */
+    QUERIES,
+    /** A rollback may not undo the change of the session's state. */
+    OUTLASTS_ROLLBACK,
+    /** {@code DISCARD ALL} does not undo the change of the session's state. */
+    OUTLASTS_DISCARD
 }

@@ -7,17 +7,22 @@ public record Effects(int bits) {
     public static final Effects NONE = new Effects(0);
 
     /** The effects of code that the proxy cannot read. */
-    public static final Effects OPAQUE = of(Effect.CALLS, Effect.CHANGES_STATE, Effect.EVADES_QUORUM);
+    public static final Effects OPAQUE =
+            of(Effect.CALLS, Effect.CHANGES_STATE, Effect.OUTLASTS_ROLLBACK, Effect.EVADES_QUORUM);
 
     /** The effects of an object that the proxy cannot identify. */
     public static final Effects UNIDENTIFIED =
             OPAQUE.with(of(Effect.HIDES_STATE, Effect.RELEASES_STATE, Effect.EXPOSES_COMMITS));
 
     /** The effects that a routine, a view or a cursor passes on to the statements that use it. */
-    public static final Effects INHERITED = UNIDENTIFIED.with(of(Effect.LOCKS, Effect.ESCAPES, Effect.USES_SLOT));
+    public static final Effects INHERITED =
+            UNIDENTIFIED.with(of(Effect.LOCKS, Effect.ESCAPES, Effect.USES_SLOT, Effect.OUTLASTS_DISCARD));
 
     /** The effects of which each means that a statement may write. */
     public static final Effects WRITING = of(Effect.WRITES, Effect.CALLS);
+
+    /** The effects after which a query of the proxy cannot be the one that takes a transaction's first snapshot. */
+    public static final Effects SNAPSHOT_TAKEN = of(Effect.QUERIES, Effect.WRITES);
 
     public static Effects of(Effect... effects) {
         int bits = 0;

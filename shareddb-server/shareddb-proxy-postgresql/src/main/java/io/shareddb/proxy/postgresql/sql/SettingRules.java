@@ -122,7 +122,9 @@ final class SettingRules {
         if (!local) {
             findings.add(Effect.CHANGES_STATE);
         }
-        if (name.equals("seed") || (!known && !local)) {
+        if (name.equals("seed")) {
+            findings.add(Effect.HIDES_STATE, Effect.OUTLASTS_DISCARD);
+        } else if (!known && !local) {
             findings.add(Effect.HIDES_STATE);
         } else if (known && name.contains(".")) {
             findings.addCustomSetting(name); // Even a local assignment defines the name for the rest of the session.

@@ -37,6 +37,10 @@ record Token(Kind kind, String text, int start, int end) {
         return kind == Kind.WORD || kind == Kind.QUOTED_NAME;
     }
 
+    boolean isOperator() {
+        return kind == Kind.SYMBOL && !"(),;".contains(text);
+    }
+
     boolean isEnd() {
         return kind == Kind.END;
     }

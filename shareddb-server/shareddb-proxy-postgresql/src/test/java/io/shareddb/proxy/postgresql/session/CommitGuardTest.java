@@ -17,7 +17,6 @@ import io.shareddb.proxy.postgresql.link.Link;
 import io.shareddb.proxy.postgresql.node.Connector;
 import io.shareddb.proxy.postgresql.node.ProxyNode;
 import io.shareddb.proxy.postgresql.sql.Classifier;
-import io.shareddb.proxy.postgresql.sql.Effects;
 import io.shareddb.proxy.postgresql.sql.SqlStatement;
 import io.shareddb.proxy.stats.ProxyCounter;
 import io.shareddb.proxy.stats.ProxyMetrics;
@@ -300,17 +299,6 @@ class CommitGuardTest {
         assertThat(becomesSafe()).isTrue();
     }
 
-    @Test
-    void catalogProvesNothingWhileAbandonedDynamicSqlMayCommit() {
-        host.engineRunning = false; // The cache then loads a placeholder.
-        CommitGuard guard = execute();
-        guard.onExecute(Effects.OPAQUE);
-        guard.onAbandoned();
-        assertThat(isReloadedCatalogCertain()).isFalse();
-        processExit.complete(true);
-        assertThat(isReloadedCatalogCertain()).isTrue();
-    }
-
     @ParameterizedTest // An abandoned wait is reported at the level WARNING.
     @CsvSource({"debug5, RELIABLE", "notice, RELIABLE", "warning, RELIABLE", "error, UNRELIABLE"})
     void sessionIsReliableIfItReceivesWarnings(String clientMinMessages, Backend.Commits expected) {
@@ -375,11 +363,6 @@ class CommitGuardTest {
         client.runPendingTasks();
         assertThat(link.isClosed()).isTrue();
         assertThat(link.peek()).isNull();
-    }
-
-    private boolean isReloadedCatalogCertain() {
-        var effects = node.catalogs().load("app").toCompletableFuture().join();
-        return node.catalogs().isCertain("app", effects);
     }
 
     /** Answers the check with {@code response}, which this method owns. */

@@ -8,6 +8,7 @@ import io.shareddb.engine.DataDirectory;
 import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineFamily;
 import io.shareddb.engine.EngineProcess;
+import io.shareddb.engine.history.outcome.WriteFence;
 import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.postgresql.wal.WalPosition;
 import io.shareddb.engine.role.NodeState;
@@ -40,6 +41,7 @@ public final class FakeHost implements ProxyHost {
     /** Runs on the thread that queries the engine, before the query fails. */
     public Runnable onQuery = () -> {};
 
+    final CompletableFuture<WriteFence> fence = new CompletableFuture<>();
     long epoch = 1;
     public boolean writable = true;
     boolean engineRunning = true;
@@ -84,6 +86,11 @@ public final class FakeHost implements ProxyHost {
         EmbeddedChannel stream = new EmbeddedChannel();
         streams.add(stream);
         return loop.newSucceededFuture(stream);
+    }
+
+    @Override
+    public CompletionStage<WriteFence> writeFence() {
+        return fence;
     }
 
     @Override

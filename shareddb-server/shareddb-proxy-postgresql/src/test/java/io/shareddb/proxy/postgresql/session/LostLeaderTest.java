@@ -8,6 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.shareddb.engine.history.outcome.EpochGeneration;
+import io.shareddb.engine.history.outcome.WriteFence;
+import io.shareddb.engine.postgresql.wal.Timeline;
 import io.shareddb.engine.postgresql.wire.BackendMessages;
 import io.shareddb.engine.postgresql.wire.ErrorResponse;
 import io.shareddb.engine.postgresql.wire.Fields;
@@ -54,6 +57,7 @@ class LostLeaderTest {
 
     private final EmbeddedChannel client = new EmbeddedChannel();
     private boolean paused;
+    private long generation;
     private final FakeHost host = new FakeHost();
     private final List<EmbeddedChannel> streams = host.streams;
     private ProxyConfig config = ProxyConfig.of("127.0.0.1", 0, AddressAllowList.parse("127.0.0.1"));
@@ -75,12 +79,13 @@ class LostLeaderTest {
     @BeforeEach
     void logIn() {
         client.freezeTime();
+        node.outcomes().close(); // Every search of the log fails at once.
         host.writable = false;
         host.leader = Optional.of(LEADER);
         setLeaderWait(Duration.ofHours(1));
         link.onEvent(pump::run);
         pump.run();
-        respond(TransactionStatus.IDLE.write(Unpooled.buffer()));
+        greet();
         assertThat(read(client)).endsWith("IDLE");
     }
 
@@ -121,14 +126,14 @@ class LostLeaderTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"SELECT 1, ERROR 40001", "NOTIFY channel, ERROR 08007"})
-    void lostCommitWithoutWritesIsRolledBackUnlessTheCommitItselfMayWrite(String sql, String expected) {
+    @ValueSource(strings = {"SELECT f()", "NOTIFY channel"})
+    void lostCommitWithoutAnIdNeedsAProofFromTheLog(String sql) {
         runInBlock("BEGIN");
         runInBlock(sql);
         send("COMMIT");
         loseLeader();
 
-        assertThat(read(client)).containsExactly(expected, "IDLE");
+        assertThat(read(client)).containsExactly("ERROR 08007", "IDLE");
     }
 
     @Test
@@ -209,7 +214,6 @@ class LostLeaderTest {
         for (int i = 0; i < 3; i++) {
             respond(BackendMessages.dataRow(Unpooled.buffer(), List.of("x".repeat(10_000))));
         }
-        reportUnidentifiedWriter();
         complete("INSERT 0 3", TransactionStatus.IN_TRANSACTION);
 
         loseLeader();
@@ -239,27 +243,95 @@ class LostLeaderTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"different answer", "second failure", "timeout"})
+    @ValueSource(strings = {"different answer", "notice", "parameter", "second failure", "timeout"})
     void failedReplayRollsBackInsteadOfCommitting(String failure) {
         config = config.withTransactionReplay(true);
         beginAndWrite();
         loseLeader();
         send("COMMIT");
         acceptConnection();
-        respond(BackendMessages.dataRow(Unpooled.buffer(), List.of("f"))); // No effect can escape the database.
-        complete("SELECT 1", TransactionStatus.IDLE);
+        complete("SELECT 0", TransactionStatus.IDLE); // The engine finds no obstacle.
         complete("OK", TransactionStatus.IN_TRANSACTION);
         assertThat(read(leader())).endsWith("BEGIN", INSERT);
 
         switch (failure) {
             case "different answer" -> complete("INSERT 0 0", TransactionStatus.IN_TRANSACTION);
+            case "notice" -> {
+                respond(ErrorResponse.error("00000", "new")
+                        .write(Unpooled.buffer())
+                        .setByte(0, 'N'));
+                complete("OK", TransactionStatus.IN_TRANSACTION);
+            }
+            case "parameter" -> {
+                reportParameter("TimeZone", "UTC");
+                complete("OK", TransactionStatus.IN_TRANSACTION);
+            }
             case "second failure" -> loseLeader();
             default -> client.advanceTimeBy(1, TimeUnit.HOURS);
         }
 
-        assertThat(read(client)).containsExactly("ERROR 40001", "IDLE");
+        assertThat(read(client)).startsWith("ERROR 40001").endsWith("IDLE");
         assertThat(read(leader())).doesNotContain("COMMIT");
         assertThat(leader().isOpen()).isFalse();
+    }
+
+    @Test
+    void transactionIsNotReplayedOnTheSameLeader() {
+        config = config.withTransactionReplay(true);
+        beginAndWrite();
+        loseLeader();
+        send("COMMIT");
+        generation--;
+        acceptConnection();
+        assertThat(read(client)).containsExactly("ERROR 40001", "IDLE");
+    }
+
+    @Test
+    void transactionWhoseLeaderOutlivedItIsNotReplayedLater() {
+        config = config.withTransactionReplay(true);
+        beginAndWrite();
+        loseLeader();
+        host.fence.complete(new WriteFence(leadership().generation(), 0));
+        awaitRetry();
+        client.runPendingTasks();
+        send("COMMIT");
+        assertThat(read(client)).containsExactly("ERROR 40001", "IDLE");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void transactionIsNotReplayedAfterTheOptionWasTurnedOff(boolean bySession) {
+        config = config.withTransactionReplay(true);
+        beginAndWrite();
+        if (bySession) {
+            runInBlock("SET LOCAL shareddb.transaction_replay = off");
+        } else {
+            config = config.withTransactionReplay(false);
+        }
+        loseLeader();
+        send("COMMIT");
+        assertThat(read(client)).containsExactly("ERROR 40001", "IDLE");
+    }
+
+    @Test
+    void rollbackOfALostTransactionRestoresItsParameters() {
+        runInBlock("BEGIN");
+        send("SET TimeZone = UTC");
+        reportParameter("TimeZone", "UTC");
+        complete("SET", TransactionStatus.IN_TRANSACTION);
+        loseLeader();
+        send("COMMIT");
+        assertThat(read(client)).endsWith("ERROR 40001", "S", "IDLE");
+    }
+
+    @Test
+    void sessionContinuesIfASwitchoverOvertakesItsSnapshot() {
+        send("DO ''");
+        complete("DO", TransactionStatus.IDLE);
+        ByteBuf messages = Unpooled.buffer();
+        new LeaderReport(0, 0, Effects.NONE, null, "SETTING 61 62").write(messages);
+        respond(ProxyErrors.NOT_LEADER.write(messages));
+        assertThat(read(client)).containsExactly("DO", "IDLE");
     }
 
     @Test
@@ -299,24 +371,13 @@ class LostLeaderTest {
     }
 
     @Test
-    void leaderDoesNotReportAnOpenTransactionWhoseEngineIsLost() {
-        Execution execution = executeForPeer("BEGIN");
-        complete("BEGIN", TransactionStatus.IN_TRANSACTION);
-        assertThat(execution.advance()).isTrue();
-
-        loseLeader();
-
-        assertThatThrownBy(execution::advance).hasMessage(ProxyErrors.SHUTDOWN.message());
-    }
-
-    @Test
     void transactionWhoseEffectsMayEscapeIsRolledBack() {
         config = config.withTransactionReplay(true);
         beginAndWrite();
         loseLeader();
         send("COMMIT");
         acceptConnection();
-        respond(BackendMessages.dataRow(Unpooled.buffer(), List.of("t"))); // The database has a foreign server.
+        respond(BackendMessages.dataRow(Unpooled.buffer(), List.of("EFFECTS_MAY_ESCAPE")));
         complete("SELECT 1", TransactionStatus.IDLE);
 
         assertThat(read(client)).containsExactly("ERROR 40001", "IDLE");
@@ -329,8 +390,7 @@ class LostLeaderTest {
         loseLeader();
         awaitRetry();
         acceptConnection();
-        respond(BackendMessages.dataRow(Unpooled.buffer(), List.of("f")));
-        complete("SELECT 1", TransactionStatus.IDLE);
+        complete("SELECT 0", TransactionStatus.IDLE); // The engine finds no obstacle.
         complete("BEGIN", TransactionStatus.IN_TRANSACTION);
         assertThat(read(leader())).endsWith("BEGIN", INSERT);
 
@@ -403,7 +463,6 @@ class LostLeaderTest {
 
     @Test
     void lostQueryIsNotRepeatedWithoutProofThatItOnlyReads() {
-        node.outcomes().close(); // Every search of the log now fails.
         send("SELECT * FROM t");
         assertThat(read(leader())).containsExactly("SELECT * FROM t");
 
@@ -429,7 +488,7 @@ class LostLeaderTest {
         Backend engine = new Backend(
                 Backend.Kind.PRIMARY,
                 host.role(),
-                openedAsLeader ? Optional.of(WritingTransaction.UNIDENTIFIED) : Optional.empty(),
+                openedAsLeader ? Optional.of(leadership()) : Optional.empty(),
                 new Connector.Connected(new Link(leader()), new StartupPacket.CancelRequest(1, 0), new HashMap<>()));
         engine.identifyTransaction(host, frame -> {});
 
@@ -492,7 +551,6 @@ class LostLeaderTest {
     private void beginAndWrite() {
         runInBlock("BEGIN");
         runInBlock(INSERT);
-        reportUnidentifiedWriter();
     }
 
     private void runInBlock(String sql) {
@@ -509,22 +567,34 @@ class LostLeaderTest {
 
     private void sendWrappedCommit() {
         sendWrappedWrite();
-        reportUnidentifiedWriter();
         complete("INSERT 0 1", TransactionStatus.IN_TRANSACTION);
         assertThat(read(leader())).containsExactly("BEGIN", INSERT, "COMMIT");
-    }
-
-    private void reportUnidentifiedWriter() {
-        ByteBuf report = Unpooled.buffer();
-        new LeaderReport(0, 0, Effects.NONE, WritingTransaction.UNIDENTIFIED).write(report);
-        respond(report);
     }
 
     /** Answers the login of a new stream, and the query that restores the session. */
     private void acceptConnection() {
         leader().releaseOutbound();
-        respond(TransactionStatus.IDLE.write(Unpooled.buffer()));
+        greet();
         complete("SELECT 1", TransactionStatus.IDLE);
+    }
+
+    /** Completes a login as the leader of the next generation. */
+    private void greet() {
+        generation++;
+        reportParameter(Backend.LEADERSHIP, leadership().toParameter());
+        reportParameter("TimeZone", "CET");
+        respond(TransactionStatus.IDLE.write(Unpooled.buffer()));
+    }
+
+    private WritingTransaction leadership() {
+        return new WritingTransaction(0, new EpochGeneration(1, generation), Timeline.NONE);
+    }
+
+    private void reportParameter(String name, String value) {
+        respond(MessageWriter.begin(Unpooled.buffer(), BackendMessages.PARAMETER_STATUS)
+                .string(name)
+                .string(value)
+                .end());
     }
 
     private void awaitRetry() {

@@ -26,13 +26,15 @@ class ClassifierTest {
                 "SELECT * FROM t FOR NO KEY UPDATE"
             })
     void plainReadHasNoOtherEffect(String sql) {
-        assertThat(classify(sql).effects()).isEqualTo(Effects.of(Effect.READS));
+        assertThat(classify(sql).effects()).isEqualTo(Effects.of(Effect.READS, Effect.QUERIES));
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             SELECT '\\'; DELETE FROM t                        | WRITES
             WITH x AS (UPDATE t SET a = 1) SELECT 1          | WRITES
+            SELECT ### 1                                     | READS
+            SET seed = 0                                     | OUTLASTS_DISCARD
             SELECT 1 INTO t                                  | WRITES
             SELECT "nextval" /* */ ('s')                     | CALLS
             SELECT pg_try_advisory_xact_lock(1)              | LOCKS
@@ -118,7 +120,7 @@ class ClassifierTest {
                 .build();
         assertThat(catalog.of(classify("SELECT add_row()")).has(Effect.HIDES_STATE))
                 .isTrue();
-        assertThat(catalog.of(classify("TABLE \"Tä b\""))).isEqualTo(Effects.of(Effect.READS));
+        assertThat(catalog.of(classify("TABLE \"Tä b\""))).isEqualTo(Effects.of(Effect.READS, Effect.QUERIES));
     }
 
     @Test
