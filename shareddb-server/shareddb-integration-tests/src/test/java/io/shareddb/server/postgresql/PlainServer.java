@@ -23,20 +23,30 @@ final class PlainServer implements AutoCloseable {
 
     /** Starts a server on {@code directory/data}, and first initializes that directory if it is missing. */
     PlainServer(int major, Path directory) throws IOException {
+        this(major, directory, "", 5432);
+    }
+
+    /** Starts a server that also accepts logins with SCRAM on {@code address}, unless that is empty. */
+    PlainServer(int major, Path directory, String address, int port) throws IOException {
         ServerHome home = new ServerHome(programs(major), directory);
         if (!Files.exists(home.data())) {
             Programs.claim(Files.createDirectories(home.data()));
             home.programs().run("initdb", List.of("--no-sync", "--username=dba", "--pgdata=" + home.data()), "");
         }
         home.createSockets();
+        if (!address.isEmpty()) {
+            Files.writeString(
+                    home.sockets().resolve("pg_hba.conf"),
+                    "local all all trust\nhost all all samehost scram-sha-256\n");
+        }
         postmaster = new Postmaster(
                 home,
                 home.data(),
                 new ServerSettings(Map.of(
                                 "port",
-                                "5432",
+                                Integer.toString(port),
                                 "listen_addresses",
-                                "",
+                                address,
                                 "fsync",
                                 "off",
                                 "max_prepared_transactions",

@@ -43,6 +43,7 @@ final class WireClient implements AutoCloseable {
     private final ByteBuf out = Unpooled.buffer();
     private StartupPacket.CancelRequest key = new StartupPacket.CancelRequest(0, 0);
     private String servedBy = "";
+    private String lastMessage = "";
 
     WireClient(int port) throws IOException {
         socket = new Socket(InetAddress.getLoopbackAddress(), port);
@@ -224,7 +225,11 @@ final class WireClient implements AutoCloseable {
             case 'Z' -> "ready " + (char) body.readByte();
             case 'C' -> Fields.string(body);
             case 'D' -> BackendMessages.readDataRow(body).toString();
-            case 'E', 'N' -> ErrorResponse.read(body).toString().split(":", 2)[0];
+            case 'E', 'N' -> {
+                ErrorResponse error = ErrorResponse.read(body);
+                lastMessage = error.message();
+                yield error.toString().split(":", 2)[0];
+            }
             case 'K' -> {
                 key = StartupPacket.CancelRequest.readKey(body);
                 yield "";
@@ -237,6 +242,11 @@ final class WireClient implements AutoCloseable {
             }
             default -> String.valueOf((char) message.type());
         };
+    }
+
+    /** Returns the text of the last error or notice. */
+    String lastMessage() {
+        return lastMessage;
     }
 
     /** Returns {@code leader} or {@code follower} for the last response. */
