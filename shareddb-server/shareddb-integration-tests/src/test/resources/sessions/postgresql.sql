@@ -16,7 +16,6 @@ BEGIN >> SELECT hidden({n}) >> COMMIT
 [SETTING]
 SET lock_timeout = '{n}s' >> SHOW lock_timeout
 SELECT set_config('lock_timeout', '{n}s', false)
-SELECT set_by_default() >> SHOW lock_timeout
 BEGIN >> SET lock_timeout = '{n}s' >> INSERT INTO t VALUES ({n}, current_setting('lock_timeout')) >> COMMIT
 BEGIN >> SET application_name = 'a{n}' >> ROLLBACK >> \parameter application_name
 SET application_name = 'b{n}' >> SHOW application_name
@@ -112,6 +111,7 @@ BEGIN >> PREPARE q AS SELECT {n} >> ROLLBACK >> EXECUTE q >> DEALLOCATE q
 LISTEN jobs >> SELECT pg_listening_channels() ORDER BY 1 >> UNLISTEN *
 
 [UNKNOWN_STATE]
+SELECT set_by_default() >> SHOW lock_timeout
 SELECT set_tenant('{n}') >> SELECT coalesce(current_setting('app.tenant', true), '') >> DISCARD ALL
 
 [PROCESS_STATE]
