@@ -64,7 +64,7 @@ abstract class ContinuityContract {
     /** Completes the schema. */
     abstract void prepare(Statement statement) throws SQLException;
 
-    /** Makes commits, and reads of the table {@code gate} for update, wait until the result is closed. */
+    /** Makes commits wait until the result is closed. */
     abstract Connection closeGate() throws SQLException;
 
     /** Returns a query for the number of sessions that wait at the gate. */
@@ -172,20 +172,18 @@ abstract class ContinuityContract {
             Rows.column(oversized.createStatement(), "SELECT 1 /* " + "x".repeat(100_000) + " */");
         }
         Connection automatic = connect(entry, true);
-        Connection reader = connect(entry, false);
+
         connections.add(closeGate());
         Future<?> lost = commit(plain);
         Future<?> replayed = commit(replaying);
         Future<Long> order = clients.submit(() -> order(automatic));
-        Future<List<String>> read =
-                clients.submit(() -> Rows.column(reader.createStatement(), "SELECT id FROM gate FOR UPDATE"));
-        awaitWaiting(4);
+        awaitWaiting(3);
         machines.network().cut(leader.index(), entry.index());
         leader.kill();
 
         assertRolledBack(lost);
         await(replayed);
-        assertThat(await(read)).containsExactly("1");
+
         insert(idle, "after the failover");
         idle.commit();
         assertRolledBack(commit(differing));

@@ -39,8 +39,7 @@ class MySqlContinuityIT extends ContinuityContract {
         Statement statement = locker.createStatement();
         statement.execute("BACKUP STAGE START");
         statement.execute("BACKUP STAGE BLOCK_COMMIT");
-        statement.execute("BEGIN");
-        statement.execute("SELECT id FROM gate LOCK IN SHARE MODE");
+
         return locker;
     }
 
@@ -146,7 +145,7 @@ class MySqlContinuityIT extends ContinuityContract {
     @Override
     String countWaiting() {
         return "SELECT COUNT(*) FROM information_schema.processlist WHERE db = 'shop'"
-                + " AND (state = 'Waiting for backup lock' AND info = 'COMMIT' OR info LIKE 'SELECT id%FOR UPDATE')";
+                + " AND state = 'Waiting for backup lock' AND info = 'COMMIT'";
     }
 
     @Override

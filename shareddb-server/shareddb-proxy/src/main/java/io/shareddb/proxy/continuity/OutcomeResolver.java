@@ -2,6 +2,7 @@ package io.shareddb.proxy.continuity;
 
 import io.shareddb.engine.history.outcome.CommitTrace;
 import io.shareddb.engine.history.outcome.CommitTrace.Proof;
+import io.shareddb.engine.history.outcome.EpochGeneration;
 import io.shareddb.engine.history.outcome.WriteFence;
 import io.shareddb.log.ReadDemand;
 import io.shareddb.log.archive.LogArchive;
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Searches this node's log for transactions that the leader has not answered. Thread-safe. Its one thread reads the
- * log, is never interrupted, and exists only during searches. Each session has at most one search.
+ * log, is never interrupted, and exists only during searches. Each session has at most two searches.
  *
  * <p>A transaction is absent only if the search has reached the {@link WriteFence} of a later generation. An election
  * is no such proof, because a re-elected leader first appends the transactions that only its engine has.
@@ -36,7 +37,7 @@ public final class OutcomeResolver implements AutoCloseable {
     private static final Duration MAX_TURN = Duration.ofMillis(20);
 
     /** A leader that still accepts writes this long after the loss of a connection has not caused that loss. */
-    private static final Duration SURVIVAL = Duration.ofSeconds(2);
+    private static final Duration SURVIVAL = Duration.ofSeconds(1);
 
     private final Topology cluster;
     private final ScheduledThreadPoolExecutor executor;
@@ -77,6 +78,15 @@ public final class OutcomeResolver implements AutoCloseable {
         Search search = new Search(trace, timeout);
         search.schedule(Duration.ZERO);
         return search.result;
+    }
+
+    /**
+     * Returns whether the end of {@code generation} explains a connection that has just been lost. The caller must ask
+     * at once, because a later failover must not revive a transaction that the engine has ended.
+     */
+    public CompletionStage<Boolean> hasEnded(EpochGeneration generation, Duration timeout) {
+        return resolve(new CommitTrace(cluster.history().committedSeq(), generation, any -> Proof.ABSENT), timeout)
+                .thenApply(finding -> finding.proof() == Proof.ABSENT);
     }
 
     /** Asks the leader for a fence on behalf of all searches, unless a request is pending or has just been sent. */

@@ -148,11 +148,8 @@ final class Continuity {
         if (!session.isPeer()
                 && journal.entries().isComplete()
                 && !session.state().lost().transactionLost()) {
-            // The search starts now, because a later failover does not explain this loss.
-            CommitTrace any = new CommitTrace(
-                    session.cluster().history().committedSeq(), journal.generation(), transaction -> Proof.ABSENT);
-            leaderChanged = resolver.resolve(any, session.config().timeouts().leaderWait())
-                    .thenApply(finding -> finding.proof() == Proof.ABSENT);
+            leaderChanged = resolver.hasEnded(
+                    journal.generation(), session.config().timeouts().leaderWait());
         }
     }
 

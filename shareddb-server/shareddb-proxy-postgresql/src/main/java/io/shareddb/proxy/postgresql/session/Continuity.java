@@ -169,12 +169,7 @@ final class Continuity {
         if (!traceable || writer.isEmpty() || lost.backend().kind() != Backend.Kind.PEER) {
             return CompletableFuture.completedFuture(Proof.MISSING);
         }
-        CompletableFuture<Proof> proof =
-                search(writer.get().trace(sentAfterSeq)).toCompletableFuture();
-        if (writer.get().xid() == 0) {
-            session.ifLeaderContinues(() -> proof.complete(Proof.MISSING));
-        }
-        return proof;
+        return search(writer.get().trace(sentAfterSeq));
     }
 
     private CompletionStage<Proof> search(CommitTrace commit) {

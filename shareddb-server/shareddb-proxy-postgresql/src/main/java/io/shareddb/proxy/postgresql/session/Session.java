@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.netty.channel.EventLoop;
 import io.shareddb.engine.history.outcome.EpochGeneration;
-import io.shareddb.engine.history.outcome.WriteFence;
 import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.postgresql.wire.BackendMessages;
 import io.shareddb.engine.postgresql.wire.ErrorResponse;
@@ -28,14 +27,10 @@ import io.shareddb.proxy.postgresql.sql.Effects;
 import io.shareddb.proxy.stats.Obstacle;
 import io.shareddb.proxy.stats.ProxyCounter;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The data and the two connections of one session, which all its parts share. Event loop only. */
 final class Session {
-    /** The time in which a leader notices the loss of its engine. */
-    private static final long DETECTION_MILLIS = 500;
 
     private final ProxyNode node;
     private final Principal principal;
@@ -188,23 +183,19 @@ final class Session {
             if (!former.finalState().isEmpty()) {
                 state.onSnapshot(StateSnapshot.of(former.finalState()));
             }
-            if (awaitsReplay()) {
-                ifLeaderContinues(() -> journal.abandon(Obstacle.SAME_LEADER)); // A later failover must not revive it.
+            if (awaitsReplay() && generation.isPresent()) {
+                node.outcomes()
+                        .hasEnded(generation.get(), timeouts().leaderWait())
+                        .thenAcceptAsync(
+                                ended -> {
+                                    if (!ended && backend == null) {
+                                        journal.abandon(Obstacle.SAME_LEADER);
+                                    }
+                                },
+                                loop());
             }
             former.close();
         }
-    }
-
-    /** Runs {@code action} if the leader of the lost backend still accepts writes a moment later. */
-    @SuppressWarnings("FutureReturnValueIgnored") // A failed request shows no leader.
-    void ifLeaderContinues(Runnable action) {
-        Consumer<WriteFence> check = fence -> {
-            if (backend == null && generation.equals(Optional.of(fence.generation()))) {
-                action.run();
-            }
-        };
-        Runnable ask = () -> node.host().writeFence().thenAcceptAsync(check, loop());
-        loop().schedule(ask, DETECTION_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     void onAttempt(Backend target) {
