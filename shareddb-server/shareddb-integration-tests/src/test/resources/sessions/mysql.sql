@@ -5,7 +5,7 @@ SELECT 1
 SELECT id, n FROM orders ORDER BY id
 SELECT id, v FROM facts ORDER BY id
 SELECT b FROM bumping
-INSERT INTO facts VALUES ({n}, 'plain')
+INSERT INTO facts VALUES ({n}, 'previous value for it')
 INSERT INTO orders (id) VALUES (1)
 UPDATE orders SET n = n + 1
 BEGIN >> INSERT INTO facts VALUES ({n}, 'debit') >> UPDATE orders SET n = n + 1 >> COMMIT
@@ -106,6 +106,7 @@ INSERT INTO facts VALUES ({n}, FOUND_ROWS())
 INSERT INTO facts SELECT {n} + id, 'copy' FROM orders WHERE id < 3
 USE {sandbox}; SELECT FOUND_ROWS()
 CALL total()
+INSERT INTO facts SELECT SQL_CALC_FOUND_ROWS {n}, 'counted' FROM orders LIMIT 1
 SHOW TABLES LIKE 'l%'
 
 [INSERT_ID]
@@ -117,6 +118,7 @@ UPDATE orders SET n = LAST_INSERT_ID(n + 1) WHERE id = 1
 CALL add_order({n})
 SELECT LAST_INSERT_ID()
 SELECT @@identity
+SELECT id FROM numbering
 INSERT INTO facts VALUES ({n}, LAST_INSERT_ID())
 INSERT INTO line (id) VALUES ({n})
 

@@ -53,6 +53,11 @@ public interface Topology {
         return List.of();
     }
 
+    /** Returns whether another node has answered recently, in any role. */
+    default boolean isReachable(NodeId node) {
+        return false;
+    }
+
     /** Returns this node's {@link NodeNumber}, which is unique among the members. */
     int nodeNumber();
 

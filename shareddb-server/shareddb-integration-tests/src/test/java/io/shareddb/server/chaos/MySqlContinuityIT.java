@@ -12,7 +12,9 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.sql.Statement;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -122,6 +124,22 @@ class MySqlContinuityIT extends ContinuityContract {
 
         List.of(expiring, withdrawn, unsafe).forEach(connection -> assertRolledBack(commit(connection)));
         assertThat(read(ordinary, "name FROM entries", commit(ordinary))).containsExactly("ordinary");
+    }
+
+    @Test
+    void switchoverKeepsTheInsertIdOfEachIdleSession() throws Exception {
+        Map<Long, Statement> sessions = new HashMap<>();
+        for (int i = 0; i < 60; i++) {
+            Statement session = connect(cluster.node(i % 3), false).createStatement();
+            session.execute("INSERT INTO orders VALUES ()");
+            sessions.put(Rows.number(session, "SELECT LAST_INSERT_ID()"), session);
+        }
+        cluster.switchover();
+
+        for (var session : sessions.entrySet()) {
+            assertThat(Rows.number(session.getValue(), "SELECT LAST_INSERT_ID()"))
+                    .isEqualTo(session.getKey());
+        }
     }
 
     @Test

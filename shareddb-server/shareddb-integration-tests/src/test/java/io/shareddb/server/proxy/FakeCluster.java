@@ -80,7 +80,7 @@ final class FakeCluster implements ClusterAccess, CommitGate, AutoCloseable {
     private volatile CompletableFuture<Void> variablesStored = CompletableFuture.completedFuture(null);
     private volatile Optional<LogArchive> archive = Optional.empty();
     volatile long accountsSeq;
-    volatile List<NodeId> runningNodes = List.of();
+    volatile boolean peersReachable;
     private Optional<ArchiveFixture> log = Optional.empty();
     private volatile Optional<NodeHistory> nodeHistory = Optional.empty();
     private volatile Optional<StoredPrograms> programs = Optional.empty();
@@ -150,8 +150,8 @@ final class FakeCluster implements ClusterAccess, CommitGate, AutoCloseable {
     }
 
     @Override
-    public List<NodeId> runningNodes() {
-        return runningNodes;
+    public boolean isReachable(NodeId node) {
+        return peersReachable;
     }
 
     void loseLeader(boolean readable) {

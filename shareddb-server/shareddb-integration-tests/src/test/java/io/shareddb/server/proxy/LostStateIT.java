@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
@@ -54,6 +53,7 @@ class LostStateIT {
                 "CREATE TABLE line (order_id INT)",
                 "CREATE TRIGGER link BEFORE INSERT ON line FOR EACH ROW SET NEW.order_id = LAST_INSERT_ID()",
                 "CREATE FUNCTION bump() RETURNS INT DETERMINISTIC BEGIN UPDATE orders SET n = n + 1; RETURN 1; END",
+                "CREATE PROCEDURE dynamic() BEGIN PREPARE p FROM 'DO 1'; EXECUTE p; END",
                 "CREATE VIEW bumping AS SELECT bump() AS id");
     }
 
@@ -97,7 +97,7 @@ class LostStateIT {
                             .join()
                             .executing()
                     == 0);
-            follower.cluster.runningNodes = List.of(FakeCluster.A, FakeCluster.B);
+            follower.cluster.peersReachable = true;
             follower.cluster.becomeFollower(2, FakeCluster.A, leader); // The news overtakes the handover.
             changeLeader();
 
@@ -108,7 +108,8 @@ class LostStateIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"SELECT LAST_INSERT_ID()", "SELECT @@identity", "INSERT INTO line VALUES (0)"})
+    @ValueSource(
+            strings = {"SELECT LAST_INSERT_ID()", "SELECT @@identity", "INSERT INTO line VALUES (0)", "CALL dynamic()"})
     void insertIdStaysLostUntilTheEngineHasANewOne(String use) throws Exception {
         try (Connection stale = follower.connect();
                 Connection renewed = follower.connect()) {
@@ -122,21 +123,22 @@ class LostStateIT {
         }
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {"SELECT LASTVAL(a)", "INSERT INTO u (id) VALUES (LASTVAL(b))"})
     @Tag(Tags.MARIADB)
-    void eachSequenceValueStaysLostUntilItsSequenceIsUsed() throws Exception {
+    void eachSequenceValueStaysLostUntilItsSequenceIsUsed(String use) throws Exception {
+        engine.execute(
+                "USE test",
+                "CREATE OR REPLACE SEQUENCE a",
+                "CREATE OR REPLACE SEQUENCE b",
+                "CREATE OR REPLACE TABLE u (id INT DEFAULT NEXTVAL(a), parent INT DEFAULT LASTVAL(a))");
         try (Connection connection = follower.connect()) {
-            run(
-                    connection,
-                    "CREATE SEQUENCE a",
-                    "CREATE SEQUENCE b",
-                    "CREATE TABLE u (id INT DEFAULT NEXTVAL(a))",
-                    "INSERT INTO u VALUES ()");
+            run(connection, "INSERT INTO u VALUES ()");
             changeLeader();
 
             run(connection, "DO NEXTVAL(b)");
             assertThat(queryValue(connection, "SELECT LASTVAL(b)")).isEqualTo("1");
-            assertThatThrownBy(() -> run(connection, "SELECT LASTVAL(a)")).hasMessageContaining("sequence_value");
+            assertThatThrownBy(() -> run(connection, use)).hasMessageContaining("sequence_value");
         }
     }
 

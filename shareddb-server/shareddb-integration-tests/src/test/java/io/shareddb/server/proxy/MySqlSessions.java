@@ -51,6 +51,7 @@ final class MySqlSessions implements SessionFamily {
             CREATE PROCEDURE total() SELECT FOUND_ROWS()
             CREATE FUNCTION remember(k INT) RETURNS INT DETERMINISTIC RETURN @kept := k
             CREATE FUNCTION bump() RETURNS INT DETERMINISTIC BEGIN UPDATE orders SET n = n + 1; RETURN 1; END
+            CREATE VIEW numbering AS SELECT LAST_INSERT_ID(77) AS id
             CREATE VIEW bumping AS SELECT bump() AS b""".lines().toList();
 
     private final EventLoopGroup loops = EventLoops.start(1, "test");

@@ -164,6 +164,13 @@ public final class ProxyView implements ProxyHost {
         return (RUNNING.contains(role().state()) ? Stream.concat(Stream.of(localId), peers) : peers).toList();
     }
 
+    @Override
+    public boolean isReachable(NodeId node) {
+        return member.get().stream()
+                .flatMap(joined -> joined.peers().stream())
+                .anyMatch(peer -> peer.reachable() && peer.member().id().equals(node));
+    }
+
     private static InetSocketAddress endpoint(Member node) {
         return InetSocketAddress.createUnresolved(node.host(), node.clientPort());
     }

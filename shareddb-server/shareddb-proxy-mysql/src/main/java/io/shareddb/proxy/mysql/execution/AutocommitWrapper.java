@@ -80,7 +80,6 @@ final class AutocommitWrapper {
 
     /** Returns the command that ends the transaction. The caller owns it. */
     ClientCommand commit() {
-
         ByteBuf packet = InternalQuery.queryPacket(session.channel().alloc(), "COMMIT", session.capabilities());
         commit = new ClientCommand(CommandCode.QUERY, COMMIT, ResponseType.RESULTS, packet).withText("COMMIT");
         return commit;

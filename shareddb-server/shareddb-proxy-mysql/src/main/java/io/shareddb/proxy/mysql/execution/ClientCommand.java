@@ -199,19 +199,26 @@ public final class ClientCommand implements Request, TransactionReplay.Command {
             return Set.of();
         }
         String sql = executedText();
-        String database = prepared == null ? session.state().variables().database() : prepared.database();
-        boolean escapes = session.state().backslashEscapes();
-        Set<StateKind> found = StateUsage.reads(sql, escapes, wanted);
+
+        Set<StateKind> found = StateUsage.reads(sql, session.state().backslashEscapes(), wanted);
         found.addAll(mentioned);
         if (!session.state().quotedReads().isEmpty()
                 && sql.toUpperCase(Locale.ROOT).contains("EXECUTE")) {
             found.addAll(session.state().quotedReads());
         }
         found.retainAll(wanted);
-        session.cluster()
-                .programs()
-                .ifPresent(programs -> found.addAll(programs.reads(sql, database, escapes, wanted)));
+        found.addAll(readsInPrograms(session, wanted));
         return found;
+    }
+
+    Set<StateKind> readsInPrograms(Session session, Set<StateKind> wanted) {
+        String database = prepared == null ? session.state().variables().database() : prepared.database();
+        boolean escapes = session.state().backslashEscapes();
+        return session.cluster()
+                .programs()
+                .filter(any -> runsStatement())
+                .map(programs -> programs.reads(this::executedText, database, escapes, wanted))
+                .orElse(Set.of());
     }
 
     /** Records the state that a long statement mentions, because the command lacks its text. */

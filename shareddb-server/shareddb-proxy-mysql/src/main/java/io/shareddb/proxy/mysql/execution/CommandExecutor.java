@@ -220,6 +220,11 @@ public final class CommandExecutor implements Backend.Owner {
         steps.releaseBackends();
     }
 
+    /** Runs the deferred reads of a session that has been idle for long, so that a crash does not end it. */
+    public void readDeferred() {
+        steps.readDeferred(() -> {});
+    }
+
     /** Reads the session's values from this leader's engine before a switchover. Returns true until that is done. */
     public boolean prepareHandover(Backend writer) {
         if (!session.cluster().role().switching()) {
@@ -437,7 +442,6 @@ public final class CommandExecutor implements Backend.Owner {
             boolean open =
                     session.state().inTransaction() || session.state().lost().transactionLost();
             if (wrapper.isActive() && !wrapper.isCommitting() && (open || !response.failed())) {
-
                 active.finish();
                 client.stopWithholding();
                 start(wrapper.commit());

@@ -66,11 +66,6 @@ final class ConnectionLossHandler {
         return engineLost || session.state().lost().any();
     }
 
-    /** Returns the error that ends a peer's session, and hands over the values that this node has read for it. */
-    ErrPacket notLeader() {
-        return ProxyErrors.notLeader(session.state().deferred().handover());
-    }
-
     /** Tells a peer at once that its session is over. The error also answers a command that is on its way. */
     void dismissIdlePeer() {
         if (session.isPeer()
@@ -79,7 +74,7 @@ final class ConnectionLossHandler {
                 && !session.client().isLoggingIn()
                 && session.state().loginDefaults() != null
                 && (engineLost || !session.cluster().role().writable())) {
-            session.client().refuseAndClose(notLeader(), 1);
+            session.client().refuseAndClose(session.state().deferred().handover(), 1);
         }
     }
 
@@ -90,7 +85,7 @@ final class ConnectionLossHandler {
             if (request instanceof Request.Login || !request.hasResponse()) {
                 session.client().close();
             } else {
-                session.client().refuseAndClose(notLeader());
+                session.client().refuseAndClose(session.state().deferred().handover());
             }
             return true;
         }

@@ -74,9 +74,10 @@ public final class Diagnostics {
         Backend backend = response.backend();
         ClientCommand command = response.request();
         Set<StateKind> held = backend.diagnostics();
+        boolean escapes = session.state().backslashEscapes();
         boolean present = session.state().warnings() != null;
         boolean raised = response.failed() || response.warned();
-        if (raised || ((present || backend.mayListWarnings()) && replaces(session, command, backend, WARNINGS))) {
+        if (raised || ((present || backend.mayListWarnings()) && replacesWarnings(session, command, backend))) {
             held.add(WARNINGS);
             backend.mayListWarnings(raised);
             present = raised;
@@ -87,32 +88,29 @@ public final class Diagnostics {
         }
         if (!held.contains(FOUND_ROWS)
                 && !response.failed()
-                && response.returnedRows()
-                && (command.statement().callsRoutine() || replaces(session, command, backend, FOUND_ROWS))) {
+                && command.runsStatement()
+                && StateUsage.countsRows(command.executedText(), escapes, response.returnedRows())) {
             held.add(FOUND_ROWS);
         }
         for (StateKind kind : StateUsage.DIAGNOSTICS) {
             session.backends().forget(kind, backend);
-            if (command.statement().mayPin()
-                    && StateUsage.isQuoted(
-                            kind, command.executedText(), session.state().backslashEscapes())) {
+            if (command.statement().mayPin() && StateUsage.isQuoted(kind, command.executedText(), escapes)) {
                 session.state().quotedReads().add(kind);
             }
         }
     }
 
-    private static boolean replaces(Session session, ClientCommand command, Backend backend, StateKind kind) {
+    private static boolean replacesWarnings(Session session, ClientCommand command, Backend backend) {
         Statement prepared = command.statementToPrepare();
         if (prepared != null) {
             return !backend.isMariaDb()
                     || prepared.changesRows()
                     || command.statement().target() == Statement.Target.ANY;
         }
-        if (command.statement().changesRows() || command.command() == CommandCode.FIELD_LIST) {
-            return kind == WARNINGS;
-        }
-        return StateUsage.replaces(
-                kind, command.executedText(), session.state().backslashEscapes(), backend.isMariaDb());
+        return command.statement().changesRows()
+                || command.command() == CommandCode.FIELD_LIST
+                || StateUsage.replaces(
+                        WARNINGS, command.executedText(), session.state().backslashEscapes(), backend.isMariaDb());
     }
 
     /** Returns whether {@code request} will overwrite the traces of the proxy's queries, instead of reading them. */
@@ -127,7 +125,7 @@ public final class Diagnostics {
         if (session.state().warnings() != null
                 || !backend.mayListWarnings()
                 || !command.hasResponse()
-                || (replaces(session, command, backend, WARNINGS)
+                || (replacesWarnings(session, command, backend)
                         && command.reads(session, Set.of(WARNINGS)).isEmpty())) {
             return false;
         }

@@ -74,22 +74,30 @@ final class EnginePath extends BackendPath {
         Set<StateKind> used = new HashSet<>(request.reads(session, lost.values()));
         if (lost.values().contains(StateKind.INSERT_ID)
                 && ProgramState.mayRunPrograms(request.statement())
-                && session.cluster().programs().filter(StoredPrograms::isStale).isPresent()) {
+                && session.cluster()
+                        .programs()
+                        .filter(StoredPrograms::isUnknown)
+                        .isPresent()) {
             used.add(StateKind.INSERT_ID);
         }
         used.removeAll(execution.provenValues());
-        used.stream().findFirst().ifPresent(kind -> InternalQuery.run(
-                        backend, "SELECT " + StateUsage.proofOf(kind, request.executedText()) + " LIMIT 1")
-                .thenAccept(result -> {
-                    if (result.value().equals(Optional.of("1"))) {
-                        execution.provenValues().add(kind);
-                        lost.values().removeIf(value -> value == kind && kind != StateKind.SEQUENCE_VALUE);
-                    } else if (!result.isLost()) {
-                        session.client().refuseAndClose(ProxyErrors.stateLost(kind));
-                    }
-                    step.stepCompleted();
-                }));
-        return !used.isEmpty();
+        if (used.isEmpty()) {
+            return false;
+        }
+        StateKind kind = used.iterator().next();
+        // The text does not show which sequences a program reads.
+        String text = request.readsInPrograms(session, Set.of(kind)).isEmpty() ? request.executedText() : "";
+        String proof = StateUsage.proofOf(kind, text, session.state().backslashEscapes());
+        InternalQuery.run(backend, "SELECT " + proof + " LIMIT 1").thenAccept(result -> {
+            if (result.value().equals(Optional.of("1"))) {
+                execution.provenValues().add(kind);
+                lost.values().removeIf(value -> value == kind && kind != StateKind.SEQUENCE_VALUE);
+            } else if (!result.isLost()) {
+                session.client().refuseAndClose(ProxyErrors.stateLost(kind));
+            }
+            step.stepCompleted();
+        });
+        return true;
     }
 
     /** Writes the marker of a peer's commit. Returns true if a step has begun. */

@@ -151,7 +151,7 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
         Backend backend = role == null ? null : closeIfDatabaseDropped(backends.get(role));
         if (role == null) {
             if (session.isPeer() && !view.switching()) {
-                active.fail(lossHandler.notLeader()); // The forwarding proxy can find the current leader.
+                active.fail(session.state().deferred().handover()); // The forwarding proxy can find the current leader.
             } else {
                 startTimer(execution);
             }
@@ -344,7 +344,7 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
         return unread;
     }
 
-    private void readDeferred(Runnable done) {
+    void readDeferred(Runnable done) {
         DeferredReads deferred = session.state().deferred();
         Execution execution = active.execution();
         if (!stepPending
@@ -413,7 +413,7 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
                         || session.state().deferred().needs(writer))
                 && writer.route()
                         .leader()
-                        .filter(session.cluster().runningNodes()::contains)
+                        .filter(session.cluster()::isReachable)
                         .isPresent();
     }
 
@@ -577,7 +577,7 @@ final class ExecutionSteps implements BackendFactory.Listener, Execution.Listene
             return ProxyErrors.engineUnreachable(view.writable(), waited, FailureText.of(engineFailure));
         }
         if (session.isPeer()) {
-            return lossHandler.notLeader();
+            return session.state().deferred().handover();
         }
         return request.readsRows() && !view.readable()
                 ? ProxyErrors.noEngineForRead(waited, view.state())

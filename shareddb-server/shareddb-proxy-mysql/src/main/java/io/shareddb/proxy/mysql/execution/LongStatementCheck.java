@@ -48,7 +48,7 @@ public record LongStatementCheck(
         return new Result(
                 listenerCheck.apply(text).or(() -> refusal(sql).map(ProxyErrors::refused)),
                 StatementClassifier.classifyLong(sql, backslashEscapes, multiStatements),
-                StateUsage.mentionedIn(sql, StateUsage.ALL));
+                StateUsage.mentionedIn(sql));
     }
 
     private Optional<StatementPolicy.Refusal> refusal(CharSequence sql) {

@@ -16,6 +16,7 @@ import io.shareddb.proxy.mysql.policy.CommitPolicy;
 import io.shareddb.proxy.mysql.policy.FailurePolicy.Outcome;
 import io.shareddb.proxy.mysql.programs.ProgramState;
 import io.shareddb.proxy.mysql.replay.ResponseDigest;
+import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.sql.Statement;
 import io.shareddb.proxy.mysql.sql.TracedCommit;
 import io.shareddb.proxy.mysql.state.PreparedStatement;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -364,7 +366,11 @@ public abstract class ResponseListener implements ResponseStream.Listener {
     private void trackInsertId(boolean hasId, boolean lacksOk) {
         Statement statement = request.statement();
         boolean unreported = statement.kind() == Statement.Kind.DML ? lacksOk : ProgramState.mayRunPrograms(statement);
-        if (backend.route().role() == ConnectionRole.WRITER && (hasId || unreported)) {
+        if (backend.route().role() == ConnectionRole.WRITER
+                && (hasId
+                        || unreported
+                        || !request.readsInPrograms(session, Set.of(StateKind.INSERT_ID))
+                                .isEmpty())) {
             session.state().invalidateInsertId();
         }
     }
@@ -462,7 +468,6 @@ public abstract class ResponseListener implements ResponseStream.Listener {
 
     @Override
     public long onPrepared(long statementId, int parameters) {
-
         Statement statement = request.statementToPrepare();
         if (statement == null) {
             return statementId;

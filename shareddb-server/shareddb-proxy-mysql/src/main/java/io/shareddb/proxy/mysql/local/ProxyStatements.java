@@ -100,7 +100,7 @@ public final class ProxyStatements {
             if (session.isPeer()
                     && select.variable().equals(SEQ)
                     && session.state().lost().any()) { // The status flags of a result would hide the loss.
-                return failure(ProxyErrors.notLeader(session.state().deferred().handover()));
+                return failure(session.state().deferred().handover());
             }
             return value(select.variable()).map(value -> new Reply.Result(TextResult.of(select.column(), value)));
         }
@@ -212,8 +212,7 @@ public final class ProxyStatements {
                 .handleAsync(
                         (seq, failure) -> failure == null
                                 ? seqResult(seq)
-                                : new Reply.Failure(ProxyErrors.notLeader(
-                                        session.state().deferred().handover())),
+                                : new Reply.Failure(session.state().deferred().handover()),
                         session.channel().eventLoop());
     }
 

@@ -14,6 +14,7 @@ import io.shareddb.engine.mysql.flavor.NetworkPath;
 import io.shareddb.engine.mysql.history.LoggedStatements;
 import io.shareddb.engine.mysql.managed.ManagedEngine;
 import io.shareddb.engine.role.RoleView;
+import io.shareddb.log.NodeId;
 import io.shareddb.log.ReadDemand;
 import io.shareddb.log.archive.LogArchive;
 import io.shareddb.log.transport.MemberAddress;
@@ -59,6 +60,11 @@ final class HostedClusterAccess implements ClusterAccess {
     void observe(LogArchive archive) {
         archive.addObserver(statements);
         unobservedSeq = archive.committed().seq();
+    }
+
+    @Override
+    public boolean isReachable(NodeId node) {
+        return host.isReachable(node);
     }
 
     @Override

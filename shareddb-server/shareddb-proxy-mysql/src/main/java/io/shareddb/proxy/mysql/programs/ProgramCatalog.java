@@ -30,6 +30,11 @@ final class ProgramCatalog {
     private static final String VIEWS = "SELECT table_schema, table_name, LEFT(view_definition, %d), 0"
             + " FROM information_schema.views WHERE table_schema";
 
+    private static final String DEFAULTS = "SELECT table_schema, table_name, LEFT(column_default, %d), 1"
+            + " FROM information_schema.columns WHERE INSTR(column_default, 'lastval(') AND table_schema";
+    private static final String ANY_SEQUENCE =
+            "SELECT 1 FROM information_schema.tables WHERE table_type = 'SEQUENCE' LIMIT 1";
+
     private final Map<String, Map<Scope, SessionEffects>> byName = new HashMap<>();
     private SessionEffects all = SessionEffects.NONE;
     private boolean affectsReads;
@@ -47,6 +52,11 @@ final class ProgramCatalog {
      */
     static ProgramCatalog read(Connection connection) throws SQLException {
         ProgramCatalog catalog = new ProgramCatalog();
+        try (Statement statement = connection.createStatement()) {
+            if (statement.executeQuery(ANY_SEQUENCE).next()) { // Listing all columns is slow.
+                catalog.read(connection, DEFAULTS);
+            }
+        }
         boolean changed = true;
         while (changed) {
             changed = catalog.read(connection, ROUTINES);

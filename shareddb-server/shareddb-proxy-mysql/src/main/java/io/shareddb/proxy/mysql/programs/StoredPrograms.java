@@ -41,8 +41,8 @@ public final class StoredPrograms {
     private static final Duration LOAD_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration REFRESH_TIMEOUT = Duration.ofSeconds(3);
-    private static final Pattern MAY_CHANGE_PROGRAMS =
-            Pattern.compile("(?i)\\b(PROCEDURE|FUNCTION|TRIGGER|PACKAGE|VIEW|RENAME|DROP)\\b");
+    private static final Pattern MAY_CHANGE_PROGRAMS = Pattern.compile(
+            "(?i)\\b(PROCEDURE|FUNCTION|TRIGGER|PACKAGE|VIEW|RENAME|DROP|LIKE|LASTVAL|PREVIOUS|CURRVAL)\\b");
     private static final Pattern MAY_DROP_PROGRAMS_IMPLICITLY =
             Pattern.compile("(?is)\\b(DROP|REPLACE)\\b.{1,200}?\\b(TRIGGER|DATABASE|SCHEMA)\\b");
 
@@ -60,6 +60,7 @@ public final class StoredPrograms {
             new DefaultThreadFactory("stored-programs", true));
     private final AtomicLong version = new AtomicLong(1);
     private volatile long loadedVersion;
+    private volatile long invalidVersion;
     private volatile ProgramCatalog catalog = ProgramCatalog.EMPTY;
     private @Nullable CompletableFuture<Boolean> pendingLoad; // Guarded by this.
 
@@ -77,7 +78,12 @@ public final class StoredPrograms {
 
     /** Marks the catalog as stale, because the engine's programs may have changed. */
     public void invalidate() {
-        version.incrementAndGet();
+        invalidVersion = version.getAndIncrement();
+    }
+
+    /** Returns whether no load has completed since {@link #invalidate}. */
+    public boolean isUnknown() {
+        return loadedVersion <= invalidVersion;
     }
 
     /** Invalidates the catalog if the DDL statement {@code sql} of transaction {@code seq} may affect it. */
@@ -92,7 +98,7 @@ public final class StoredPrograms {
                         && MAY_DROP_PROGRAMS_IMPLICITLY.matcher(sql).find());
         if (affected || isStale()) {
             ddlSeq = affected || sql.toUpperCase(Locale.ROOT).contains("RENAME") ? seq : ddlSeq;
-            invalidate();
+            version.incrementAndGet();
         }
     }
 
@@ -115,18 +121,21 @@ public final class StoredPrograms {
     /**
      * Returns those of the {@code wanted} kinds that the programs in a statement may read from the session.
      *
-     * @param sql the statement, or an empty string if it is too long to be known
+     * @param sql supplies the statement, or an empty string if it is too long to be known
      */
-    public Set<StateKind> reads(String sql, String database, boolean backslashEscapes, Set<StateKind> wanted) {
+    public Set<StateKind> reads(Supplier<String> sql, String database, boolean escapes, Set<StateKind> wanted) {
         ProgramCatalog current = catalog;
+        if (current.all().reads().isEmpty()) {
+            return Set.of();
+        }
         Set<StateKind> found = new HashSet<>(current.all().reads());
         found.retainAll(wanted);
-        if (sql.isEmpty()) {
+        if (sql.get().isEmpty()) {
             found.removeAll(StateUsage.DIAGNOSTICS);
         } else if (!found.isEmpty()) {
-            Set<String> names = UsedNames.of(sql, backslashEscapes).keys();
-            found.retainAll(current.effects(names, NameKey.of(database), ProgramCatalog.containsWriteKeyword(names))
-                    .reads());
+            Set<String> names = UsedNames.of(sql.get(), escapes).keys();
+            boolean writes = ProgramCatalog.containsWriteKeyword(names);
+            found.retainAll(current.effects(names, NameKey.of(database), writes).reads());
         }
         return found;
     }

@@ -138,6 +138,9 @@ final class IdleTimeout {
                 || (reaper.isShort() && idleNanos > IdleReaper.SHORTAGE_DELAY.toNanos())
                 || (underPressure && idleNanos > RELEASE_DELAY_UNDER_PRESSURE.toNanos())) {
             executor.releaseBackends();
+        } else if (idleNanos > IdleReaper.SHORTAGE_DELAY.toNanos()
+                && session.state().warnings() == null) {
+            executor.readDeferred();
         }
     }
 

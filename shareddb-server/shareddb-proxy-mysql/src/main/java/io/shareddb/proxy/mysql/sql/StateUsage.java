@@ -9,6 +9,7 @@ import static io.shareddb.proxy.mysql.sql.StateKind.SEQUENCE_VALUE;
 import static io.shareddb.proxy.mysql.sql.StateKind.WARNINGS;
 
 import io.shareddb.engine.mysql.sql.HintScanner;
+import io.shareddb.engine.mysql.sql.SqlTokens;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.EnumSet;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Finds the values of earlier statements that a text may read, and those that it certainly replaces. Stateless. */
 public final class StateUsage {
@@ -30,40 +32,48 @@ public final class StateUsage {
             WARNINGS, new HintScanner(List.of("warning", "error", "diagnostics")),
             ROW_COUNT, new HintScanner(List.of("row_count")),
             FOUND_ROWS, new HintScanner(List.of("found_rows")),
-            INSERT_ID, new HintScanner(List.of("last_insert_id", "identity")),
+            INSERT_ID, new HintScanner(List.of("last_insert_id", "identity", "execute")),
             SEQUENCE_VALUE, new HintScanner(List.of("lastval", "currval", "previous")),
             LAST_GTID, new HintScanner(List.of("last_gtid")));
 
-    /** These patterns also match in strings, which a session may execute later. */
+    private static final String NAME = "[\\w$`]{1,66}+(?:\\s*[.]\\s*[\\w$`]{1,66}+)?";
+
+    /** The first group is a read of one sequence with a plain name. */
+    private static final Pattern SEQUENCE_READ = Pattern.compile("(?i)(\\bLASTVAL\\s*[(]\\s*" + NAME + "\\s*[)]"
+            + "|\\bPREVIOUS\\s+VALUE\\s+FOR\\s+" + NAME + "|" + NAME + "\\s*[.]\\s*CURRVAL\\b)"
+            + "|\\bLASTVAL\\s*[(]|\\bPREVIOUS\\s+VALUE\\s+FOR\\b|[.]\\s*CURRVAL\\b");
+
+    /** Dynamic SQL counts as a use, because its text can come from anywhere. */
+    private static final Pattern INSERT_ID_USE =
+            Pattern.compile("(?i)last_insert_id|(@@[\\w\\s.`\"]{0,14}|LIKE\\s*')identity|\\bEXECUTE\\b");
+
     private static final Map<StateKind, Pattern> MENTIONS = Map.of(
-            INSERT_ID, Pattern.compile("(?i)last_insert_id|@@(?:\\w+\\s*[.]\\s*)?[`\"]?identity"),
-            SEQUENCE_VALUE,
-                    Pattern.compile("(?i)\\b(LASTVAL\\s*[(]\\s*[\\w$`.]{1,140}\\s*[)]"
-                            + "|PREVIOUS\\s+VALUE\\s+FOR\\s+[\\w$`.]{1,140})"
-                            + "|\\bLASTVAL\\s*[(/#]|\\bPREVIOUS\\s*(?:VALUE\\s*)?(?:/[*]|--|#|FOR\\b)"
-                            + "|[.]\\s*CURRVAL\\b"),
-            LAST_GTID, Pattern.compile("(?i)@@[\\w.`]{0,10}last_gtid"));
+            INSERT_ID, INSERT_ID_USE, SEQUENCE_VALUE, SEQUENCE_READ, LAST_GTID, Pattern.compile("(?i)last_gtid"));
+
+    /** Matches the code of a statement whose strings are only data. */
+    private static final Pattern PLAIN = Pattern.compile("(?i)(SELECT|WITH|INSERT|UPDATE|DELETE|REPLACE)[^;@]*+[; ]*");
 
     private static final Set<String> BEFORE_TABLE = Set.of("TABLE", "NEXTVAL", "LASTVAL", "SETVAL");
     private static final Set<String> ON_A_TABLE = Set.of("INSERT", "UPDATE", "REPLACE", "TRUNCATE", "DESC", "DESCRIBE");
 
     /** The subjects of {@code SHOW} that the engines read from a table of {@code information_schema}. */
     private static final Set<String> SHOWN_FROM_A_TABLE =
-            Set.of("TABLES", "DATABASES", "VARIABLES", "STATUS", "COLUMNS", "INDEX");
+            Set.of("TABLES", "DATABASES", "VARIABLES", "STATUS", "COLUMNS", "FIELDS", "INDEX", "TABLE", "TRIGGERS");
 
     private StateUsage() {}
 
-    /** Returns the kinds that outlive a statement and that a text of any length mentions. */
-    public static Set<StateKind> mentionedIn(CharSequence sql, Set<StateKind> wanted) {
-        Set<StateKind> found = EnumSet.noneOf(StateKind.class);
-        MENTIONS.forEach((kind, pattern) -> {
-            if (wanted.contains(kind)
-                    && isHinted(kind, sql)
-                    && pattern.matcher(sql).find()) {
-                found.add(kind);
-            }
-        });
+    /** Returns the kinds that outlive a statement and that a text of any length mentions, even in its data. */
+    public static Set<StateKind> mentionedIn(CharSequence sql) {
+        Set<StateKind> found = EnumSet.copyOf(MENTIONS.keySet());
+        found.removeIf(kind -> !isHinted(kind, sql)
+                || !Objects.requireNonNull(MENTIONS.get(kind)).matcher(sql).find());
         return found;
+    }
+
+    /** Returns the code without comments, and also the strings if the session may execute them. */
+    private static String executableText(String sql, boolean backslashEscapes) {
+        String code = SqlTokens.codeOf(sql);
+        return backslashEscapes && PLAIN.matcher(code).matches() ? code : code + ";" + sql;
     }
 
     private static boolean isHinted(StateKind kind, CharSequence sql) {
@@ -72,12 +82,12 @@ public final class StateUsage {
     }
 
     /** Returns a condition that is true only if the connection itself has set the value that {@code sql} reads. */
-    public static String proofOf(StateKind kind, String sql) {
+    public static String proofOf(StateKind kind, String sql, boolean backslashEscapes) {
         if (kind != SEQUENCE_VALUE) {
             return kind == INSERT_ID ? "LAST_INSERT_ID() <> 0" : "LENGTH(@@last_gtid) > 0";
         }
-        return Objects.requireNonNull(MENTIONS.get(kind))
-                .matcher(sql)
+        return SEQUENCE_READ
+                .matcher(executableText(sql, backslashEscapes))
                 .results()
                 .map(call -> call.group(1) == null ? "0" : call.group(1) + " IS NOT NULL")
                 .distinct()
@@ -87,9 +97,9 @@ public final class StateUsage {
 
     /** Returns those of the {@code wanted} kinds that {@code sql} may read before it has replaced them. */
     public static Set<StateKind> reads(String sql, boolean backslashEscapes, Set<StateKind> wanted) {
-        Set<StateKind> found = mentionedIn(sql, wanted);
+        Set<StateKind> found = EnumSet.noneOf(StateKind.class);
         for (StateKind kind : wanted) {
-            if (!MENTIONS.containsKey(kind) && isHinted(kind, sql) && readsFirst(kind, sql, backslashEscapes)) {
+            if (isHinted(kind, sql) && readsFirst(kind, sql, backslashEscapes)) {
                 found.add(kind);
             }
         }
@@ -97,6 +107,9 @@ public final class StateUsage {
     }
 
     private static boolean readsFirst(StateKind kind, String sql, boolean backslashEscapes) {
+        if (MENTIONS.containsKey(kind)) {
+            return mentionedIn(executableText(sql, backslashEscapes)).contains(kind);
+        }
         for (List<Token> statement : split(sql, backslashEscapes)) {
             if (isDefinition(statement)) {
                 return false; // The statements that follow may be its body.
@@ -143,11 +156,15 @@ public final class StateUsage {
      * except one that lists them, and MariaDB only for a statement that uses a table.
      */
     public static boolean replaces(StateKind kind, String sql, boolean backslashEscapes, boolean mariaDb) {
-        return (kind == FOUND_ROWS && sql.regionMatches(true, 0, "SELECT", 0, 6))
-                || split(sql, backslashEscapes).stream()
-                        .anyMatch(statement -> kind == WARNINGS && !mariaDb
-                                ? !isDiagnosticStatement(statement)
-                                : isReplaced(kind, statement));
+        return split(sql, backslashEscapes).stream()
+                .anyMatch(statement ->
+                        kind == WARNINGS && !mariaDb ? !isDiagnosticStatement(statement) : isReplaced(kind, statement));
+    }
+
+    /** Returns whether a successful {@code sql} has set {@code FOUND_ROWS()}. */
+    public static boolean countsRows(String sql, boolean backslashEscapes, boolean returnedRows) {
+        return sql.regionMatches(true, 0, "SELECT", 0, 6)
+                || ((returnedRows || isHinted(FOUND_ROWS, sql)) && replaces(FOUND_ROWS, sql, backslashEscapes, false));
     }
 
     private static boolean isReplaced(StateKind kind, List<Token> tokens) {
@@ -159,11 +176,14 @@ public final class StateUsage {
                                 .text());
         return switch (kind) {
             case WARNINGS -> showsTable || ON_A_TABLE.contains(verb.text()) || namesTable(tokens);
-            case FOUND_ROWS ->
-                showsTable || (!isDefinition(tokens) && tokens.stream().anyMatch(token -> token.isWord("SELECT")));
+            case FOUND_ROWS -> showsTable || (!isDefinition(tokens) && hasWord(tokens, "SELECT", "EXECUTE", "CALL"));
             case DATABASE -> verb.isWord("USE");
-            default -> true;
+            default -> !hasWord(tokens, "DECLARE");
         };
+    }
+
+    private static boolean hasWord(List<Token> tokens, String... words) {
+        return tokens.stream().anyMatch(token -> Stream.of(words).anyMatch(token::isWord));
     }
 
     private static List<List<Token>> split(String sql, boolean backslashEscapes) {

@@ -3,9 +3,11 @@ package io.shareddb.proxy.mysql.state;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.shareddb.protocol.capability.ServerStatus;
+import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.InternalQuery;
 import io.shareddb.proxy.mysql.backend.InternalQuery.Result;
+import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.util.HashMap;
@@ -94,9 +96,9 @@ public final class DeferredReads {
         }
     }
 
-    /** Returns the results that are still current. */
-    public String handover() {
-        return String.join("", lines.values());
+    /** Returns the error that ends a forwarded session, with the results that are still current. */
+    public ErrPacket handover() {
+        return ProxyErrors.notLeader(String.join("", lines.values()));
     }
 
     /** Completes the reads of a lost backend from its handover. */

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The state that the proxy keeps for a session between commands. Event loop only. */
 public final class SessionState {
-    private static final String INSERT_ID = "LAST_INSERT_ID()";
+    private static final String INSERT_ID = "CAST(LAST_INSERT_ID() AS BINARY)";
 
     private final SessionSettings variables = new SessionSettings();
     private final PreparedStatements prepared = new PreparedStatements();

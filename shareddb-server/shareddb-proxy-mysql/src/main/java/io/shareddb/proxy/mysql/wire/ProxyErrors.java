@@ -185,12 +185,9 @@ public final class ProxyErrors {
     /**
      * Returns the error with which a node reports that it is not the leader and has executed nothing. It is sent only
      * to other nodes, never to clients.
+     *
+     * @param handover the session's values that the other node may not have read yet
      */
-    public static ErrPacket notLeader() {
-        return notLeader("");
-    }
-
-    /** Returns that error with {@code handover}, the session's values that the other node has not read yet. */
     public static ErrPacket notLeader(String handover) {
         return new ErrPacket(
                 NOT_LEADER, NOT_LEADER_SQL_STATE, "this node does not lead; nothing was executed" + handover);
@@ -351,7 +348,7 @@ public final class ProxyErrors {
     }
 
     public static boolean isStateLost(ErrPacket error) {
-        return error.message().startsWith(STATE_LOST);
+        return error.number() == 1053 && error.message().startsWith(STATE_LOST);
     }
 
     public static ErrPacket shutdown() {
