@@ -33,7 +33,7 @@ SET sql_mode = ''
 SET NAMES latin1
 SET NAMES utf8mb4 COLLATE utf8mb4_bin
 SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED
-SET SESSION TRANSACTION READ ONLY >> UPDATE orders SET n = n + 1 >> SET SESSION TRANSACTION READ WRITE
+COMMIT >> SET SESSION TRANSACTION READ ONLY >> UPDATE orders SET n = n + 1 >> SET SESSION TRANSACTION READ WRITE
 SET sql_select_limit = 0 >> SELECT id FROM orders >> SET sql_select_limit = DEFAULT
 SET group_concat_max_len = {n}; SELECT missing
 MariaDB: SET STATEMENT time_zone = '+05:00' FOR INSERT INTO facts VALUES ({n}, FROM_UNIXTIME(1))
@@ -59,6 +59,7 @@ SET autocommit = 0
 SET autocommit = 1
 SAVEPOINT a
 ROLLBACK TO a
+ROLLBACK a
 SELECT n FROM orders WHERE id = 1 FOR UPDATE
 UPDATE orders SET n = n + 1; COMMIT
 BEGIN; UPDATE orders SET n = n + 1
@@ -166,7 +167,8 @@ DEALLOCATE PREPARE p
 
 [NEXT_TRANSACTION]
 SET TRANSACTION READ ONLY
-START TRANSACTION READ ONLY
+COMMIT; SET TRANSACTION READ ONLY
+START TRANSACTION READ ONLY >> UPDATE orders SET n = n + 1 >> COMMIT
 
 [SETTING]
 SET timestamp = {n}
@@ -182,7 +184,9 @@ INSERT INTO facts VALUES ({n}, remember({n}))
 CALL run('SET group_concat_max_len = {n}')
 CALL run('SELECT {n} INTO @kept')
 CALL run('SELECT LAST_INSERT_ID()')
+CALL fail()
 SELECT @kept, @@group_concat_max_len
+SELECT @@lock_wait_timeout FROM orders
 
 [LONG_STATEMENT]
 INSERT INTO facts VALUES ({n}, @kept := LENGTH('{megabyte}')) >> SELECT @kept >> DO 1 >> SELECT @kept

@@ -47,6 +47,9 @@ class MySqlContinuityIT extends ContinuityContract {
 
     @Test
     void sessionsInUnusualStatesGetTrueAnswers() throws Exception {
+        Connection warned = connect(entry, false);
+        warned.createStatement().execute("DROP TABLE IF EXISTS missing");
+
         Connection escaping = transaction(true, "escaping");
         escaping.createStatement().execute("INSERT INTO visits VALUES (1)");
         Connection nested = connect(entry, true);
@@ -66,8 +69,6 @@ class MySqlContinuityIT extends ContinuityContract {
         insert(syncing, "before");
         Rows.column(syncing.createStatement(), "SELECT /* shareddb: consistency=eventual */ id FROM gate");
         syncing.createStatement().execute("SET time_zone = '+01:00'");
-        Connection warned = connect(entry, false);
-        warned.createStatement().execute("DROP TABLE IF EXISTS missing");
 
         try (Statement engine = leader.connectEngine(DATABASE).createStatement()) {
             connections.add(engine.getConnection());
@@ -119,11 +120,14 @@ class MySqlContinuityIT extends ContinuityContract {
         withdrawn.createStatement().execute("SET shareddb_transaction_replay = OFF");
         Connection unsafe = transaction(true, "unsafe");
         Rows.column(unsafe.createStatement(), "SELECT id FROM visits");
+        Connection overtaken = transaction(true, "overtaken");
         Connection ordinary = transaction(true, "ordinary");
         cluster.switchover();
 
         List.of(expiring, withdrawn, unsafe).forEach(connection -> assertRolledBack(commit(connection)));
         assertThat(read(ordinary, "name FROM entries", commit(ordinary))).containsExactly("ordinary");
+        entry.execute("ALTER TABLE shop.orders COMMENT 'changed'");
+        assertRolledBack(commit(overtaken));
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.proxy.WireProtocol;
 import io.shareddb.proxy.stats.ProxyCounter;
+import io.shareddb.testing.Tags;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -1044,6 +1046,17 @@ class FollowerProxyIT {
             follower.cluster.becomeFollower(2, FakeCluster.A, leader);
 
             assertThatThrownBy(() -> insert.get(10, TimeUnit.SECONDS)).hasMessageContaining("outcome unknown");
+        }
+    }
+
+    @Test
+    @Tag(Tags.MARIADB)
+    void writeCanBeWrappedInOracleMode() throws Exception {
+        try (Connection connection = connectWithReplay();
+                Statement statement = connection.createStatement()) {
+            statement.execute("SET sql_mode = ORACLE");
+            assertThat(statement.executeUpdate("INSERT INTO t (a) VALUES ('x')"))
+                    .isOne();
         }
     }
 

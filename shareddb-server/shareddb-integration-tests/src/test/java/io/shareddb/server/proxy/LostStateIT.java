@@ -3,6 +3,7 @@ package io.shareddb.server.proxy;
 import static io.shareddb.server.proxy.ProxyEngine.queryValue;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.shareddb.protocol.capability.Capabilities;
 import io.shareddb.protocol.packet.ErrPacket;
@@ -139,6 +140,52 @@ class LostStateIT {
             run(connection, "DO NEXTVAL(b)");
             assertThat(queryValue(connection, "SELECT LASTVAL(b)")).isEqualTo("1");
             assertThatThrownBy(() -> run(connection, use)).hasMessageContaining("sequence_value");
+        }
+    }
+
+    @ParameterizedTest
+    @Tag(Tags.MARIADB)
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+        DO 1                                                         | BEGIN; COMMIT; SET TRANSACTION READ ONLY
+        SET lock_wait_timeout = 7; SIGNAL SQLSTATE '45000'           | CALL p()
+        SET ROLE NONE; SIGNAL SQLSTATE '45000'                       | CALL p()
+        CREATE TEMPORARY TABLE r SELECT 1; DO no_f(1); DROP TABLE r  | CALL p()
+        DO 1                                                         | BEGIN NOT ATOMIC SET @a = 1; DO missing(); END
+        DO 1                                                         | IF 1 THEN SET @a = 1; EXECUTE IMMEDIATE 1; END IF
+        DO 1                                                         | CREATE PROCEDURE q() DO 1; SET @a = 1
+        """)
+    void stateThatTheEngineDoesNotAnnounceIsReportedAsLost(String body, String sql) throws Exception {
+        engine.execute("CREATE OR REPLACE PROCEDURE test.p() BEGIN " + body + "; END");
+        try (Connection connection = follower.connect("&allowMultiQueries=true")) {
+            var unused = catchThrowable(() -> run(connection, sql));
+            changeLeader();
+
+            assertThatThrownBy(() -> run(connection, UPSERT)).hasMessageContaining("lost state");
+        }
+    }
+
+    @Test
+    void mistypedRollbackDoesNotHideTheLoss() throws Exception {
+        try (Connection connection = follower.connect()) {
+            run(connection, "BEGIN", UPSERT);
+            changeLeader();
+
+            assertThatThrownBy(() -> run(connection, "ROLLBACK point")).hasMessageContaining("was rolled back");
+        }
+    }
+
+    @Test
+    void killEndsAStatementThatHasNotReachedAnEngine() throws Exception {
+        try (Connection waiting = follower.connect();
+                Connection killer = follower.connect()) {
+            String id = queryValue(waiting, "SELECT CONNECTION_ID()");
+            follower.cluster.loseLeader(true);
+            FutureTask<Throwable> failure = new FutureTask<>(() -> catchThrowable(() -> run(waiting, UPSERT)));
+            new Thread(failure).start();
+            TestProxy.eventually(() -> follower.proxy.metrics().waitingForLeader.sum() == 1);
+            run(killer, "KILL QUERY " + id);
+
+            assertThat(failure.get(30, TimeUnit.SECONDS)).hasMessageContaining("interrupted");
         }
     }
 

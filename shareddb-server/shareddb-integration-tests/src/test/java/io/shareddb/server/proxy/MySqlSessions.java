@@ -48,6 +48,7 @@ final class MySqlSessions implements SessionFamily {
             CREATE TRIGGER link BEFORE INSERT ON line FOR EACH ROW SET NEW.order_id = LAST_INSERT_ID()
             CREATE PROCEDURE run(q TEXT) BEGIN SET @q = q; PREPARE r FROM @q; EXECUTE r; DEALLOCATE PREPARE r; END
             CREATE PROCEDURE add_order(k INT) INSERT INTO orders (id) VALUES (k), (NULL)
+            CREATE PROCEDURE fail() BEGIN SET lock_wait_timeout = 77; SIGNAL SQLSTATE '45000'; END
             CREATE PROCEDURE total() SELECT FOUND_ROWS()
             CREATE FUNCTION remember(k INT) RETURNS INT DETERMINISTIC RETURN @kept := k
             CREATE FUNCTION bump() RETURNS INT DETERMINISTIC BEGIN UPDATE orders SET n = n + 1; RETURN 1; END
@@ -116,6 +117,11 @@ final class MySqlSessions implements SessionFamily {
                         plain.isMariaDb() ? "ALTER SEQUENCE s RESTART" : "DO 0",
                         "BEGIN; DELETE FROM facts; DELETE FROM line",
                         "INSERT INTO orders VALUES (1, 'a', 0), (2, 'b', 0); COMMIT"));
+    }
+
+    @Override
+    public void write(int port, String sandbox) throws Exception {
+        administer(port, List.of("INSERT INTO " + sandbox + ".orders VALUES ()"));
     }
 
     @Override
@@ -222,11 +228,14 @@ final class MySqlSessions implements SessionFamily {
                             .map(line -> sql.equals("\\execute") ? line : line.replaceFirst(" warnings=\\d+", ""))
                             .toList()
                     : prepared ? session.executePrepared(new SqlRequest(sql, null)) : session.query(sql);
-            boolean hidden = prepared || text.startsWith("\\prepare") || text.equals("SHOW WARNINGS");
+            boolean hidden = prepared || text.matches("\\\\(prepare|option) .*|SHOW WARNINGS");
             if (hidden && answer.size() == 1 && claimOf(answer) == Claim.ROLLED_BACK) {
                 return session.query("DO 1"); // Drivers ignore such an error, so the next statement must get it too.
             }
+            // Outside a lost transaction, an error can move from the preparation to the execution.
+            boolean failed = prepared && answer.get(answer.size() - 1).startsWith("ERROR");
             return answer.stream()
+                    .skip(failed ? answer.size() - 1L : 0)
                     .map(line -> line.replaceFirst("(?<=^ERROR 1421).*", "")) // The message has a statement's id.
                     .toList();
         }

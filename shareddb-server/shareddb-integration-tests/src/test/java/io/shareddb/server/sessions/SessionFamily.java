@@ -34,8 +34,13 @@ public interface SessionFamily extends AutoCloseable {
     /** Creates the account and the sandboxes on the plain engine, or through the leader. */
     void create(int port, List<String> sandboxes) throws Exception;
 
-    /** Restores the initial contents, with at least one commit. */
+    /** Restores the initial contents. */
     void reset(int port, String sandbox) throws Exception;
+
+    /** Commits any change, of a kind that does not prevent a replay. */
+    default void write(int port, String sandbox) throws Exception {
+        reset(port, sandbox);
+    }
 
     /** Returns all committed rows. */
     List<String> contents(int port, String sandbox) throws Exception;

@@ -143,7 +143,7 @@ public final class SessionSearch implements AutoCloseable {
         inject(fault, leader, schedule.begun());
         cluster.awaitHealthy(TIMEOUT);
         int port = cluster.leader().clientPort();
-        family.reset(port, SANDBOXES.get(SESSIONS)); // No commit with an unknown outcome can follow this one.
+        family.write(port, SANDBOXES.get(SESSIONS)); // No commit with an unknown outcome can follow this one.
         cluster.awaitApplied();
         schedule.recovered().countDown();
         await(running).forEach(session -> session.forEach(claim -> claims.merge(claim, 1, Integer::sum)));

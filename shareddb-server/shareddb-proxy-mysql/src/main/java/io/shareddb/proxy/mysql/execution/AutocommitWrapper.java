@@ -50,7 +50,7 @@ final class AutocommitWrapper {
         if (!journal.isRepeatable(request)) {
             return false;
         }
-        InternalQuery.run(backend, "BEGIN").thenAccept(result -> {
+        InternalQuery.run(backend, "START TRANSACTION").thenAccept(result -> {
             ErrPacket error = result.error().orElse(null);
             if (error != null && !result.isLost()) {
                 step.stepFailed(error);

@@ -7,6 +7,7 @@ import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.backend.InternalQuery;
 import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.programs.StoredPrograms;
 import io.shareddb.proxy.mysql.sql.TracedCommit;
 import io.shareddb.proxy.mysql.state.PreparedStatement;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
@@ -32,8 +33,19 @@ abstract class BackendPath {
     }
 
     /** Starts the next preparatory step for {@code request}. Returns false immediately if there is none. */
-    boolean beginStep(Execution execution, ClientCommand request, Backend backend, Execution.StepListener step) {
-        return false;
+    abstract boolean beginStep(
+            Execution execution, ClientCommand request, Backend backend, Execution.StepListener step);
+
+    /** Reloads stale definitions. Returns true if a step has begun. */
+    final boolean awaitPrograms(Execution.StepListener step) {
+        return session.cluster()
+                .programs()
+                .filter(StoredPrograms::isStale)
+                .map(StoredPrograms::refresh)
+                .filter(refresh -> !refresh.isDone())
+                .map(refresh -> refresh.thenRunAsync(
+                        step::stepCompleted, session.channel().eventLoop()))
+                .isPresent();
     }
 
     /** Called immediately before {@code request} is sent. Returns false if it was handled and must not be sent. */

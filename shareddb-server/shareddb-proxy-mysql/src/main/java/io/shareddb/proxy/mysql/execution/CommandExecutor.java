@@ -284,6 +284,14 @@ public final class CommandExecutor implements Backend.Owner {
         }
     }
 
+    /** Fails a command that no backend has received yet, as {@code KILL QUERY} asks. */
+    public void interruptWaiting() {
+        Execution execution = active.execution();
+        if (execution != null && execution.isWaiting() && execution.request() instanceof ClientCommand) {
+            lossHandler.failUnsent(execution, ProxyErrors.interrupted());
+        }
+    }
+
     /** Kills the session. If a backend is executing a command, the session closes when the command completes. */
     public void kill() {
         if (client.isClosed()) {

@@ -100,7 +100,7 @@ final class ConnectionLossHandler {
         if (!state.lost().transactionLost() || request instanceof Request.Login || isPrepare(request)) {
             return false;
         }
-        if (request.statement().kind() == Kind.ROLLBACK) {
+        if (request.statement().kind() == Kind.ROLLBACK && state.commitsPlainly()) {
             state.lost().transactionLossReported();
             return false;
         }
@@ -210,7 +210,9 @@ final class ConnectionLossHandler {
     /** Keeps the loss for the next command if this one has no response, or if drivers hide its error. */
     private void onRollbackReported(Request failed) {
         continuity.reset();
-        if (failed.hasResponse() && !isPrepare(failed) && !SessionReferences.isShowWarnings(failed.text())) {
+        if (failed instanceof ClientCommand command
+                && (command.runsStatement() || command.isContinuation() || command.command() == CommandCode.INIT_DB)
+                && !SessionReferences.isShowWarnings(failed.text())) {
             session.state().lost().transactionLossReported();
         }
     }

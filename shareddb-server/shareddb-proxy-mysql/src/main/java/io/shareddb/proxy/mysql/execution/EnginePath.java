@@ -21,7 +21,6 @@ import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -130,10 +129,7 @@ final class EnginePath extends BackendPath {
             return false;
         }
         boolean stale = programs.isStale();
-        CompletableFuture<Boolean> refresh = stale ? programs.refresh() : null;
-        if (refresh != null && !refresh.isDone()) {
-            var unused =
-                    refresh.thenRunAsync(step::stepCompleted, session.channel().eventLoop());
+        if (awaitPrograms(step)) {
             return true;
         }
         PreparedStatement prepared = request.prepared();

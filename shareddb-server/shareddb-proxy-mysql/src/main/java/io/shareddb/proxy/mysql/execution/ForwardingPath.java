@@ -26,6 +26,12 @@ final class ForwardingPath extends BackendPath {
     }
 
     @Override
+    boolean beginStep(Execution execution, ClientCommand request, Backend backend, Execution.StepListener step) {
+        // A routine may ask for the counts of a local read.
+        return request.statement().callsRoutine() && session.cluster().role().readable() && awaitPrograms(step);
+    }
+
+    @Override
     ResponseListener newResponseListener(Execution execution, ClientCommand request, Backend backend) {
         boolean traceable = request.statement().kind() == Statement.Kind.COMMIT
                 && request.command() == CommandCode.QUERY

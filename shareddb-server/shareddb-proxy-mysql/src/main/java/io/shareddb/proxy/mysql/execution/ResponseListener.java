@@ -16,6 +16,7 @@ import io.shareddb.proxy.mysql.policy.CommitPolicy;
 import io.shareddb.proxy.mysql.policy.FailurePolicy.Outcome;
 import io.shareddb.proxy.mysql.programs.ProgramState;
 import io.shareddb.proxy.mysql.replay.ResponseDigest;
+import io.shareddb.proxy.mysql.sql.SessionPin;
 import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.sql.Statement;
 import io.shareddb.proxy.mysql.sql.TracedCommit;
@@ -332,9 +333,12 @@ public abstract class ResponseListener implements ResponseStream.Listener {
                 committed = gtids.text();
             } else if (change instanceof SessionChange.Schema schema) {
                 session.state().variables().database(schema.name());
-            } else if (change instanceof SessionChange.TransactionCharacteristics next
-                    && next.sql().isEmpty()) {
-                session.state().pins().removeNextTransactionPin();
+            } else if (change instanceof SessionChange.TransactionCharacteristics next) {
+                if (next.sql().isEmpty()) {
+                    session.state().pins().removeNextTransactionPin();
+                } else if (!ok.status().has(StatusFlag.IN_TRANSACTION)) {
+                    session.state().pins().add(SessionPin.of(StateKind.NEXT_TRANSACTION), session.metrics());
+                }
             }
         }
         if (seq > 0) {
@@ -448,9 +452,10 @@ public abstract class ResponseListener implements ResponseStream.Listener {
             return false;
         }
         trackInsertId(false, true);
-        // A routine can raise any error after it has changed the session.
+        // A routine or a block can raise any error after it has changed the session.
         if (nothingForwarded
                 && error.number() == ProxyErrors.SYNTAX_ERROR
+                && !request.executedText().matches("(?s).*;\\s*+\\S.*")
                 && !request.statement().callsRoutine()) {
             session.state().pins().undoLastStatement();
         } else if (nothingForwarded && !request.statement().callsRoutine()) {

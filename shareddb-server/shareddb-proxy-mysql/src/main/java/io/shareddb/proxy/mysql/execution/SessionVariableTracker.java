@@ -7,6 +7,7 @@ import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.backend.InternalQuery;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.programs.ProgramState;
+import io.shareddb.proxy.mysql.sql.SessionPin;
 import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.sql.Statement;
 import io.shareddb.proxy.mysql.sql.Statement.Effect;
@@ -202,7 +203,7 @@ final class SessionVariableTracker {
         }
         boolean byTrigger = statement.changesRows() && !reported.explained();
         if (reported.stateChanged() && !statement.hasOwnSettings() && (statement.callsRoutine() || byTrigger)) {
-            state.pins().pinForRoutine(session.metrics());
+            state.pins().add(SessionPin.of(StateKind.ROUTINE), session.metrics());
         }
     }
 
@@ -235,7 +236,7 @@ final class SessionVariableTracker {
     }
 
     private void markNotReplayable() {
-        state.pins().pinForSetting(session.metrics());
+        state.pins().add(SessionPin.of(StateKind.SETTING), session.metrics());
     }
 
     private void recordValue(String variable, Optional<String> value, boolean numeric) {

@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /** Records a client's open transaction for a {@link TransactionReplay}, while that is safe. Event loop only. */
 final class TransactionJournal {
@@ -174,17 +175,18 @@ final class TransactionJournal {
     CompletionStage<Optional<Obstacle>> replay(Backend backend) {
         settingsVersion = session.state().variables().version();
         noteGeneration();
-        return session.cluster()
-                .programs()
-                .map(StoredPrograms::refresh)
-                .orElse(CompletableFuture.completedFuture(false))
-                .thenComposeAsync(
-                        loaded -> !loaded
-                                        || !backend.isOpen()
-                                        || !journal.isComplete()
-                                        || journal.entries().stream().anyMatch(entry -> readsLostState(entry.request()))
-                                ? CompletableFuture.completedFuture(Optional.of(Obstacle.NOT_REPEATABLE))
-                                : TransactionReplay.run(session.state(), backend, journal.entries()),
-                        session.channel().eventLoop());
+        StoredPrograms programs = session.cluster().programs().orElseThrow();
+        Function<Boolean, CompletionStage<Optional<Obstacle>>> run = loaded -> {
+            // The lost locks would have delayed DDL and restores.
+            boolean safe = loaded
+                    && backend.isOpen()
+                    && journal.isComplete()
+                    && !programs.hasDdlAfter(afterSeq)
+                    && journal.entries().stream().noneMatch(entry -> readsLostState(entry.request()));
+            return safe
+                    ? TransactionReplay.run(session.state(), backend, journal.entries())
+                    : CompletableFuture.completedFuture(Optional.of(Obstacle.NOT_REPEATABLE));
+        };
+        return programs.refresh().thenComposeAsync(run, session.channel().eventLoop());
     }
 }

@@ -12,6 +12,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -23,8 +24,9 @@ final class ProgramCatalog {
 
     private static final int MAX_BODY_CHARS = 1 << 20;
     private static final Set<String> WRITE_KEYWORDS = Set.of("insert", "update", "delete", "replace", "load");
-    private static final String ROUTINES = "SELECT routine_schema, routine_name, LEFT(routine_definition, %d), 0"
-            + " FROM information_schema.routines WHERE routine_schema";
+    private static final String ROUTINES =
+            "SELECT routine_schema, routine_name," + " CONCAT(LEFT(routine_definition, %d), ' #', routine_type), 0"
+                    + " FROM information_schema.routines WHERE routine_schema";
     private static final String TRIGGERS = "SELECT trigger_schema, event_object_table, LEFT(action_statement, %d), 1"
             + " FROM information_schema.triggers WHERE trigger_schema";
     private static final String VIEWS = "SELECT table_schema, table_name, LEFT(view_definition, %d), 0"
@@ -36,6 +38,7 @@ final class ProgramCatalog {
             "SELECT 1 FROM information_schema.tables WHERE table_type = 'SEQUENCE' LIMIT 1";
 
     private final Map<String, Map<Scope, SessionEffects>> byName = new HashMap<>();
+    private final Set<String> systemVariables = new HashSet<>();
     private SessionEffects all = SessionEffects.NONE;
     private boolean affectsReads;
 
@@ -53,6 +56,9 @@ final class ProgramCatalog {
     static ProgramCatalog read(Connection connection) throws SQLException {
         ProgramCatalog catalog = new ProgramCatalog();
         try (Statement statement = connection.createStatement()) {
+            for (ResultSet names = statement.executeQuery("SHOW VARIABLES"); names.next(); ) {
+                catalog.systemVariables.add(NameKey.of(names.getString(1)));
+            }
             if (statement.executeQuery(ANY_SEQUENCE).next()) { // Listing all columns is slow.
                 catalog.read(connection, DEFAULTS);
             }
@@ -88,7 +94,7 @@ final class ProgramCatalog {
                     changed |= add(
                             name,
                             new Scope(database, rows.getBoolean(4)),
-                            SessionEffects.of(body).plus(effects(names, database, containsWriteKeyword(names))));
+                            effectsOf(body).plus(effects(names, database, containsWriteKeyword(names))));
                     if (query.equals(VIEWS)) {
                         changed |= add(name, new Scope(database, true), effects(names, database, true));
                     }
@@ -112,6 +118,10 @@ final class ProgramCatalog {
         Map<Scope, SessionEffects> scopes = byName.computeIfAbsent(name, unused -> new HashMap<>(2));
         SessionEffects before = scopes.getOrDefault(scope, SessionEffects.NONE);
         return !before.equals(scopes.merge(scope, effects, SessionEffects::plus));
+    }
+
+    SessionEffects effectsOf(String body) {
+        return SessionEffects.of(body, systemVariables);
     }
 
     boolean isEmpty() {

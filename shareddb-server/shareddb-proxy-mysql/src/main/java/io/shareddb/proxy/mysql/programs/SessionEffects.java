@@ -1,8 +1,8 @@
 package io.shareddb.proxy.mysql.programs;
 
+import io.shareddb.engine.check.NameKey;
 import io.shareddb.proxy.mysql.sql.StateKind;
 import io.shareddb.proxy.mysql.sql.StateUsage;
-import io.shareddb.proxy.mysql.sql.SystemVariableNames;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.Set;
@@ -28,17 +28,15 @@ record SessionEffects(Set<String> locks, Set<Trait> traits, Set<StateKind> reads
     private static final Pattern UNREPORTED_ASSIGNMENT = Pattern.compile("(?i)" + VARIABLE + "\\s*+:="
             + "|\\bINTO\\s*+(?:[\\w$`]++\\s*+,\\s*+){0,200}+@"
             + "|\\b(?:CALL|DIAGNOSTICS)\\b[^;@]{0,1000}+@(?!@)");
-    private static final Pattern ASSIGNMENT =
-            Pattern.compile("(?i)(?:\\bSET|,)\\s*+" + VARIABLE + "\\s*+=" + "|\\bSET\\s*+(?:@@|(?:SESSION|LOCAL|NAMES|"
-                    + String.join("|", SystemVariableNames.AFFECTING_RESULTS) + ")\\b)");
 
-    /**
-     * Matches a temporary table that the same body does not drop afterwards. Engines do not report temporary tables
-     * that are filled by a query.
-     */
-    private static final Pattern TEMPORARY_TABLE = Pattern.compile(
-            "(?is)\\b(?:CREATE|REPLACE)\\s++TEMPORARY\\s++TABLE\\s*+(?:IF\\s++NOT\\s++EXISTS\\s*+)?+`?+(\\w*+)"
-                    + "(?!.*?\\bDROP\\b[^;]{0,200}\\b\\1\\b)");
+    /** The group is a name that may belong to a system variable. Dynamic SQL can contain any assignment. */
+    private static final Pattern ASSIGNMENT =
+            Pattern.compile("(?i)(?:\\bSET|,)\\s*+(?:" + VARIABLE + "|`?(\\w++)`?)\\s*+:?=|\\b(?:PREPARE|EXECUTE)\\b"
+                    + "|\\bSET\\s*+(?:@@|(?:SESSION|LOCAL|NAMES|CHARACTER|CHARSET|ROLE|RESOURCE|TRANSACTION)\\b)");
+
+    /** Engines report neither a temporary table that a query fills, nor the variables of a package. */
+    private static final Pattern UNREPORTED_OBJECT =
+            Pattern.compile("(?i)\\b(?:CREATE|REPLACE)\\s++TEMPORARY\\b|\\bPACKAGE\\s++BODY\\b");
 
     private static final Pattern RELEASE = Pattern.compile("(?i)\\bRELEASE_(?:LOCK|ALL_LOCKS)\\b");
 
@@ -66,7 +64,7 @@ record SessionEffects(Set<String> locks, Set<Trait> traits, Set<StateKind> reads
      * Analyzes the body of a program. String literals are treated as code, because they may be executed and because
      * engines show bodies with the escapes removed.
      */
-    static SessionEffects of(String body) {
+    static SessionEffects of(String body, Set<String> systemVariables) {
         Set<String> locks = new HashSet<>();
         Set<Trait> traits = EnumSet.noneOf(Trait.class);
         for (Matcher lock = LOCK.matcher(body); lock.find(); ) {
@@ -77,10 +75,14 @@ record SessionEffects(Set<String> locks, Set<Trait> traits, Set<StateKind> reads
             }
         }
         if (UNREPORTED_ASSIGNMENT.matcher(body).find()
-                || TEMPORARY_TABLE.matcher(body).find()) {
+                || UNREPORTED_OBJECT.matcher(body).find()) {
             traits.add(Trait.UNTRACEABLE);
         }
-        if (ASSIGNMENT.matcher(body).find()) {
+        if (ASSIGNMENT
+                .matcher(body)
+                .results()
+                .map(found -> found.group(1))
+                .anyMatch(name -> name == null || systemVariables.contains(NameKey.of(name)))) {
             traits.add(Trait.SETS_VARIABLE);
         }
         if (RELEASE.matcher(body).find()) {

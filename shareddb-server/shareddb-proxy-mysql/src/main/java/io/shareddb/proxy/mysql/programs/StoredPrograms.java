@@ -46,11 +46,12 @@ public final class StoredPrograms {
     private static final Pattern MAY_DROP_PROGRAMS_IMPLICITLY =
             Pattern.compile("(?is)\\b(DROP|REPLACE)\\b.{1,200}?\\b(TRIGGER|DATABASE|SCHEMA)\\b");
 
-    private static final Pattern MAY_CHANGE_READS = Pattern.compile("(?i)\\b(FUNCTION|VIEW)\\b");
+    private static final Pattern MAY_CHANGE_READS = Pattern.compile("(?i)\\b(FUNCTION|VIEW|ROW_COUNT|FOUND_ROWS)\\b");
 
     private final Supplier<Optional<DataSource>> engine;
     private final BiPredicate<AdminSession, Long> awaitApplied;
     private volatile long ddlSeq;
+    private volatile long anyDdlSeq;
     private final ThreadPoolExecutor executor = new ThreadPoolExecutor(
             THREADS,
             THREADS,
@@ -88,11 +89,12 @@ public final class StoredPrograms {
 
     /** Invalidates the catalog if the DDL statement {@code sql} of transaction {@code seq} may affect it. */
     public void onDdlCommitted(long seq, String sql) {
+        anyDdlSeq = seq;
         if (!MAY_CHANGE_PROGRAMS.matcher(sql).find()) {
             return; // This is the common case.
         }
         boolean affected = MAY_CHANGE_READS.matcher(sql).find()
-                || !SessionEffects.of(sql).isEmpty()
+                || !catalog.effectsOf(sql).isEmpty()
                 || catalog.isReferencedIn(sql)
                 || (!catalog.isEmpty()
                         && MAY_DROP_PROGRAMS_IMPLICITLY.matcher(sql).find());
@@ -100,6 +102,11 @@ public final class StoredPrograms {
             ddlSeq = affected || sql.toUpperCase(Locale.ROOT).contains("RENAME") ? seq : ddlSeq;
             version.incrementAndGet();
         }
+    }
+
+    /** Returns whether the log has any DDL after {@code seq}. */
+    public boolean hasDdlAfter(long seq) {
+        return anyDdlSeq > seq;
     }
 
     public boolean isStale() {

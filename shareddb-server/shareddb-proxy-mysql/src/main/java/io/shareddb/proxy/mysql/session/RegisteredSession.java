@@ -193,7 +193,9 @@ final class RegisteredSession implements SessionHandle {
     public CompletionStage<Optional<ErrPacket>> kill(boolean queryOnly) {
         Optional<Backend> executing = executingBackend();
         Optional<SessionLogin> login = session.login();
-        if (!queryOnly) {
+        if (queryOnly) {
+            executor.interruptWaiting();
+        } else {
             executor.kill();
         }
         return executing.isEmpty() || login.isEmpty()

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds the values of earlier statements that a text may read, and those that it certainly replaces. Stateless. */
@@ -36,22 +37,24 @@ public final class StateUsage {
             SEQUENCE_VALUE, new HintScanner(List.of("lastval", "currval", "previous")),
             LAST_GTID, new HintScanner(List.of("last_gtid")));
 
-    private static final String NAME = "[\\w$`]{1,66}+(?:\\s*[.]\\s*[\\w$`]{1,66}+)?";
+    private static final String NAME = "(?<![\\w$`])[\\w$`]++(?:\\s*+[.]\\s*+[\\w$`]++)?";
+    private static final Pattern SEQUENCE_USE =
+            Pattern.compile("(?i)LASTVAL\\s*+[(]|PREVIOUS\\s++VALUE\\s++FOR\\b|[.]\\s*+CURRVAL\\b");
 
     /** The first group is a read of one sequence with a plain name. */
-    private static final Pattern SEQUENCE_READ = Pattern.compile("(?i)(\\bLASTVAL\\s*[(]\\s*" + NAME + "\\s*[)]"
-            + "|\\bPREVIOUS\\s+VALUE\\s+FOR\\s+" + NAME + "|" + NAME + "\\s*[.]\\s*CURRVAL\\b)"
-            + "|\\bLASTVAL\\s*[(]|\\bPREVIOUS\\s+VALUE\\s+FOR\\b|[.]\\s*CURRVAL\\b");
+    private static final Pattern SEQUENCE_READ = Pattern.compile("(?i)(LASTVAL\\s*+[(]\\s*+" + NAME + "\\s*+[)]"
+            + "|PREVIOUS\\s++VALUE\\s++FOR\\s++" + NAME + "|" + NAME + "\\s*+[.]\\s*+CURRVAL\\b)|" + SEQUENCE_USE);
 
     /** Dynamic SQL counts as a use, because its text can come from anywhere. */
     private static final Pattern INSERT_ID_USE =
             Pattern.compile("(?i)last_insert_id|(@@[\\w\\s.`\"]{0,14}|LIKE\\s*')identity|\\bEXECUTE\\b");
 
-    private static final Map<StateKind, Pattern> MENTIONS = Map.of(
-            INSERT_ID, INSERT_ID_USE, SEQUENCE_VALUE, SEQUENCE_READ, LAST_GTID, Pattern.compile("(?i)last_gtid"));
+    private static final Map<StateKind, Pattern> MENTIONS =
+            Map.of(INSERT_ID, INSERT_ID_USE, SEQUENCE_VALUE, SEQUENCE_USE, LAST_GTID, Pattern.compile("(?i)last_gtid"));
 
     /** Matches the code of a statement whose strings are only data. */
-    private static final Pattern PLAIN = Pattern.compile("(?i)(SELECT|WITH|INSERT|UPDATE|DELETE|REPLACE)[^;@]*+[; ]*");
+    private static final Pattern PLAIN =
+            Pattern.compile("(?is)(?!.*session_variables)(SELECT|WITH|INSERT|UPDATE|DELETE|REPLACE)[^;@]*+[; ]*");
 
     private static final Set<String> BEFORE_TABLE = Set.of("TABLE", "NEXTVAL", "LASTVAL", "SETVAL");
     private static final Set<String> ON_A_TABLE = Set.of("INSERT", "UPDATE", "REPLACE", "TRUNCATE", "DESC", "DESCRIBE");
@@ -86,13 +89,13 @@ public final class StateUsage {
         if (kind != SEQUENCE_VALUE) {
             return kind == INSERT_ID ? "LAST_INSERT_ID() <> 0" : "LENGTH(@@last_gtid) > 0";
         }
-        return SEQUENCE_READ
+        String proof = SEQUENCE_READ
                 .matcher(executableText(sql, backslashEscapes))
                 .results()
                 .map(call -> call.group(1) == null ? "0" : call.group(1) + " IS NOT NULL")
                 .distinct()
-                .reduce((one, other) -> one + " AND " + other)
-                .orElse("0");
+                .collect(Collectors.joining(" AND "));
+        return proof.isEmpty() ? "0" : proof;
     }
 
     /** Returns those of the {@code wanted} kinds that {@code sql} may read before it has replaced them. */

@@ -102,12 +102,10 @@ public final class StatementClassifier {
             List<Token> last = statements.get(statements.size() - 1);
             Statement ddl = Statement.of(Kind.OTHER, Target.LEADER);
             boolean endsWithBody = last.get(0).isWord("END"); // Otherwise, further statements may follow the body.
-            return endsWithBody ? ddl : ddl.addingPins(PinDetector.detect(tokens.list()));
+            return endsWithBody ? ddl : Statement.UNKNOWN.addingPins(PinDetector.detect(tokens.list()));
         }
         if (isBlock(statements.get(0))) {
-            return Statement.of(Kind.OTHER, Target.LEADER)
-                    .addingPins(PinDetector.detect(tokens.list()))
-                    .addingPins(StateKind.ROUTINE);
+            return Statement.UNKNOWN.addingPins(StateKind.ROUTINE);
         }
         if (statements.size() > 1) {
             Iterable<Statement> classified = () ->
@@ -271,7 +269,7 @@ public final class StatementClassifier {
                 || token.isSymbol(")");
     }
 
-    /** Detects {@code BEGIN NOT ATOMIC … END}, whose session changes are reported like those of a routine. */
+    /** Detects {@code BEGIN NOT ATOMIC … END}, for which the engine does not report all changes. */
     private static boolean isBlock(List<Token> statement) {
         return statement.size() > 2
                 && statement.get(0).isWord("BEGIN")
@@ -325,7 +323,9 @@ public final class StatementClassifier {
         if (tokens.stream().anyMatch(token -> token.isWord("TO"))) {
             return Statement.of(Kind.SAVEPOINT, Target.LEADER);
         }
-        return endingTransaction(Statement.of(tokens.size() > 2 ? Kind.OTHER : Kind.ROLLBACK, Target.LEADER));
+        boolean plain =
+                tokens.size() == 1 || (tokens.size() == 2 && tokens.get(1).isWord("WORK"));
+        return endingTransaction(Statement.of(plain ? Kind.ROLLBACK : Kind.OTHER, Target.LEADER));
     }
 
     private static Statement onLeader(Kind kind, List<Token> tokens) {

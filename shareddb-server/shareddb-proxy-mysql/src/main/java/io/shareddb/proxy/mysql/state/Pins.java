@@ -43,7 +43,7 @@ public final class Pins {
         addedByLastStatement.clear();
     }
 
-    void add(SessionPin pin, ProxyMetrics metrics) {
+    public void add(SessionPin pin, ProxyMetrics metrics) {
         if (pin.equals(SessionPin.RENAMED_TABLE) && pins.stream().noneMatch(other -> other.reason() == pin.reason())) {
             return; // The session has no temporary table to rename.
         }
@@ -136,15 +136,5 @@ public final class Pins {
 
     public boolean isPinnedBy(StateKind reason) {
         return pins.stream().anyMatch(pin -> pin.reason() == reason);
-    }
-
-    /** Pins the session because one of its settings cannot be replayed on another connection. */
-    public void pinForSetting(ProxyMetrics metrics) {
-        add(SessionPin.of(StateKind.SETTING), metrics);
-    }
-
-    /** Pins the session because a routine changed state that cannot be recreated on another connection. */
-    public void pinForRoutine(ProxyMetrics metrics) {
-        add(SessionPin.of(StateKind.ROUTINE), metrics);
     }
 }

@@ -232,7 +232,7 @@ class StatementClassifierTest {
                     ALTER TABLE a RENAME COLUMN b TO c, RENAME INDEX d TO e |
                     CREATE TEMPORARY TABLE event (trigger_id INT) | TEMPORARY_TABLE event
                     CREATE DEFINER=`a`@`b` PROCEDURE p() SELECT GET_LOCK('a', 1) INTO @x |
-                    BEGIN NOT ATOMIC DO GET_LOCK('a', 1); END    | NAMED_LOCK a, ROUTINE
+                    BEGIN NOT ATOMIC DO GET_LOCK('a', 1); END    | UNKNOWN_STATEMENT, ROUTINE
                     LOCK INSTANCE FOR BACKUP                     | TABLE_LOCK INSTANCE
                     SET STATEMENT sql_mode = '' FOR SELECT GET_LOCK('a', 1) | NAMED_LOCK a
                     XA START 'a'                                 | UNKNOWN_STATEMENT XA
