@@ -152,7 +152,8 @@ final class Execution {
         if (session.awaitsReplay() && !continuity.isEnabled()) {
             session.journal().abandon(Obstacle.REPLAY_OFF);
         }
-        if (state.isRollbackUnreported() && startsWithRollback()) {
+        boolean leavesBlock = batch.has(Effect.ENDS) && !batch.has(Effect.CHAINS); // A chain needs the lost modes.
+        if (state.isRollbackUnreported() && leavesBlock && startsWithRollback()) {
             session.journal().abandon(Obstacle.NOT_REPEATABLE);
         } else if (state.isRollbackUnreported() && !session.awaitsReplay()) {
             countRollback(session.journal().obstacle());
@@ -164,7 +165,7 @@ final class Execution {
             failUnsent(failure);
             return;
         }
-        if (session.isAbortedWithoutBackend() && batch.executes() && !batch.has(Effect.ENDS)) {
+        if (session.isAbortedWithoutBackend() && batch.executes() && !leavesBlock) {
             dispatch.stop();
             fail(ProxyErrors.ABORTED); // The answer is certain, so the batch need not wait for a leader.
             return;
@@ -433,7 +434,7 @@ final class Execution {
                             : mayHaveCommitted ? ProxyErrors.OUTCOME_UNKNOWN : ProxyErrors.SHUTDOWN);
         }
         boolean orderly = !suspect && !(silent && lost.effects().has(Effect.READS));
-        boolean undoable = executed ? lost.isUndoable() : !state.inTransaction();
+        boolean undoable = executed ? lost.isUndoable() && !lost.effects().has(Effect.ESCAPES) : !state.inTransaction();
         if (orderly && !mayHaveCommitted && !wrapped && undoable && batch.isRepeatable()) {
             if (executed) {
                 undoAttempt.run();

@@ -204,7 +204,8 @@ public final class ProxySession {
         }
         if (!link.isOpen()) {
             session.detach();
-            reconnectDue = state.isListening(); // Other idle sessions let the busy ones reach a new leader first.
+            // Other idle sessions let the busy ones reach a new leader first.
+            reconnectDue = state.isListening() && !state.inTransaction();
         } else if (awaitsFinalState(backend) && !backend.isQuerying()) {
             backend.query(state.snapshotQuery(), rows -> {
                 backend.finalState(rows.map(StateSnapshot::textOf).orElse(""));

@@ -112,6 +112,9 @@ final class Replay {
             return false;
         }
         timer.cancel(false);
+        if (obstacle == null && !backend.link().isOpen()) {
+            obstacle = Obstacle.SECOND_FAILURE; // The backend was lost together with its last answer.
+        }
         if (obstacle != null) {
             restorePrepared.run();
         }

@@ -224,6 +224,9 @@ public final class Classifier {
             next = rest.next();
         }
         blockOpen = next.is("and") && rest.next().is("chain");
+        if (blockOpen) {
+            findings.add(Effect.CHAINS);
+        }
     }
 
     private void onRollback(Token second, Token third) {
@@ -236,7 +239,7 @@ public final class Classifier {
 
     private void onPrepared(Token verb, Token second, Token third) {
         if (verb.is("deallocate")) {
-            findings.add(Effect.DEALLOCATES, Effect.RELEASES_STATE);
+            findings.add(Effect.RELEASES_STATE);
             addPreparedName(second.is("prepare") ? third : second);
         } else if (second.is("transaction") && third.kind() == Token.Kind.STRING) {
             onBlockEnd(Effect.ENDS, Effect.COMMITS);

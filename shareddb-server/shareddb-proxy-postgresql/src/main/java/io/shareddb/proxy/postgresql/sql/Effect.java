@@ -34,8 +34,8 @@ public enum Effect {
     DEFERS,
     /** The statement runs a cursor or a prepared statement. */
     RUNS_DEFERRED,
-    /** The statement drops a prepared statement. */
-    DEALLOCATES,
+    /** The statement starts a transaction with the modes of the one that it ends. */
+    CHAINS,
     /** The statement creates or alters an object. */
     DEFINES,
     /** The statement may change a setting named {@code shareddb.*}, which the proxy itself reads. */

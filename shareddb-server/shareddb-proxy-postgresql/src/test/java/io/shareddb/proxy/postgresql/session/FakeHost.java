@@ -8,13 +8,13 @@ import io.shareddb.engine.DataDirectory;
 import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineFamily;
 import io.shareddb.engine.EngineProcess;
-import io.shareddb.engine.history.outcome.WriteFence;
 import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.postgresql.wal.WalPosition;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.engine.spi.EngineAccount;
 import io.shareddb.log.NodeId;
+import io.shareddb.log.archive.LogArchive;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.position.TransactionId;
 import io.shareddb.log.transport.MemberAddress;
@@ -41,7 +41,9 @@ public final class FakeHost implements ProxyHost {
     /** Runs on the thread that queries the engine, before the query fails. */
     public Runnable onQuery = () -> {};
 
-    final CompletableFuture<WriteFence> fence = new CompletableFuture<>();
+    /** Blocks the thread that searches the log. The search fails afterwards. */
+    final CompletableFuture<Boolean> searchReleased = new CompletableFuture<>();
+
     long epoch = 1;
     public boolean writable = true;
     boolean engineRunning = true;
@@ -89,8 +91,11 @@ public final class FakeHost implements ProxyHost {
     }
 
     @Override
-    public CompletionStage<WriteFence> writeFence() {
-        return fence;
+    public Optional<LogArchive> archive() {
+        if (Thread.currentThread().getName().contains("proxy-outcomes")) {
+            searchReleased.join();
+        }
+        return Optional.empty();
     }
 
     @Override

@@ -9,7 +9,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.shareddb.engine.history.outcome.EpochGeneration;
-import io.shareddb.engine.history.outcome.WriteFence;
 import io.shareddb.engine.postgresql.wal.Timeline;
 import io.shareddb.engine.postgresql.wire.BackendMessages;
 import io.shareddb.engine.postgresql.wire.ErrorResponse;
@@ -79,7 +78,6 @@ class LostLeaderTest {
     @BeforeEach
     void logIn() {
         client.freezeTime();
-        node.outcomes().close(); // Every search of the log fails at once.
         host.writable = false;
         host.leader = Optional.of(LEADER);
         setLeaderWait(Duration.ofHours(1));
@@ -96,6 +94,7 @@ class LostLeaderTest {
         streams.forEach(EmbeddedChannel::finishAndReleaseAll);
         client.finishAndReleaseAll();
         node.close();
+        host.searchReleased.complete(true);
     }
 
     @Test
@@ -247,7 +246,7 @@ class LostLeaderTest {
     void failedReplayRollsBackInsteadOfCommitting(String failure) {
         config = config.withTransactionReplay(true);
         beginAndWrite();
-        loseLeader();
+        loseLeaderWithPendingSearch();
         send("COMMIT");
         acceptConnection();
         complete("SELECT 0", TransactionStatus.IDLE); // The engine finds no obstacle.
@@ -276,10 +275,56 @@ class LostLeaderTest {
     }
 
     @Test
+    void transactionThatIsLostDirectlyAfterItsReplayCannotCommit() {
+        config = config.withTransactionReplay(true);
+        beginAndWrite();
+        loseLeaderWithPendingSearch();
+        send("COMMIT");
+        acceptConnection();
+        complete("SELECT 0", TransactionStatus.IDLE);
+        complete("OK", TransactionStatus.IN_TRANSACTION);
+        complete("OK", TransactionStatus.IN_TRANSACTION);
+
+        respond(ProxyErrors.NOT_LEADER.write(TransactionStatus.IN_TRANSACTION.write(Unpooled.buffer())));
+
+        assertThat(read(client)).containsExactly("ERROR 40001", "IDLE");
+    }
+
+    @Test
+    void lostTransactionStartsNoChainBecauseItsModesAreLost() {
+        runInBlock("BEGIN ISOLATION LEVEL SERIALIZABLE");
+        loseLeader();
+        send("ROLLBACK AND CHAIN");
+        assertThat(read(client)).containsExactly("ERROR 40001", "FAILED");
+        send("ROLLBACK AND CHAIN");
+        assertThat(read(client)).containsExactly("ERROR 25P02", "FAILED");
+    }
+
+    @Test
+    void firstBatchOfATransactionIsNotRepeatedIfARollbackDoesNotUndoIt() {
+        send("BEGIN; SELECT setval('s', nextval('s') + 100)");
+        respond(ErrorResponse.fatal("57P01", "stopping").write(Unpooled.buffer()));
+        assertThat(read(client)).containsExactly("ERROR 40001", "FAILED");
+    }
+
+    @Test
+    void listenerDoesNotKeepATransactionThatItsLeaderOutlived() {
+        config = config.withTransactionReplay(true);
+        send("LISTEN a");
+        complete("LISTEN", TransactionStatus.IDLE);
+        respond(BackendMessages.dataRow(Unpooled.buffer(), List.of("CHANNEL", "61", "")));
+        complete("SELECT 1", TransactionStatus.IDLE);
+        assertThat(read(client)).endsWith("IDLE");
+        beginAndWrite();
+        loseLeader();
+        assertThat(streams).as("a new backend would keep the journal").hasSize(1);
+    }
+
+    @Test
     void transactionIsNotReplayedOnTheSameLeader() {
         config = config.withTransactionReplay(true);
         beginAndWrite();
-        loseLeader();
+        loseLeaderWithPendingSearch();
         send("COMMIT");
         generation--;
         acceptConnection();
@@ -287,13 +332,11 @@ class LostLeaderTest {
     }
 
     @Test
-    void transactionWhoseLeaderOutlivedItIsNotReplayedLater() {
+    void transactionIsNotReplayedUnlessTheLogExplainsItsLoss() {
         config = config.withTransactionReplay(true);
         beginAndWrite();
         loseLeader();
-        host.fence.complete(new WriteFence(leadership().generation(), 0));
-        awaitRetry();
-        client.runPendingTasks();
+
         send("COMMIT");
         assertThat(read(client)).containsExactly("ERROR 40001", "IDLE");
     }
@@ -308,7 +351,7 @@ class LostLeaderTest {
         } else {
             config = config.withTransactionReplay(false);
         }
-        loseLeader();
+        loseLeaderWithPendingSearch();
         send("COMMIT");
         assertThat(read(client)).containsExactly("ERROR 40001", "IDLE");
     }
@@ -338,7 +381,7 @@ class LostLeaderTest {
     void rollbackOfALostTransactionSucceedsWithoutAReplay() {
         config = config.withTransactionReplay(true);
         beginAndWrite();
-        loseLeader();
+        loseLeaderWithPendingSearch();
         send("ROLLBACK");
         acceptConnection();
         complete("BEGIN", TransactionStatus.FAILED);
@@ -353,7 +396,7 @@ class LostLeaderTest {
         config = config.withTransactionReplay(true);
         beginAndWrite();
         send("SELECT pg_advisory_xact_lock(1)");
-        loseLeader();
+        loseLeaderWithPendingSearch();
 
         assertThat(read(client)).startsWith("ERROR 40001");
     }
@@ -374,7 +417,7 @@ class LostLeaderTest {
     void transactionWhoseEffectsMayEscapeIsRolledBack() {
         config = config.withTransactionReplay(true);
         beginAndWrite();
-        loseLeader();
+        loseLeaderWithPendingSearch();
         send("COMMIT");
         acceptConnection();
         respond(BackendMessages.dataRow(Unpooled.buffer(), List.of("EFFECTS_MAY_ESCAPE")));
@@ -607,6 +650,11 @@ class LostLeaderTest {
     }
 
     private void loseLeader() {
+        node.outcomes().close(); // Every search of the log fails at once.
+        loseLeaderWithPendingSearch();
+    }
+
+    private void loseLeaderWithPendingSearch() {
         leader().close().syncUninterruptibly();
         client.runPendingTasks();
     }
