@@ -28,6 +28,9 @@ DO 'BEGIN SET lock_timeout = {n}000;END' >> SHOW lock_timeout
 SET app.n = {n} >> INSERT INTO t VALUES ({n}, coalesce(current_setting('app.n', true), ''))
 SELECT set_config('app.n', '{n}', false)
 RESET app.n
+SELECT set_config('app.never', '1', false) WHERE false >> SELECT current_setting('app.never', true) IS NULL
+SELECT set_config('app..invalid', '1', false)
+DO 'BEGIN END' >> SET plpgsql.variable_conflict = error
 SELECT coalesce(current_setting('app.n', true), '')
 
 [ROLE]

@@ -23,6 +23,7 @@ final class SessionState {
     private final Map<String, Prepared> prepared = new HashMap<>();
     private final Map<String, SqlStatement> portals = new HashMap<>();
     private final Set<String> customSettings = new TreeSet<>();
+    private final Set<String> definedSettings = new TreeSet<>(); // Omits those that the last snapshot has disproved.
     private final Map<String, String> parameters = new HashMap<>();
     private final Map<String, String> parametersBeforeTransaction = new HashMap<>(); // Only those that changed.
     private StateSnapshot snapshot = StateSnapshot.INITIAL;
@@ -123,9 +124,10 @@ final class SessionState {
             deferredEffects = deferredEffects.with(own.within(Effects.INHERITED));
         }
         for (String name : statement.customSettings()) {
-            if (customSettings.size() < MAX_CUSTOM_SETTINGS) {
+            if (customSettings.size() < MAX_CUSTOM_SETTINGS || customSettings.contains(name)) {
                 customSettings.add(name);
-            } else if (!customSettings.contains(name)) {
+                definedSettings.add(name);
+            } else {
                 degrade(Knowledge.INCOMPLETE);
             }
         }
@@ -185,7 +187,7 @@ final class SessionState {
 
     /** Returns the statements that give a new connection of the same login this state. */
     String restoreScript() {
-        return snapshot.restoreScript(customSettings);
+        return snapshot.restoreScript(definedSettings);
     }
 
     StateSnapshot snapshot() {
@@ -198,6 +200,8 @@ final class SessionState {
         if (growth <= 0 || memory.canRetain(growth)) {
             memory.retain(growth);
             snapshot = next;
+            definedSettings.addAll(customSettings);
+            definedSettings.retainAll(next.settings().keySet());
             knowledge = knowledge == Knowledge.OUTDATED ? Knowledge.CURRENT : knowledge;
         }
     }

@@ -14,8 +14,11 @@ public enum StateKind {
     SETTING(Fate.CARRIED_OVER, """
             name, setting FROM pg_catalog.pg_show_all_settings() WHERE source = 'session'
                 AND NOT name ~ '^transaction_(isolation|read_only|deferrable)$'"""),
-    /** The engine cannot list these settings, so the session supplies their names. */
-    CUSTOM_SETTING(Fate.CARRIED_OVER, settings("%s")),
+    /** The engine cannot list these settings, so the session supplies their names, even those that it was denied. */
+    CUSTOM_SETTING(
+            Fate.CARRIED_OVER,
+            settings("%s") + " WHERE NOT name = ANY (SELECT name FROM pg_catalog.pg_show_all_settings()"
+                    + " WHERE NOT context = 'user')"),
     /** The identities follow the other settings, because they drop privileges. */
     ROLE(Fate.CARRIED_OVER, settings("'session_authorization', 'role'")),
     CHANNEL(Fate.CARRIED_OVER, "pg_catalog.pg_listening_channels(), ''"),

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 /** Classifies assignments to settings. Each method consumes a lexer that its caller has forked. Stateless. */
 final class SettingRules {
     private static final int MAX_ARGUMENT_TOKENS = 32;
-    private static final int MAX_NAME_LENGTH = 100;
+    private static final int MAX_NAME_LENGTH = 63; // The engine may truncate a longer name.
     private static final Pattern PLAIN_NAME = Pattern.compile("[a-z0-9_.$]{1," + MAX_NAME_LENGTH + "}");
 
     /** Settings that drivers assign when they connect. Their values do not refer to stored data. */

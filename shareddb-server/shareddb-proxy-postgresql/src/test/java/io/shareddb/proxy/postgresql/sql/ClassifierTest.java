@@ -34,6 +34,7 @@ class ClassifierTest {
             SELECT '\\'; DELETE FROM t                        | WRITES
             WITH x AS (UPDATE t SET a = 1) SELECT 1          | WRITES
             SELECT ### 1                                     | READS
+            SET a.the_engine_truncates_each_identifier_that_has_more_than_63_bytes = 1 | HIDES_STATE
             SET seed = 0                                     | OUTLASTS_DISCARD
             SELECT 1 INTO t                                  | WRITES
             SELECT "nextval" /* */ ('s')                     | CALLS
