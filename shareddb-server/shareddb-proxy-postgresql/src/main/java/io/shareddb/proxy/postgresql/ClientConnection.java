@@ -175,7 +175,7 @@ final class ClientConnection implements ManagedSession, Handshake.Listener {
                     node.host().history().readIndex(),
                     node.config().timeouts().handshake(),
                     result -> result.ifPresentOrElse(
-                            seq -> new LeaderReport(seq, node.progress().catalogSeq(), Effects.NONE, null, "")
+                            seq -> new LeaderReport(seq, node.progress().catalogSeq(), Effects.NONE, 0, "")
                                     .write(link.output()),
                             link::close));
         }

@@ -6,27 +6,21 @@ import io.netty.buffer.ByteBuf;
 import io.shareddb.engine.postgresql.wire.Fields;
 import io.shareddb.engine.postgresql.wire.MessageWriter;
 import io.shareddb.proxy.postgresql.sql.Effects;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The message that the leader's proxy sends to a peer before each {@code ReadyForQuery}, commit and notification. On a
  * control connection, it answers a message of the same type with one Int64: the oldest transaction ID whose rows the
  * follower's reads need, 0 for none, or -1 for no news.
  *
- * <pre>Byte1 'y' | Int32 length | Int64 seq | Int64 catalogSeq | Int32 effects | transaction | Byte[] state</pre>
+ * <pre>Byte1 'y' | Int32 length | Int64 seq | Int64 catalogSeq | Int32 effects | Int64 xid | Byte[] state</pre>
  *
  * @param seq a sequence number that covers everything that the session has written or read
  * @param catalogSeq a sequence number that covers the last change of a routine, view, trigger or policy
  * @param effects the effects of the current statements, according to the leader's catalog
- * @param transaction the open transaction, or null if it has no known ID
+ * @param xid the ID of the open transaction, or 0 if none is known
  * @param state the session's state, which the leader sends unasked before a switchover; otherwise empty
  */
-public record LeaderReport(
-        long seq,
-        long catalogSeq,
-        Effects effects,
-        @Nullable WritingTransaction transaction,
-        String state) {
+public record LeaderReport(long seq, long catalogSeq, Effects effects, long xid, String state) {
     public static final byte TYPE = 'y';
 
     public static LeaderReport read(ByteBuf body) {
@@ -34,14 +28,17 @@ public record LeaderReport(
                 Fields.int64(body),
                 Fields.int64(body),
                 new Effects(Fields.int32(body)),
-                WritingTransaction.read(body),
+                Fields.int64(body),
                 body.toString(US_ASCII));
     }
 
     public void write(ByteBuf out) {
-        MessageWriter message =
-                MessageWriter.begin(out, TYPE).int64(seq).int64(catalogSeq).int32(effects.bits());
-        WritingTransaction.write(transaction, message)
+
+        MessageWriter.begin(out, TYPE)
+                .int64(seq)
+                .int64(catalogSeq)
+                .int32(effects.bits())
+                .int64(xid)
                 .bytes(state.getBytes(US_ASCII))
                 .end();
     }

@@ -122,7 +122,7 @@ final class Attempt {
         while (answer.hasRoom()) {
             if (isWithinMessage() && server.input().isReadable()) {
                 answer.writeTail(server.readTail());
-                onForwarded();
+                withinMessage = server.hasTail();
                 continue;
             }
             Frame frame = server.peek();
@@ -146,14 +146,10 @@ final class Attempt {
             }
             if (inspect(frame)) {
                 answer.write(frame);
-                onForwarded();
+                withinMessage = server.hasTail();
             }
         }
         return Outcome.RUNNING;
-    }
-
-    private void onForwarded() {
-        withinMessage = server.hasTail();
     }
 
     private Outcome onReady(TransactionStatus status) {

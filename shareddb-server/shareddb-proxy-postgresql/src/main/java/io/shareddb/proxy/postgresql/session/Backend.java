@@ -10,8 +10,8 @@ import io.shareddb.engine.postgresql.wire.TransactionStatus;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.proxy.Topology;
 import io.shareddb.proxy.postgresql.link.Frame;
+import io.shareddb.proxy.postgresql.link.Leadership;
 import io.shareddb.proxy.postgresql.link.Link;
-import io.shareddb.proxy.postgresql.link.WritingTransaction;
 import io.shareddb.proxy.postgresql.node.Connector;
 import io.shareddb.proxy.postgresql.sql.Effects;
 import java.nio.charset.StandardCharsets;
@@ -28,7 +28,7 @@ final class Backend {
     /** The parameter in which a proxy tells a peer the ID of its session. */
     static final String SESSION_ID = "shareddb.session_id";
 
-    /** The parameter in which a proxy tells a peer the {@link #template} of its leadership. */
+    /** The parameter in which a proxy tells a peer its {@link Leadership}. */
     static final String LEADERSHIP = "shareddb.leadership";
 
     private static final int MAX_RESULT_BYTES = 128 << 10;
@@ -50,8 +50,8 @@ final class Backend {
     private @Nullable Query query;
     private @Nullable Effects unread;
     private String finalState = "";
-    private @Nullable WritingTransaction transaction;
-    private final Optional<WritingTransaction> template;
+    private long xid;
+    private final Optional<Leadership> leadership;
 
     enum Kind {
         /** This follower's engine. */
@@ -86,12 +86,12 @@ final class Backend {
         }
     }
 
-    /** Creates a backend. {@code template} was taken before the connection was opened. */
-    Backend(Kind kind, RoleView openedIn, Optional<WritingTransaction> template, Connector.Connected connection) {
-        this.template = kind == Kind.PEER
+    /** Creates a backend. {@code leadership} was taken before the connection was opened. */
+    Backend(Kind kind, RoleView openedIn, Optional<Leadership> leadership, Connector.Connected connection) {
+        this.leadership = kind == Kind.PEER
                 ? Optional.ofNullable(connection.parameters().remove(LEADERSHIP))
-                        .map(WritingTransaction::ofParameter)
-                : template;
+                        .map(Leadership::ofParameter)
+                : leadership;
         this.kind = kind;
         this.openedIn = openedIn;
         this.connection = connection;
@@ -147,8 +147,8 @@ final class Backend {
     }
 
     /** Returns the leadership in which the connection was opened, if that is known. */
-    Optional<WritingTransaction> template() {
-        return template;
+    Optional<Leadership> leadership() {
+        return leadership;
     }
 
     /** Records that a batch has run, in a transaction with {@code effects}. */
@@ -173,14 +173,13 @@ final class Backend {
         finalState = text;
     }
 
-    /** Returns the open transaction if it is known to have written, and otherwise null. */
-    @Nullable
-    WritingTransaction transaction() {
-        return transaction;
+    /** Returns the ID of the open transaction if it is known to have written, and otherwise 0. */
+    long xid() {
+        return xid;
     }
 
-    void transaction(@Nullable WritingTransaction current) {
-        transaction = current;
+    void xid(long current) {
+        xid = current;
     }
 
     /**
@@ -189,13 +188,10 @@ final class Backend {
      */
     void identifyTransaction(Topology node, Consumer<Frame> diagnostics) {
         query = new Query(diagnostics, rows -> {
-            if (template.isEmpty() || !template.equals(WritingTransaction.template(node))) {
+            if (leadership.isEmpty() || !leadership.equals(Leadership.of(node))) {
                 link().close();
-            } else if (rows.isPresent()) {
-                transaction = rows.get().isEmpty()
-                        ? null
-                        : template.get()
-                                .withXid(Long.parseLong(rows.get().get(0).get(0)));
+            } else if (rows.isPresent() && !rows.get().isEmpty()) {
+                xid = Long.parseLong(rows.get().get(0).get(0));
             }
         });
         MessageWriter.begin(link().output(), FrontendMessages.FUNCTION_CALL)

@@ -1,11 +1,10 @@
 package io.shareddb.proxy.postgresql.session;
 
-import io.shareddb.engine.history.outcome.CommitTrace;
 import io.shareddb.engine.history.outcome.CommitTrace.Proof;
 import io.shareddb.engine.postgresql.wire.TransactionStatus;
 import io.shareddb.proxy.continuity.Journal;
 import io.shareddb.proxy.continuity.Verdict;
-import io.shareddb.proxy.postgresql.link.WritingTransaction;
+import io.shareddb.proxy.postgresql.link.Leadership;
 import io.shareddb.proxy.postgresql.node.ProxyNode;
 import io.shareddb.proxy.postgresql.sql.Classifier;
 import io.shareddb.proxy.postgresql.sql.Effect;
@@ -27,7 +26,7 @@ final class Continuity {
     private static final Set<String> ON = Set.of("on", "true", "1");
     private static final Effects UNREPEATABLE =
             Effects.of(Effect.LOCKS, Effect.ESCAPES, Effect.HIDES_STATE, Effect.EXPOSES_COMMITS, Effect.COPIES_IN);
-    private static final Effects ENDING = Effects.of(Effect.ENDS, Effect.COMMITS);
+    static final Effects ENDING = Effects.of(Effect.ENDS, Effect.COMMITS);
 
     /** The effects of statements that may behave differently in a transaction block. */
     private static final Effects UNWRAPPABLE = UNREPEATABLE
@@ -39,7 +38,7 @@ final class Continuity {
     private final Journal<Batch.Kept> journal;
     private final Batch batch;
     private boolean committing; // The backend has been sent a plain COMMIT.
-    private Optional<WritingTransaction> writer = Optional.empty();
+    private long xid; // The ID of the transaction that is committing, or 0 if none is known.
     private long sentAfterSeq;
     private boolean interruptedBefore;
 
@@ -87,7 +86,7 @@ final class Continuity {
             state.onFirstBatch(begins);
         }
         committing = false;
-        writer = backend.template();
+        xid = 0;
         sentAfterSeq =
                 Math.max(session.seenSeq(), session.node().host().history().committedSeq());
         if (backend.kind() == Backend.Kind.PEER
@@ -102,7 +101,7 @@ final class Continuity {
     void onCommitSending(Backend backend) {
         committing = true;
         // Notifications and cursors WITH HOLD get their transaction's ID only during the commit.
-        writer = Optional.ofNullable(backend.transaction()).or(backend::template);
+        xid = backend.xid();
     }
 
     /**
@@ -166,16 +165,15 @@ final class Continuity {
     /** Searches the log. An apparent read may have written, so only a log without any later commit clears it. */
     private CompletionStage<Proof> findProof(Attempt lost) {
         boolean traceable = committing || (!lost.guard().mayCommit() && batch.isComplete());
+        Optional<Leadership> writer = lost.backend().leadership();
         if (!traceable || writer.isEmpty() || lost.backend().kind() != Backend.Kind.PEER) {
             return CompletableFuture.completedFuture(Proof.MISSING);
         }
-        return search(writer.get().trace(sentAfterSeq));
-    }
-
-    private CompletionStage<Proof> search(CommitTrace commit) {
         ProxyNode node = session.node();
         return node.outcomes()
-                .resolve(commit, session.timeouts().leaderWait())
+                .resolve(
+                        writer.get().trace(xid, sentAfterSeq),
+                        session.timeouts().leaderWait())
                 .thenApplyAsync(
                         finding -> {
                             if (committing && finding.proof() != Proof.MISSING) {

@@ -7,8 +7,8 @@ import io.shareddb.engine.role.RoleView;
 import io.shareddb.proxy.core.Router;
 import io.shareddb.proxy.postgresql.auth.Login;
 import io.shareddb.proxy.postgresql.link.FatalException;
+import io.shareddb.proxy.postgresql.link.Leadership;
 import io.shareddb.proxy.postgresql.link.ProxyErrors;
-import io.shareddb.proxy.postgresql.link.WritingTransaction;
 import io.shareddb.proxy.postgresql.node.Connector;
 import io.shareddb.proxy.postgresql.node.ProxyNode;
 import io.shareddb.proxy.postgresql.node.Role;
@@ -139,7 +139,7 @@ final class Dispatch implements Router.RoutingContext {
             session.pump().run();
             return;
         }
-        Optional<WritingTransaction> template = WritingTransaction.template(node.host());
+        Optional<Leadership> leadership = Leadership.of(node.host());
         Login login = session.login();
         var attempt = node.connector()
                 .connect(session.loop(), address.get(), local.isPresent() ? login.forEngine() : login.forPeer(api));
@@ -147,7 +147,7 @@ final class Dispatch implements Router.RoutingContext {
             attempt.whenComplete((connected, error) -> releaseWhenClosed(connected));
         }
         connecting = attempt;
-        attempt.thenAccept(connected -> session.attach(new Backend(kind, role, template, connected)));
+        attempt.thenAccept(connected -> session.attach(new Backend(kind, role, leadership, connected)));
         session.pump()
                 .await(
                         attempt.handle((connected, error) -> error),

@@ -239,7 +239,6 @@ final class Execution {
 
     private void onBlockEnded(Attempt current) {
         if (current.backend().status() == TransactionStatus.IDLE) {
-            current.answer().release();
             onAnswered(current);
         } else {
             current.finish();
@@ -280,7 +279,6 @@ final class Execution {
                 if (wrapped && current.backend().status() != TransactionStatus.IDLE) {
                     endBlock(current);
                 } else {
-                    current.answer().release();
                     onAnswered(current);
                 }
             }
@@ -290,6 +288,7 @@ final class Execution {
     }
 
     private void onAnswered(Attempt current) {
+        current.answer().release();
         phase = Phase.FINISHING;
         Backend backend = current.backend();
         if (backend.kind() == Backend.Kind.PRIMARY && current.guard().mayCommit()) {
@@ -307,10 +306,10 @@ final class Execution {
     /** Asks for the ID by which the peer can look for the commit. Any query may have written. */
     private void identifyTransaction(Attempt current) {
         Backend backend = current.backend();
-        if (backend.status() == TransactionStatus.IDLE || current.effects().has(Effect.ENDS)) {
-            backend.transaction(null);
+        if (backend.status() == TransactionStatus.IDLE || current.effects().hasAny(Continuity.ENDING)) {
+            backend.xid(0);
         } else if (backend.status() == TransactionStatus.IN_TRANSACTION
-                && backend.transaction() == null
+                && backend.xid() == 0
                 && current.effects().hasAny(Effects.SNAPSHOT_TAKEN)) {
             backend.identifyTransaction(session.node().host(), current::onOwnQueryMessage);
         }
@@ -424,15 +423,12 @@ final class Execution {
         if (farewell != null && session.isEndedBy(lost.backend(), farewell)) {
             throw new FatalException(farewell);
         }
+        if (session.isPeer()) { // The peer finds the outcome itself.
+            throw new FatalException(suspect ? ProxyErrors.ENGINE_CRASHED : ProxyErrors.OUTCOME_UNKNOWN);
+        }
         boolean mayHaveCommitted = executed
                 && !wrapped
                 && (lost.guard().mayCommit() || lost.guard().mayCommitUnseen());
-        if (session.isPeer()) {
-            throw new FatalException(
-                    suspect
-                            ? ProxyErrors.ENGINE_CRASHED
-                            : mayHaveCommitted ? ProxyErrors.OUTCOME_UNKNOWN : ProxyErrors.SHUTDOWN);
-        }
         boolean orderly = !suspect && !(silent && lost.effects().has(Effect.READS));
         boolean undoable = executed ? lost.isUndoable() && !lost.effects().has(Effect.ESCAPES) : !state.inTransaction();
         if (orderly && !mayHaveCommitted && !wrapped && undoable && batch.isRepeatable()) {

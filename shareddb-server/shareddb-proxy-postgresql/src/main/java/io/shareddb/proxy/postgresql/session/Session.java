@@ -18,9 +18,9 @@ import io.shareddb.proxy.endpoint.Pump;
 import io.shareddb.proxy.postgresql.auth.Login;
 import io.shareddb.proxy.postgresql.link.Frame;
 import io.shareddb.proxy.postgresql.link.LeaderReport;
+import io.shareddb.proxy.postgresql.link.Leadership;
 import io.shareddb.proxy.postgresql.link.Link;
 import io.shareddb.proxy.postgresql.link.ProxyErrors;
-import io.shareddb.proxy.postgresql.link.WritingTransaction;
 import io.shareddb.proxy.postgresql.node.ProxyNode;
 import io.shareddb.proxy.postgresql.sql.Effect;
 import io.shareddb.proxy.postgresql.sql.Effects;
@@ -31,7 +31,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The data and the two connections of one session, which all its parts share. Event loop only. */
 final class Session {
-
     private final ProxyNode node;
     private final Principal principal;
     private final long id;
@@ -88,8 +87,8 @@ final class Session {
         first.initialParameters().forEach(this::sendParameter);
         if (isPeer()) {
             sendParameter(Backend.SESSION_ID, Long.toString(id));
-            WritingTransaction.template(node.host())
-                    .ifPresent(template -> sendParameter(Backend.LEADERSHIP, template.toParameter()));
+            Leadership.of(node.host())
+                    .ifPresent(leadership -> sendParameter(Backend.LEADERSHIP, leadership.toParameter()));
         }
         var own = new StartupPacket.CancelRequest(
                 first.key().processId(), node.random().nextInt());
@@ -199,13 +198,13 @@ final class Session {
     }
 
     void onAttempt(Backend target) {
-        generation = target.template().map(WritingTransaction::generation);
+        generation = target.leadership().map(Leadership::generation);
     }
 
     /** Returns whether {@code next} belongs to a later generation of the log than the last attempt. */
     boolean hasLeaderChanged(Backend next) {
-        return next.template()
-                .flatMap(template -> generation.filter(template.generation()::follows))
+        return next.leadership()
+                .flatMap(leadership -> generation.filter(leadership.generation()::follows))
                 .isPresent();
     }
 
@@ -236,7 +235,7 @@ final class Session {
         }
         LeaderReport report = LeaderReport.read(frame.body());
         onReport(report);
-        source.transaction(report.transaction());
+        source.xid(report.xid());
         source.finalState(report.state());
         return report.effects();
     }
@@ -251,7 +250,7 @@ final class Session {
     /** Makes later reads see the transaction {@code seq}, which this session has committed. */
     void onCommitted(long seq) {
         boolean defines = state.transactionEffects().has(Effect.CHANGES_CATALOG);
-        onReport(new LeaderReport(seq, defines ? seq : 0, Effects.NONE, null, ""));
+        onReport(new LeaderReport(seq, defines ? seq : 0, Effects.NONE, 0, ""));
     }
 
     /** Records this leader's progress before a message that reveals commits, and passes it on to a peer. */
@@ -261,7 +260,7 @@ final class Session {
                     node.host().history().committedSeq(),
                     node.progress().catalogSeq(),
                     effects,
-                    source.transaction(),
+                    source.xid(),
                     source.finalState());
             onReport(report);
             if (isPeer()) {

@@ -36,10 +36,6 @@ public record Effects(int bits) {
         return (bits & bit(effect)) != 0;
     }
 
-    public boolean hasAll(Effects others) {
-        return (others.bits & ~bits) == 0;
-    }
-
     public boolean hasAny(Effects others) {
         return (bits & others.bits) != 0;
     }

@@ -26,9 +26,9 @@ import io.shareddb.proxy.endpoint.Pump;
 import io.shareddb.proxy.postgresql.auth.Login;
 import io.shareddb.proxy.postgresql.link.FatalException;
 import io.shareddb.proxy.postgresql.link.LeaderReport;
+import io.shareddb.proxy.postgresql.link.Leadership;
 import io.shareddb.proxy.postgresql.link.Link;
 import io.shareddb.proxy.postgresql.link.ProxyErrors;
-import io.shareddb.proxy.postgresql.link.WritingTransaction;
 import io.shareddb.proxy.postgresql.node.Connector;
 import io.shareddb.proxy.postgresql.node.ProxyNode;
 import io.shareddb.proxy.postgresql.sql.Effect;
@@ -372,7 +372,7 @@ class LostLeaderTest {
         send("DO ''");
         complete("DO", TransactionStatus.IDLE);
         ByteBuf messages = Unpooled.buffer();
-        new LeaderReport(0, 0, Effects.NONE, null, "SETTING 61 62").write(messages);
+        new LeaderReport(0, 0, Effects.NONE, 0, "SETTING 61 62").write(messages);
         respond(ProxyErrors.NOT_LEADER.write(messages));
         assertThat(read(client)).containsExactly("DO", "IDLE");
     }
@@ -401,16 +401,15 @@ class LostLeaderTest {
         assertThat(read(client)).startsWith("ERROR 40001");
     }
 
-    @ParameterizedTest
-    @CsvSource({"COMMIT, 08007", "BEGIN, 57P01"})
-    void leaderTellsItsPeerWhetherTheLostEngineMayHaveCommitted(String sql, String sqlState) {
-        Execution execution = executeForPeer(sql);
+    @Test
+    void leaderTellsItsPeerThatTheLostEngineMayHaveCommitted() {
+        Execution execution = executeForPeer("COMMIT");
 
         loseLeader();
 
         assertThatThrownBy(execution::advance).isInstanceOfSatisfying(FatalException.class, e -> assertThat(
                         e.error().sqlState())
-                .isEqualTo(sqlState));
+                .isEqualTo("08007"));
     }
 
     @Test
@@ -629,8 +628,8 @@ class LostLeaderTest {
         respond(TransactionStatus.IDLE.write(Unpooled.buffer()));
     }
 
-    private WritingTransaction leadership() {
-        return new WritingTransaction(0, new EpochGeneration(1, generation), Timeline.NONE);
+    private Leadership leadership() {
+        return new Leadership(new EpochGeneration(1, generation), Timeline.NONE);
     }
 
     private void reportParameter(String name, String value) {
