@@ -30,7 +30,7 @@ SELECT set_config('app.n', '{n}', false)
 RESET app.n
 SELECT set_config('app.never', '1', false) WHERE false >> SELECT current_setting('app.never', true) IS NULL
 SELECT set_config('app..invalid', '1', false)
-DO 'BEGIN END' >> SET plpgsql.variable_conflict = error
+DO 'BEGIN SET pg_stat_statements.track = none;EXCEPTION WHEN insufficient_privilege THEN END'
 SELECT coalesce(current_setting('app.n', true), '')
 
 [ROLE]
