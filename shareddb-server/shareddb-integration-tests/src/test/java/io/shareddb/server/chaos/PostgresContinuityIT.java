@@ -97,7 +97,6 @@ class PostgresContinuityIT extends ContinuityContract {
         assertThat(read(block, "name FROM entries", commit)).containsExactlyInAnyOrder("1", "2");
     }
 
-    /** Returns the entries after the commit. {@code waiting} is the number of sessions that then wait for a lock. */
     @Override
     String countWaiting() {
         return "SELECT count(*) FROM pg_locks WHERE NOT granted";

@@ -160,8 +160,9 @@ public final class StateUsage {
      */
     public static boolean replaces(StateKind kind, String sql, boolean backslashEscapes, boolean mariaDb) {
         return split(sql, backslashEscapes).stream()
-                .anyMatch(statement ->
-                        kind == WARNINGS && !mariaDb ? !isDiagnosticStatement(statement) : isReplaced(kind, statement));
+                .anyMatch(statement -> (kind == WARNINGS && !mariaDb)
+                        ? !isDiagnosticStatement(statement)
+                        : isReplaced(kind, statement));
     }
 
     /** Returns whether a successful {@code sql} has set {@code FOUND_ROWS()}. */
