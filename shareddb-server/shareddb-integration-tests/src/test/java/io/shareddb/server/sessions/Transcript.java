@@ -68,7 +68,7 @@ final class Transcript {
         answers.add(answer);
         Claim claim = family.claimOf(answer);
         if (claim.endsSession()) {
-            connections.close();
+            connections.disconnect();
         }
         return claim;
     }
@@ -117,7 +117,7 @@ final class Transcript {
                         }
                     }
                     case REFUSED, ROLLED_BACK -> plain.client().imitate(step.text(), claim, answers.get(i));
-                    case ENDED -> plain.close();
+                    case ENDED -> plain.disconnect();
                     case UNKNOWN -> {
                         List<String> parts = partsOf(step);
                         int executed = digits % (parts.size() + 1);
@@ -125,7 +125,7 @@ final class Transcript {
                         if (executed > 0) {
                             plain.run(String.join("; ", parts.subList(0, executed)), step.prepared());
                         }
-                        plain.close();
+                        plain.disconnect();
                     }
                 }
             }
@@ -166,7 +166,7 @@ final class Transcript {
         return new Difference(script, index, report.toString());
     }
 
-    /** The consecutive connections of a script. A use after {@link #close} opens the next one. */
+    /** The consecutive connections of a script. A use after {@link #disconnect} opens the next one. */
     private final class Connections implements Closeable {
         private final int port;
         private final boolean replay;
@@ -192,6 +192,10 @@ final class Transcript {
 
         @Override
         public void close() throws IOException {
+            disconnect();
+        }
+
+        void disconnect() throws IOException {
             number++;
             if (client != null) {
                 client.close();
