@@ -135,7 +135,7 @@ MariaDB: COMMIT >> INSERT INTO facts VALUES ({n}, 'logged'); COMMIT >> SELECT @@
 SET @kept = {n}
 SELECT n INTO @kept FROM orders WHERE id = 1
 GET DIAGNOSTICS @kept = NUMBER
-SELECT @kept
+SELECT CAST(@kept AS SIGNED)
 INSERT INTO facts VALUES ({n}, @kept)
 
 [TEMPORARY_TABLE]
@@ -185,11 +185,11 @@ CALL run('SET group_concat_max_len = {n}')
 CALL run('SELECT {n} INTO @kept')
 CALL run('SELECT LAST_INSERT_ID()')
 CALL fail()
-SELECT @kept, @@group_concat_max_len
+SELECT CAST(@kept AS SIGNED), @@group_concat_max_len
 SELECT @@lock_wait_timeout FROM orders
 
 [LONG_STATEMENT]
-INSERT INTO facts VALUES ({n}, @kept := LENGTH('{megabyte}')) >> SELECT @kept >> DO 1 >> SELECT @kept
+INSERT INTO facts VALUES ({n}, @kept := LENGTH('{megabyte}')) >> SELECT CAST(@kept AS SIGNED) >> DO 1 >> SELECT CAST(@kept AS SIGNED)
 INSERT INTO line (id) VALUES ({n}) /* {megabyte} */ >> SELECT id, order_id FROM line ORDER BY id >> DO 1 >> DO 2
 
 [PROTOCOL_OPTION]

@@ -124,6 +124,7 @@ class MySqlContinuityIT extends ContinuityContract {
         Connection ordinary = transaction(true, "ordinary");
         cluster.switchover();
 
+        entry.execute("CREATE TABLE shop.unrelated (id INT)");
         List.of(expiring, withdrawn, unsafe).forEach(connection -> assertRolledBack(commit(connection)));
         assertThat(read(ordinary, "name FROM entries", commit(ordinary))).containsExactly("ordinary");
         entry.execute("ALTER TABLE shop.orders COMMENT 'changed'");

@@ -165,6 +165,16 @@ class LostStateIT {
     }
 
     @Test
+    void pingFailsOnceTheSessionCannotContinue() throws Exception {
+        try (Connection connection = follower.connect()) {
+            run(connection, "SET @a = 1");
+            changeLeader();
+
+            TestProxy.eventually(() -> !connection.isValid(10));
+        }
+    }
+
+    @Test
     void mistypedRollbackDoesNotHideTheLoss() throws Exception {
         try (Connection connection = follower.connect()) {
             run(connection, "BEGIN", UPSERT);

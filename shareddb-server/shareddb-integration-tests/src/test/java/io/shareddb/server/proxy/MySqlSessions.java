@@ -146,8 +146,9 @@ final class MySqlSessions implements SessionFamily {
         return rows;
     }
 
+    /** Logs in one client at a time, because each of MySQL's first logins costs an RSA decryption. */
     @Override
-    public Client open(int port, String sandbox, boolean replay) throws Exception {
+    public synchronized Client open(int port, String sandbox, boolean replay) throws Exception {
         WireSession session = WireSession.open(
                 loops,
                 port,

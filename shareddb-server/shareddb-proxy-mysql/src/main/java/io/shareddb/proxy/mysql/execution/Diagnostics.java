@@ -178,8 +178,8 @@ public final class Diagnostics {
                     default ->
                         new Refusal(
                                 kind.name(),
-                                "the previous statement ran on another engine connection (send both in one"
-                                        + " transaction), or the node has since sent a statement of its own");
+                                "this engine connection does not have the value; ask directly after the"
+                                        + " statement and in the same transaction, or use the driver's row count");
                 });
     }
 }

@@ -46,12 +46,13 @@ public final class StoredPrograms {
     private static final Pattern MAY_DROP_PROGRAMS_IMPLICITLY =
             Pattern.compile("(?is)\\b(DROP|REPLACE)\\b.{1,200}?\\b(TRIGGER|DATABASE|SCHEMA)\\b");
 
+    private static final Pattern ONLY_ADDS = Pattern.compile("(?i)CREATE (TABLE|DATABASE) ");
     private static final Pattern MAY_CHANGE_READS = Pattern.compile("(?i)\\b(FUNCTION|VIEW|ROW_COUNT|FOUND_ROWS)\\b");
 
     private final Supplier<Optional<DataSource>> engine;
     private final BiPredicate<AdminSession, Long> awaitApplied;
     private volatile long ddlSeq;
-    private volatile long anyDdlSeq;
+    private volatile long changeSeq;
     private final ThreadPoolExecutor executor = new ThreadPoolExecutor(
             THREADS,
             THREADS,
@@ -89,7 +90,7 @@ public final class StoredPrograms {
 
     /** Invalidates the catalog if the DDL statement {@code sql} of transaction {@code seq} may affect it. */
     public void onDdlCommitted(long seq, String sql) {
-        anyDdlSeq = seq;
+        changeSeq = ONLY_ADDS.matcher(sql).lookingAt() ? changeSeq : seq;
         if (!MAY_CHANGE_PROGRAMS.matcher(sql).find()) {
             return; // This is the common case.
         }
@@ -104,9 +105,9 @@ public final class StoredPrograms {
         }
     }
 
-    /** Returns whether the log has any DDL after {@code seq}. */
+    /** Returns whether the log has DDL after {@code seq} that may have changed an existing object. */
     public boolean hasDdlAfter(long seq) {
-        return anyDdlSeq > seq;
+        return changeSeq > seq;
     }
 
     public boolean isStale() {

@@ -328,6 +328,11 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
      * {@code wait_timeout}.
      */
     private void ping() {
+        StateKind lost = session.state().lost().fatal();
+        if (lost != null && !session.isPeer()) { // A pool then replaces the session before an application gets it.
+            client.refuseAndClose(ProxyErrors.stateLost(lost));
+            return;
+        }
         if (!session.isPeer()) { // A peer also pings its idle connections.
             session.backends().forget(StateKind.ROW_COUNT, null);
         }
