@@ -13,6 +13,7 @@ import io.shareddb.engine.managed.LastGoodOptions;
 import io.shareddb.engine.managed.OrphanedProcesses;
 import io.shareddb.engine.managed.StartWatch;
 import io.shareddb.engine.mysql.admin.OperatorAccountGuard;
+import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.flavor.DataSourceFactory;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
@@ -130,6 +131,7 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
         boolean initialized =
                 EngineFiles.call("cannot initialize the engine's data in " + data.path(), data::createIfMissing);
         boolean needsAccounts = !data.hasAccounts();
+        boolean crashed = powerLoss.wasInterrupted();
         distrustReason = EngineFiles.call("cannot examine " + data.path(), powerLoss::beforeStart);
         EngineFiles.run("cannot delete the relay log in " + data.path(), data::deleteReplicaFiles);
         if (!initialized) {
@@ -144,6 +146,9 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
                 upgrade(needsAccounts);
             }
             awaitReady();
+            if (crashed && config.binaries().product() == EngineBinaries.Product.MARIADB && hasPreparedTransactions()) {
+                distrustReason = Optional.of("a crash has left an XA transaction that may contradict the log");
+            }
             EngineFiles.run("cannot write to " + data.path(), data::markStarted);
             if (needsAccounts) {
                 EngineFiles.run("cannot write to " + data.path(), () -> {
@@ -169,6 +174,13 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
                 initialized,
                 (System.nanoTime() - startNanos) / 1_000_000);
         return initialized;
+    }
+
+    /** MariaDB's recovery leaves an XA transaction prepared, whether or not the binlog commits it (MDEV-21469). */
+    private boolean hasPreparedTransactions() {
+        try (AdminSession session = AdminSession.open(access().administration(), config.stallTimeout())) {
+            return !session.rows("XA RECOVER").isEmpty();
+        }
     }
 
     /** Upgrades the data of the launched engine. A failure is no sign of damage, and must not lead to a reseed. */

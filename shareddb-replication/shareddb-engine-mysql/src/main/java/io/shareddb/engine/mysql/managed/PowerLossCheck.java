@@ -63,6 +63,11 @@ final class PowerLossCheck {
         }
     }
 
+    /** Returns whether the last run has ended without a graceful stop. Valid until {@link #beforeStart}. */
+    boolean wasInterrupted() {
+        return Files.exists(marker);
+    }
+
     boolean hasUnsyncedDdl() {
         return Files.exists(ddlMarker);
     }

@@ -11,6 +11,7 @@ import io.shareddb.engine.mysql.TestConnections;
 import io.shareddb.engine.mysql.TestEngine;
 import io.shareddb.engine.mysql.flavor.ApiAccount;
 import io.shareddb.engine.mysql.flavor.DataSourceFactory;
+import io.shareddb.testing.Tags;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
@@ -85,6 +87,29 @@ class ManagedEngineIT {
                     }
                 }
             }
+        }
+    }
+
+    @Test
+    @Tag(Tags.MARIADB)
+    void preparedXaTransactionIsDoubtfulOnlyAfterACrash() throws Exception {
+        try (TestEngine engine = TestEngine.started(directory)) {
+            engine.execute(
+                    "SET GLOBAL read_only=0",
+                    "SET sql_log_bin=0",
+                    "CREATE DATABASE shop",
+                    "CREATE TABLE shop.t (id INT PRIMARY KEY)",
+                    "XA START 'x'",
+                    "INSERT INTO shop.t VALUES (1)",
+                    "XA END 'x'",
+                    "XA PREPARE 'x'");
+            engine.process().stop(Duration.ofMinutes(1));
+            engine.process().start();
+            assertThat(engine.process().distrustReason()).isEmpty();
+
+            engine.process().kill();
+            engine.process().start();
+            assertThat(engine.process().distrustReason()).get().asString().contains("XA transaction");
         }
     }
 
