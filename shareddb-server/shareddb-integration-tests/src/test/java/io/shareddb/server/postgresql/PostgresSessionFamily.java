@@ -198,7 +198,7 @@ final class PostgresSessionFamily implements SessionFamily {
             seeded |= text.contains("setseed") && answer.contains("SELECT 1");
             if (wire.lastMessage().equals(ProxyErrors.STATE_LOST.message())) {
                 answer.add(ENDED);
-            } else if (text.startsWith("ROLLBACK TO") && answer.contains("ready E")) {
+            } else if (text.matches("ROLLBACK TO .*|COMMIT AND CHAIN") && answer.contains("ready E")) {
                 answer.add(REFUSED);
             }
             return answer;
