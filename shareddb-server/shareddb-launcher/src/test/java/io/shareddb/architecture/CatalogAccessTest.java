@@ -34,6 +34,8 @@ class CatalogAccessTest {
             "MySqlSnapshotSource.java",
             // Streams the bodies of all programs, which may not fit into memory.
             "ProgramCatalog.java",
+            // Asks within a client's transaction, whose own locks and uncommitted tables matter.
+            "Replay.java",
             // Compare engines after a test, and must not share a bug with the code under test.
             "MySqlContent.java",
             "PostgresContent.java");

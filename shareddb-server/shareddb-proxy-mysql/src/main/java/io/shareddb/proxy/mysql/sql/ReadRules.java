@@ -2,6 +2,8 @@ package io.shareddb.proxy.mysql.sql;
 
 import io.shareddb.proxy.mysql.sql.Statement.Kind;
 import io.shareddb.proxy.mysql.sql.Statement.Target;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -97,6 +99,8 @@ final class ReadRules {
     private static final Set<String> SHOW_STATIC =
             Set.of("CHARACTER", "CHARSET", "COLLATION", "ENGINES", "PLUGINS", "PRIVILEGES");
 
+    private static final Set<String> BEFORE_TABLE = Set.of("TABLE", "NEXTVAL", "LASTVAL", "SETVAL");
+
     private ReadRules() {}
 
     /** Classifies a {@code SELECT}, {@code WITH} or {@code EXPLAIN} statement. */
@@ -142,7 +146,30 @@ final class ReadRules {
 
     /** Returns whether the result may depend on the data. */
     private static boolean readsTables(List<Token> tokens) {
-        return !(tokens.get(0).isWord("SELECT") || tokens.get(0).isWord("DO")) || StateUsage.namesTable(tokens);
+        return !(tokens.get(0).isWord("SELECT") || tokens.get(0).isWord("DO")) || namesTable(tokens);
+    }
+
+    static boolean namesTable(List<Token> tokens) {
+        // FROM also occurs in functions such as EXTRACT, whose parentheses contain no SELECT.
+        Deque<Boolean> outer = new ArrayDeque<>();
+        boolean inQuery = !tokens.get(0).isWord("PREPARE");
+        for (int i = 0; i + 1 < tokens.size(); i++) {
+            Token token = tokens.get(i);
+            Token next = tokens.get(i + 1);
+            if (token.isSymbol("(")) {
+                outer.push(inQuery);
+                inQuery = false;
+            } else if (token.isSymbol(")") && !outer.isEmpty()) {
+                inQuery = outer.pop();
+            } else if (token.isWord("SELECT")) {
+                inQuery = true;
+            } else if ((inQuery && token.isWord("FROM") && !next.isWord("DUAL"))
+                    || (token.isWord("VALUE") && next.isWord("FOR"))
+                    || (token.kind() == Token.Kind.WORD && BEFORE_TABLE.contains(token.text()))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Detects {@code SELECT * FROM information_schema.TABLES}, whose columns include the next auto-increment value. */

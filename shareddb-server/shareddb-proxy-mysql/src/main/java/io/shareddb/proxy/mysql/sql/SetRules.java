@@ -177,7 +177,7 @@ final class SetRules {
     /** Returns the target on which the assigned expressions evaluate correctly. */
     private static Target targetOfValues(List<Token> tokens) {
         Statement read = ReadRules.classifyRead(tokens);
-        return read.kind() == Kind.READ && !StateUsage.namesTable(tokens) ? read.target() : Target.LEADER;
+        return read.kind() == Kind.READ && !ReadRules.namesTable(tokens) ? read.target() : Target.LEADER;
     }
 
     /** Returns the index of the comma after the value, or the number of tokens. */

@@ -10,8 +10,6 @@ import static io.shareddb.proxy.mysql.sql.StateKind.WARNINGS;
 
 import io.shareddb.engine.mysql.sql.HintScanner;
 import io.shareddb.engine.mysql.sql.SqlTokens;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -56,7 +54,6 @@ public final class StateUsage {
     private static final Pattern PLAIN =
             Pattern.compile("(?is)(?!.*session_variables)(SELECT|WITH|INSERT|UPDATE|DELETE|REPLACE)[^;@]*+[; ]*");
 
-    private static final Set<String> BEFORE_TABLE = Set.of("TABLE", "NEXTVAL", "LASTVAL", "SETVAL");
     private static final Set<String> ON_A_TABLE = Set.of("INSERT", "UPDATE", "REPLACE", "TRUNCATE", "DESC", "DESCRIBE");
 
     /** The subjects of {@code SHOW} that the engines read from a table of {@code information_schema}. */
@@ -179,7 +176,7 @@ public final class StateUsage {
                         tokens.get(tokens.size() > 2 && tokens.get(1).text().matches("GLOBAL|SESSION|FULL") ? 2 : 1)
                                 .text());
         return switch (kind) {
-            case WARNINGS -> showsTable || ON_A_TABLE.contains(verb.text()) || namesTable(tokens);
+            case WARNINGS -> showsTable || ON_A_TABLE.contains(verb.text()) || ReadRules.namesTable(tokens);
             case FOUND_ROWS -> showsTable || (!isDefinition(tokens) && hasWord(tokens, "SELECT", "EXECUTE", "CALL"));
             case DATABASE -> verb.isWord("USE");
             default -> !hasWord(tokens, "DECLARE");
@@ -206,28 +203,5 @@ public final class StateUsage {
                 || (tokens.size() > 1
                         && tokens.get(0).isWord("SHOW")
                         && tokens.get(1).text().matches("WARNINGS|ERRORS|COUNT"));
-    }
-
-    static boolean namesTable(List<Token> tokens) {
-        // FROM also occurs in functions such as EXTRACT, whose parentheses contain no SELECT.
-        Deque<Boolean> outer = new ArrayDeque<>();
-        boolean inQuery = !tokens.get(0).isWord("PREPARE");
-        for (int i = 0; i + 1 < tokens.size(); i++) {
-            Token token = tokens.get(i);
-            Token next = tokens.get(i + 1);
-            if (token.isSymbol("(")) {
-                outer.push(inQuery);
-                inQuery = false;
-            } else if (token.isSymbol(")") && !outer.isEmpty()) {
-                inQuery = outer.pop();
-            } else if (token.isWord("SELECT")) {
-                inQuery = true;
-            } else if ((inQuery && token.isWord("FROM") && !next.isWord("DUAL"))
-                    || (token.isWord("VALUE") && next.isWord("FOR"))
-                    || (token.kind() == Token.Kind.WORD && BEFORE_TABLE.contains(token.text()))) {
-                return true;
-            }
-        }
-        return false;
     }
 }
