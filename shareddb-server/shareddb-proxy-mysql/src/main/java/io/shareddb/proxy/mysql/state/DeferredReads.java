@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The leader defers the same reads for a forwarded session, runs them before a switchover, and hands the results
  * to the client's node. Each result is a line with URL-encoded fields, without the last one for NULL:
  *
- * <pre>expression | space | true if numeric | space | value</pre>
+ * <pre>expression | space | error number, or 0 | space | true if numeric | space | value</pre>
  */
 public final class DeferredReads {
     private static final int MAX_READS = 32;
@@ -84,14 +84,15 @@ public final class DeferredReads {
     }
 
     private void keep(String expression, Result result) {
-        String line = "\n" + URLEncoder.encode(expression, UTF_8) + " " + result.numeric()
+        String line = "\n" + URLEncoder.encode(expression, UTF_8) + " "
+                + result.error().map(ErrPacket::number).orElse(0) + " " + result.numeric()
                 + result.value()
                         .map(value -> " " + URLEncoder.encode(value, UTF_8))
                         .orElse("");
         if (lines.size() >= MAX_READS) {
             lines.clear();
         }
-        if (result.error().isEmpty() && line.length() <= MAX_LINE_LENGTH) {
+        if (line.length() <= MAX_LINE_LENGTH) {
             lines.put(expression, line);
         }
     }
@@ -105,10 +106,12 @@ public final class DeferredReads {
     public void onLost(Backend backend) {
         Map<String, Result> known = new HashMap<>();
         backend.handover().lines().skip(1).map(line -> line.split(" ", -1)).forEach(fields -> {
-            Optional<String> value = Stream.of(fields).skip(2).findFirst().map(text -> URLDecoder.decode(text, UTF_8));
+            Optional<String> value = Stream.of(fields).skip(3).findFirst().map(text -> URLDecoder.decode(text, UTF_8));
+            Optional<ErrPacket> error = Optional.of(new ErrPacket(Integer.parseInt(fields[1]), null, ""))
+                    .filter(packet -> packet.number() != 0);
             known.put(
                     URLDecoder.decode(fields[0], UTF_8),
-                    new Result(Optional.empty(), value, Boolean.parseBoolean(fields[1]), 0, ServerStatus.AUTOCOMMIT));
+                    new Result(error, value, Boolean.parseBoolean(fields[2]), 0, ServerStatus.AUTOCOMMIT));
         });
         new LinkedHashMap<>(pending).forEach((expression, read) -> {
             if (read.backend() == backend && pending.remove(expression, read)) {
