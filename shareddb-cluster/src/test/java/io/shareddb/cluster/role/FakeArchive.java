@@ -69,7 +69,8 @@ final class FakeArchive implements TransactionArchive {
                 family.name(),
                 family.parsePosition(position),
                 history.size() * 1000L,
-                history.size());
+                history.size(),
+                0);
     }
 
     @Override

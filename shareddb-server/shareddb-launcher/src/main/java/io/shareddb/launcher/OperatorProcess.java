@@ -5,11 +5,14 @@ import io.shareddb.log.io.DurableFiles;
 import io.shareddb.node.config.Setting;
 import io.shareddb.node.layout.PidFile;
 import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -24,11 +27,14 @@ import org.jspecify.annotations.Nullable;
  * child then stops by itself.
  */
 final class OperatorProcess {
+    private static final int MAX_ERROR_BYTES = 16 << 10;
+
     private final NodePlan node;
     private final Map<Setting, String> settings;
     private final Distribution distribution;
     private final ClassArchive classes;
 
+    private volatile long outputStart;
     private @Nullable Process process; // Guarded by this.
 
     OperatorProcess(NodePlan node, Map<Setting, String> settings, Distribution distribution, ClassArchive classes) {
@@ -60,6 +66,7 @@ final class OperatorProcess {
         Map<String, String> environment = builder.environment();
         environment.keySet().removeIf(variable -> !isInherited(variable));
         settings.forEach((setting, value) -> environment.put(setting.name(), value));
+        outputStart = node.layout().operatorLog().toFile().length();
         process = builder.start();
         return process.onExit().thenApply(Process::exitValue);
     }
@@ -116,5 +123,21 @@ final class OperatorProcess {
         return candidate.info().arguments().stream()
                 .flatMap(Arrays::stream)
                 .anyMatch(argument -> argument.contains(directory));
+    }
+
+    /** Returns the error message with which the operator's output ends, if it does. */
+    Optional<String> lastError() {
+        try (RandomAccessFile output =
+                new RandomAccessFile(node.layout().operatorLog().toFile(), "r")) {
+            byte[] end = new byte[(int) Math.max(0, Math.min(output.length() - outputStart, MAX_ERROR_BYTES))];
+            output.seek(output.length() - end.length);
+            output.readFully(end);
+            String text = "\n" + new String(end, StandardCharsets.UTF_8);
+            return Optional.of(text.lastIndexOf("\nerror: "))
+                    .filter(start -> start >= 0)
+                    .map(start -> text.substring(start).strip());
+        } catch (IOException e) {
+            return Optional.empty();
+        }
     }
 }

@@ -78,7 +78,7 @@ final class ServerCommand implements Callable<Integer> {
         NodeConfig given = readConfig(options);
         LoggingSetup.apply(given.logging());
         Logger log = LoggerFactory.getLogger(ServerCommand.class);
-        NodeConfig config = withSizedCache(given, options, log);
+        NodeConfig config = withDetectedSettings(given, options, log);
         CompletableFuture<Void> stopRequested = new CompletableFuture<>();
         CompletableFuture<Integer> exitCode = new CompletableFuture<>();
         Thread hook = new Thread(
@@ -174,6 +174,18 @@ final class ServerCommand implements Callable<Integer> {
                                 Optional.empty()),
                 https ? "https" : "http",
                 NetUtil.toSocketAddressString(ports.advertiseHost(), ports.admin()));
+    }
+
+    private NodeConfig withDetectedSettings(NodeConfig given, Map<Setting, String> options, Logger log) {
+        Map<Setting, String> detected = new HashMap<>(options);
+        try {
+            if (!given.settings().isSet(Setting.ENGINE_FAMILY)) {
+                given.familyToRebuild(log::warn).ifPresent(family -> detected.put(Setting.ENGINE_FAMILY, family));
+            }
+        } catch (RebuildException e) { // A node that finds a cluster needs no archive.
+            log.warn("REBUILD_FROM does not show the engine family: {}", e.getMessage());
+        }
+        return withSizedCache(detected.equals(options) ? given : readConfig(detected), detected, log);
     }
 
     /** Derives the cache size of a managed engine from the available memory, unless the user has set it. */

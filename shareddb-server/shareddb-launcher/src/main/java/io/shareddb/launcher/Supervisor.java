@@ -1,6 +1,7 @@
 package io.shareddb.launcher;
 
 import io.shareddb.launcher.ClusterPlan.NodePlan;
+import io.shareddb.launcher.terminal.ExitCodes;
 import io.shareddb.launcher.terminal.IoErrors;
 import io.shareddb.launcher.terminal.Terminal;
 import io.shareddb.log.io.DaemonThreads;
@@ -72,6 +73,11 @@ final class Supervisor {
         if (!stopping) {
             terminal.printTimestamped(operator.node().name() + ": operator exited (" + describeExit(code) + "); see "
                     + operator.node().layout().operatorLog());
+            if (code == ExitCodes.NODE_FAILED || code == ExitCodes.CANNOT_START) {
+                operator.lastError()
+                        .ifPresent(error ->
+                                terminal.printTimestamped(operator.node().name() + ": " + error));
+            }
             scheduleRestart(operator);
         }
     }

@@ -61,7 +61,7 @@ final class UpCommand implements Callable<Integer> {
             names = "--engine",
             paramLabel = "FAMILY",
             description = "The engine family: mysql, postgresql or mongodb (ENGINE_FAMILY). Default: the family in"
-                    + " --dir, or mysql for a new cluster.")
+                    + " --dir or in REBUILD_FROM, or mysql for a new cluster.")
     private Optional<String> familyName = Optional.empty();
 
     @Option(
@@ -154,13 +154,12 @@ final class UpCommand implements Callable<Integer> {
         Preflight.checkWritable(clusterDirectory);
         PidFile lock = lockDirectory(clusterDirectory);
         try (lock) {
-            ClusterPlan plan = plan(clusterDirectory);
+            ClusterPlan plan = plan(clusterDirectory, chooseFamily(clusterDirectory, terminal));
             awaitEarlierOperators(plan.nodes(), terminal);
             Preflight.checkPorts(plan.nodes());
             Password rootPassword = PasswordFile.readOrCreate(clusterDirectory, password);
             ClusterSecretFile.findOrCreate(clusterDirectory);
-            NodeConfig firstNode =
-                    NodeConfig.read(Map.of(), plan.settings(plan.nodes().get(0), rootPassword.text()));
+            NodeConfig firstNode = readFirstNode(plan, rootPassword.text());
             checkEngine(firstNode.engine(), terminal);
             if (firstNode.rebuild().isPresent()) {
                 announceRebuild(plan, firstNode, terminal);
@@ -173,7 +172,27 @@ final class UpCommand implements Callable<Integer> {
             }
             run(plan, firstNode, terminal, startNanos);
             return ExitCodes.OK;
+        } catch (RebuildException e) {
+            throw new CommandException(ExitCodes.CANNOT_START, e);
         }
+    }
+
+    private static NodeConfig readFirstNode(ClusterPlan plan, String rootPassword) {
+        Map<String, String> inherited = new HashMap<>(System.getenv());
+        inherited.keySet().removeIf(name -> Setting.ofVariable(name).isEmpty() || !OperatorProcess.isInherited(name));
+        return NodeConfig.read(inherited, plan.settings(plan.nodes().get(0), rootPassword));
+    }
+
+    /** Returns the family that an option or {@code REBUILD_FROM} names, or an empty string. */
+    private String chooseFamily(Path clusterDirectory, Terminal terminal) throws IOException {
+        String given = familyName.orElse(commonSettings().getOrDefault(Setting.ENGINE_FAMILY, ""));
+        if (!given.isEmpty() || !commonSettings().containsKey(Setting.REBUILD_FROM)) {
+            return given;
+        }
+        ClusterSecretFile.findOrCreate(clusterDirectory);
+        return readFirstNode(plan(clusterDirectory, ""), "unused")
+                .familyToRebuild(terminal::print)
+                .orElse("");
     }
 
     /**
@@ -195,13 +214,9 @@ final class UpCommand implements Callable<Integer> {
             return;
         }
         RebuildConfig rebuild = node.rebuild().orElseThrow();
-        try {
-            RebuildPoint point = node.open(rebuild).resolve(rebuild.at(), Optional.empty());
-            terminal.print("Rebuilding transaction " + point.seq() + " of generation " + point.generation() + " from "
-                    + rebuild.source().name() + ". All accounts keep their old passwords.");
-        } catch (RebuildException e) {
-            throw new CommandException(ExitCodes.CANNOT_START, e);
-        }
+        RebuildPoint point = node.open(rebuild).resolve(rebuild.at(), Optional.empty(), terminal::print);
+        terminal.print("Rebuilding transaction " + point.seq() + " of generation " + point.generation() + " from "
+                + rebuild.source().name() + ". All accounts keep their old passwords.");
         if (!node.settings().isSet(Setting.CLUSTER_SECRET_PREVIOUS_FILE)) {
             terminal.print(
                     "Application secrets need the old cluster's secret: --set CLUSTER_SECRET_PREVIOUS_FILE=FILE");
@@ -216,7 +231,7 @@ final class UpCommand implements Callable<Integer> {
         }
     }
 
-    private ClusterPlan plan(Path clusterDirectory) throws IOException {
+    private ClusterPlan plan(Path clusterDirectory, String requestedFamily) throws IOException {
         int existingNodes = Preflight.countNodes(clusterDirectory);
         int count = nodeCount.orElse(existingNodes == 0 ? 3 : existingNodes);
         if (count < 1 || count > 9 || (existingNodes > 0 && count != existingNodes)) {
@@ -233,8 +248,7 @@ final class UpCommand implements Callable<Integer> {
         Map<Setting, String> settings = commonSettings();
         binary.ifPresent(path -> settings.put(Setting.ENGINE_BINARY, path.toString()));
         database.ifPresent(name -> settings.put(Setting.INIT_DB_NAME, name));
-        EngineProvider family = Preflight.selectFamily(
-                clusterDirectory, familyName.orElse(settings.getOrDefault(Setting.ENGINE_FAMILY, "")));
+        EngineProvider family = Preflight.selectFamily(clusterDirectory, requestedFamily);
         settings.put(Setting.ENGINE_FAMILY, family.name());
         if (family.name().equals("mongodb")) { // Clients on this machine can reach every node.
             settings.putIfAbsent(Setting.REPLICA_SET_NAME, "shareddb");

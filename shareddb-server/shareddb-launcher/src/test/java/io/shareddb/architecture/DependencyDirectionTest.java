@@ -198,6 +198,21 @@ class DependencyDirectionTest {
                                 && access.getName().matches("open|read"))));
     }
 
+    @Test
+    void everyChangeOfABackupTargetPassesTheGate() {
+        String objects = "io.shareddb.api.admin.backup.store.ObjectStore";
+        check(noClasses()
+                .that()
+                .areNotAssignableTo(objects)
+                .and()
+                .haveNameNotMatching(".*\\.(TargetStore|ArchiveGate(\\$Permit)?)")
+                .should()
+                .accessTargetWhere(DescribedPredicate.describe(
+                        "an object is changed",
+                        access -> access.getTargetOwner().isAssignableTo(objects)
+                                && access.getName().matches("put.*|upload|delete"))));
+    }
+
     private static void forbidDependencies(String dependent, String... dependencies) {
         check(noClasses()
                 .that()

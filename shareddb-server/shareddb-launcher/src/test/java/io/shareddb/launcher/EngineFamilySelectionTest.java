@@ -57,6 +57,12 @@ class EngineFamilySelectionTest {
         Files.createDirectory(node.log());
 
         assertThat(Preflight.selectFamily(cluster, "").name()).isEqualTo("postgresql");
+        assertThat(NodeConfig.read(
+                                Map.of("DB_INIT_PASS", "secret"),
+                                Map.of(Setting.DATA_DIR, node.directory().toString()))
+                        .engine()
+                        .family())
+                .isEqualTo("postgresql");
         assertThatThrownBy(() -> Preflight.selectFamily(cluster, "mysql"))
                 .hasMessageStartingWith("--engine: mysql (expected: postgresql");
         assertThatThrownBy(() -> FormatFile.claim(node, "mysql"))
@@ -64,7 +70,7 @@ class EngineFamilySelectionTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"family=mysql", "format=2 mysql"})
+    @ValueSource(strings = {"family=mysql", "format=1 mysql"})
     void dataInAnotherFormatIsRefusedAndUnchanged(String marker) throws IOException {
         NodeLayout node = createNode();
         String[] nameAndContent = marker.split("=", -1);
@@ -74,7 +80,7 @@ class EngineFamilySelectionTest {
         NodeConfig config = NodeConfig.read(
                 Map.of("DB_INIT_PASS", "secret"),
                 Map.of(Setting.DATA_DIR, node.directory().toString()));
-        String refusal = "(expected: format version 1). This version of Shared DB cannot read the directory";
+        String refusal = "(expected: format version 2). This version of Shared DB cannot read the directory";
 
         assertThatThrownBy(() -> NodeRuntime.start(config, role -> {})).hasMessageContaining(refusal);
         assertThatThrownBy(() -> Preflight.selectFamily(cluster, "")).hasMessageContaining(refusal);

@@ -15,6 +15,7 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.sql.SqlConnections;
 import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.archive.LogMark;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.io.IdleDetector;
@@ -49,7 +50,7 @@ public final class BackupFeature implements AutoCloseable {
     private final BackupStarter starter;
     private final Optional<ContinuousArchive> archive;
     private final ScheduledExecutorService executor =
-            Executors.newScheduledThreadPool(4, DaemonThreads.factory("backups"));
+            Executors.newScheduledThreadPool(5, DaemonThreads.factory("backups"));
 
     /** Deletes the files that an earlier process left, and starts the schedule. */
     public BackupFeature(BackupHost host, ClusterMonitor monitor, NodeRequests nodes, OperationRegistry operations) {
@@ -60,15 +61,14 @@ public final class BackupFeature implements AutoCloseable {
         deleteLeftovers(host, directory);
         jobs = new BackupJob.Runner(host.scratchDirectory(), host::reserveBytes);
         BackupHost.BackupSettings settings = host.settings();
-        catalog = new BackupCatalog(
-                directory,
-                settings.target().map(store -> new TargetStore(store, settings.codec())),
-                nodes,
-                monitor::name);
+        archive = settings.target()
+                .map(objects -> new ContinuousArchive(
+                        objects, settings.codec(), settings.archiveDelay(), new ArchivingNode(operations)));
+        catalog = new BackupCatalog(directory, archive.map(ContinuousArchive::target), nodes, monitor::name);
         resolver = new RestorePointResolver(host, catalog, () -> monitor.view().id());
         instances = new PointInTimeInstances(host, resolver);
         cache = new PointInTimeCache(instances);
-        backups = new Backups(host, catalog, resolver, instances, monitor);
+        backups = new Backups(host, catalog, resolver, instances, monitor, archive);
         restores = new Restores(host, resolver, instances, cache, backups, monitor);
         branches = new Branches(instances, directory.name());
         starter = new BackupStarter(backups, jobs, monitor, nodes, operations);
@@ -77,21 +77,23 @@ public final class BackupFeature implements AutoCloseable {
         RepeatedTask.schedule(executor, monitor.idleDetector(), TICK_INTERVAL, "run the backup schedule", () -> {
             branches.deleteExpired(Instant.now());
             cache.evictExpired();
-            scheduler.tick(Instant.now());
+            scheduler.tick(Instant.now(), archive.flatMap(ContinuousArchive::protection));
         });
-        archive = catalog.target().map(target -> startArchive(target, operations));
+        archive.ifPresent(this::startArchive);
     }
 
-    private ContinuousArchive startArchive(TargetStore target, OperationRegistry operations) {
-        BackupHost.BackupSettings settings = host.settings();
-        ContinuousArchive started =
-                new ContinuousArchive(target, settings.codec(), settings.archiveDelay(), new ArchivingNode(operations));
+    private void startArchive(ContinuousArchive started) {
+        started.start();
         monitor.watchArchive(started::status);
         IdleDetector idle = monitor.idleDetector();
         RepeatedTask.schedule(executor, idle, TICK_INTERVAL, "maintain the archive", started::maintain);
         RepeatedTask.schedule(
-                executor, idle, UPLOAD_RETRY_INTERVAL, "upload a backup", () -> backups.resumeUploads(target));
-        return started;
+                executor,
+                idle,
+                UPLOAD_RETRY_INTERVAL,
+                "upload a backup",
+                () -> backups.resumeUploads(started.target()));
+        RepeatedTask.schedule(executor, idle, TICK_INTERVAL, "delete archived log", started::prune);
     }
 
     /** Archives the rest of the log, and stops archiving. Call this method before the log closes. */
@@ -194,6 +196,11 @@ public final class BackupFeature implements AutoCloseable {
         @Override
         public LogArchive archive() {
             return host.archive();
+        }
+
+        @Override
+        public LogMark.Relation relationTo(LogMark mark) throws InterruptedException {
+            return resolver.relationTo(mark);
         }
 
         @Override

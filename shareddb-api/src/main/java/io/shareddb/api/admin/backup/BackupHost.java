@@ -84,5 +84,10 @@ public interface BackupHost {
             Optional<ObjectStore> target,
             Duration archiveDelay,
             boolean snapshots,
-            BackupSchedule schedule) {}
+            BackupSchedule schedule) {
+        /** Returns a copy with the keys and the target of {@code running}, which change only with a restart. */
+        public BackupSettings withAccessOf(BackupSettings running) {
+            return new BackupSettings(directory, running.codec, running.target, archiveDelay, snapshots, schedule);
+        }
+    }
 }

@@ -1,5 +1,6 @@
 package io.shareddb.api.admin.backup;
 
+import io.shareddb.api.admin.backup.archive.ContinuousArchive.Protection;
 import io.shareddb.api.admin.backup.store.Backup;
 import io.shareddb.api.admin.backup.store.BackupCatalog;
 import io.shareddb.api.admin.backup.store.StoredBackup;
@@ -8,8 +9,10 @@ import io.shareddb.api.admin.monitor.ClusterMonitor;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +30,7 @@ final class BackupScheduler {
     private final ClusterMonitor monitor;
     private final BackupStarter starter;
     private @Nullable BackupSchedule lastSchedule;
+    private Optional<Protection> lastProtection = Optional.empty();
     private Instant nextPoll = Instant.MIN;
     private Instant lastCompleted = Instant.MIN;
     private Instant lastAttempt = Instant.MIN;
@@ -38,7 +42,7 @@ final class BackupScheduler {
         this.starter = starter;
     }
 
-    void tick(Instant now) throws IOException {
+    void tick(Instant now, Optional<Protection> protection) throws IOException {
         BackupSchedule schedule = host.settings().schedule();
         Optional<Instant> due = schedule.previous(now);
         if (due.isEmpty()) {
@@ -51,14 +55,16 @@ final class BackupScheduler {
             nextPoll = now;
             return;
         }
-        if (now.isBefore(nextPoll) && schedule.equals(lastSchedule)) {
+        if (now.isBefore(nextPoll) && schedule.equals(lastSchedule) && protection.equals(lastProtection)) {
             return;
         }
         lastSchedule = schedule;
+        lastProtection = protection;
         nextPoll = now.plus(POLL_INTERVAL);
-        List<StoredBackup> scheduled =
-                scheduledBy(monitor.view().id(), catalog.list().items());
-        if (scheduled.stream().anyMatch(item -> !item.backup().time().isBefore(due.get()))) {
+        List<StoredBackup> backups = catalog.list().items();
+        String cluster = String.valueOf(monitor.view().id());
+        if (scheduledBy(Set.of(cluster), backups).stream()
+                .anyMatch(item -> !item.backup().time().isBefore(due.get()))) {
             lastCompleted = due.get();
         }
         if (!host.isLeader()) {
@@ -71,34 +77,46 @@ final class BackupScheduler {
             lastAttempt = now;
             nextPoll = now; // A small backup may be complete before the next tick.
         }
-        deleteExpired(schedule, scheduled, now);
+        Set<String> clusters = new HashSet<>(host.membership().replaces());
+        clusters.add(cluster);
+        protection.map(Protection::clusters).ifPresent(clusters::addAll);
+        deleteExpired(schedule, clusters, backups, protection, now);
     }
 
     /** Returns the backups to which the schedule and its retention apply. */
-    static List<StoredBackup> scheduledBy(@Nullable String clusterId, List<StoredBackup> backups) {
+    private static List<StoredBackup> scheduledBy(Set<String> clusters, List<StoredBackup> backups) {
         return backups.stream()
                 .filter(item -> item.backup().kind() == Backup.Kind.scheduled
-                        && item.backup().belongsTo(clusterId))
+                        && clusters.stream().anyMatch(item.backup()::belongsTo))
                 .toList();
     }
 
     /**
      * Deletes expired backups. The limits for backups in the target ignore backups that were not uploaded, so failed
-     * uploads cannot empty the target.
+     * uploads cannot empty the target. The target loses nothing without a {@code protection}.
      */
-    static void deleteExpired(BackupSchedule schedule, List<StoredBackup> scheduled, Instant now) throws IOException {
+    static void deleteExpired(
+            BackupSchedule schedule,
+            Set<String> clusters,
+            List<StoredBackup> all,
+            Optional<Protection> protection,
+            Instant now)
+            throws IOException {
+        List<StoredBackup> scheduled = scheduledBy(clusters, all);
         Predicate<StoredBackup> inTarget = item -> item.stores().stream().anyMatch(TargetStore.class::isInstance);
         List<Backup> expiredOverall =
                 schedule.expired(scheduled.stream().map(StoredBackup::backup).toList(), now);
         List<Backup> expiredInTarget = schedule.expired(
                 scheduled.stream().filter(inTarget).map(StoredBackup::backup).toList(), now);
-        // Newer SQL dumps must not displace the last backup from which a rebuild can start.
-        Optional<StoredBackup> newestSeed = scheduled.stream()
-                .filter(inTarget.and(item -> item.backup().canSeedRebuild()))
-                .findFirst();
+        List<Backup> listed =
+                all.stream().filter(inTarget).map(StoredBackup::backup).toList();
         for (StoredBackup item : scheduled) {
-            if ((inTarget.test(item) ? expiredInTarget : expiredOverall).contains(item.backup())
-                    && !newestSeed.equals(Optional.of(item))) {
+            boolean spare = protection
+                    .filter(known -> known.canSpare(item.backup(), listed))
+                    .isPresent();
+            if (inTarget.test(item)
+                    ? spare && expiredInTarget.contains(item.backup())
+                    : expiredOverall.contains(item.backup())) {
                 item.delete();
             }
         }

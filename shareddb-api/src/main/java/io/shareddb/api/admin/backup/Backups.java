@@ -1,6 +1,7 @@
 package io.shareddb.api.admin.backup;
 
 import io.shareddb.api.admin.backup.PointInTimeInstances.PointInTimeInstance;
+import io.shareddb.api.admin.backup.archive.ContinuousArchive;
 import io.shareddb.api.admin.backup.store.Backup;
 import io.shareddb.api.admin.backup.store.BackupCatalog;
 import io.shareddb.api.admin.backup.store.BackupCodec;
@@ -52,6 +53,7 @@ public final class Backups {
     private final RestorePointResolver resolver;
     private final PointInTimeInstances instances;
     private final ClusterMonitor monitor;
+    private final Optional<ContinuousArchive> archive;
     private final ReentrantLock dumpLock = new ReentrantLock(true);
     private final Set<String> uploading = ConcurrentHashMap.newKeySet(); // The IDs of backups.
 
@@ -67,7 +69,9 @@ public final class Backups {
             BackupCatalog catalog,
             RestorePointResolver resolver,
             PointInTimeInstances instances,
-            ClusterMonitor monitor) {
+            ClusterMonitor monitor,
+            Optional<ContinuousArchive> archive) {
+        this.archive = archive;
         this.host = host;
         this.catalog = catalog;
         this.monitor = monitor;
@@ -138,11 +142,15 @@ public final class Backups {
             String format = snapshot.map(BackupEngine.Snapshot::fileSuffix)
                     .orElse(writer.fileSuffix() + BackupCodec.COMPRESSED_SUFFIX);
             EngineInfo info = engine.info();
-            Backup.Source source = new Backup.Source(
-                    String.valueOf(monitor.view().id()),
-                    EngineKind.of(info.product(), info.version()).describe(),
-                    dump.position().text());
             String seq = String.valueOf(resolver.seqAt(dump.position()));
+            String cluster = String.valueOf(monitor.view().id());
+            Backup.Source source = new Backup.Source(
+                    cluster,
+                    EngineKind.of(info.product(), info.version()).describe(),
+                    dump.position().text(),
+                    host.archive().committed().mark().text(),
+                    host.settings().codec().keyId(cluster));
+
             return file.finish(format + host.settings().codec().suffix(), seq, source, "", dump.tables());
         } finally {
             dumpLock.unlock();
@@ -184,7 +192,7 @@ public final class Backups {
     public StoredBackup accept(StoredBackup received, BackupJob job) throws IOException, InterruptedException {
         StoredBackup verified;
         try {
-            verified = verify(received, job);
+            verified = record(load(received, job), received);
         } catch (IOException | InterruptedException | RuntimeException e) {
             received.delete();
             throw e;
@@ -193,24 +201,80 @@ public final class Backups {
     }
 
     /**
-     * Verifies a backup by loading it, and records the result in the manifest. A failure is recorded only if the file
-     * caused it.
+     * Verifies a backup by loading it, and records the result in the manifest. With a target, this method also reads
+     * the copy there and the log after it, and replaces a damaged copy. The backup is marked as failed only if its file
+     * caused the failure.
      */
     public StoredBackup verify(StoredBackup stored, BackupJob job) throws IOException, InterruptedException {
+        Backup backup = load(stored, job);
+        if (archive.isEmpty()) {
+            return record(backup, stored);
+        }
+        TargetStore target = archive.get().target();
+        StoredBackup checked = stored;
+        FilesWriter.Progress progress = progress("Reading the copy in " + target.name(), backup, job);
+        if (stored.stores().contains(catalog.directory()) && !target.hasIntactCopy(backup, progress)) {
+            monitor.recordEvent(
+                    "backup",
+                    "warn",
+                    null,
+                    "Backup " + backup.name() + " is uploaded again",
+                    "The copy of " + backup.id() + " in " + target.name() + " was missing or damaged.");
+            target.delete(backup); // The status must not count on that copy if the upload fails.
+            checked = copyToTarget(stored, job);
+            if (!target.hasIntactCopy(backup, progress)) {
+                target.delete(backup);
+                throw new IOException(target.name() + " does not return " + backup.file() + " as it was uploaded");
+            }
+        }
+        Optional<String> problem = archive.get().verifyLogAfter(backup, job.taskContext());
+        if (problem.isPresent()) {
+            String reason = backup.id() + " is intact, but " + problem.get();
+            catalog.update(
+                    backup.with(new Backup.Verification("ok", now().toString(), reason), backup.tables()),
+                    checked.stores());
+            throw new IOException(reason);
+        }
+        return record(backup, checked);
+    }
+
+    /** Loads the nearest copy into a scratch engine, and returns the manifest with the result. */
+    private Backup load(StoredBackup stored, BackupJob job) throws IOException, InterruptedException {
         Backup backup = stored.manifest();
         try (PointInTimeInstance instance = instances.build(resolver.ofBackup(stored), job)) {
-            backup = backup.with(
+            return backup.with(
                     new Backup.Verification(
                             "ok", now().toString(), instance.warning().orElse(null)),
                     instance.tables());
         } catch (DumpException e) {
+            Optional<TargetStore> other =
+                    catalog.target().filter(target -> stored.stores().indexOf(target) > 0);
+            if (other.isPresent()
+                    && other.get().hasIntactCopy(backup, progress("Reading the other copy", backup, job))
+                    && !catalog.directory().isIntact(backup)) {
+                catalog.directory().delete(backup);
+                throw new IOException(
+                        "the damaged copy on " + catalog.directory().name() + " was deleted; verify " + backup.id()
+                                + " again to check the copy in " + other.get().name(),
+                        e);
+            }
             catalog.update(
                     backup.with(new Backup.Verification("failed", now().toString(), e.getMessage()), backup.tables()),
                     stored.stores());
             throw e;
         }
-        catalog.update(backup, stored.stores());
-        return new StoredBackup(backup.withoutTables(), stored.stores());
+    }
+
+    private StoredBackup record(Backup verified, StoredBackup stored) throws IOException {
+        catalog.update(verified, stored.stores());
+        return new StoredBackup(verified.withoutTables(), stored.stores());
+    }
+
+    private static FilesWriter.Progress progress(String phase, Backup backup, BackupJob job) {
+        return offset -> {
+            job.percent(100.0 * offset / backup.bytes());
+            job.taskContext().report(phase);
+        };
     }
 
     private StoredBackup copyToTarget(StoredBackup stored, BackupJob job) throws IOException {
@@ -222,10 +286,7 @@ public final class Backups {
         uploading.add(backup.id());
         try {
             DurableFiles.write(catalog.directory().uploadJournal(backup), "");
-            upload(backup, target, offset -> {
-                job.percent(100.0 * offset / backup.bytes());
-                job.taskContext().report("Uploading to " + target.name());
-            });
+            upload(backup, target, progress("Uploading to " + target.name(), backup, job));
         } catch (IOException e) {
             throw new IOException(
                     backup.id() + " is stored only on " + backup.node() + ", which will resume the upload: "

@@ -9,6 +9,7 @@ import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.backup.ScratchInstance.HistoryRange;
 import io.shareddb.engine.history.search.TransactionHistory;
 import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.archive.LogMark;
 import io.shareddb.log.archive.PositionResolution;
 import io.shareddb.log.position.EnginePosition;
 import java.time.Duration;
@@ -132,9 +133,9 @@ public final class RestorePointResolver {
 
     private RestorePoint atSeq(long seq, Instant baseBefore) throws InterruptedException {
         BackupCatalog.Listing listing = catalog.list();
-        for (StoredBackup base : usableBackups(listing)) {
+        for (StoredBackup base : listing.items()) {
             Backup backup = base.backup();
-            if (!backup.time().isBefore(baseBefore)) {
+            if (!backup.time().isBefore(baseBefore) || !isUsable(backup)) {
                 continue;
             }
             if (backup.lastSeq() == seq && seq < host.archive().firstSeq()) {
@@ -166,10 +167,10 @@ public final class RestorePointResolver {
         if (host.startedEmpty() && canReplayToEnd("", 0)) {
             return Optional.of(new Coverage(timeOf(1).toString(), "1"));
         }
-        List<StoredBackup> bases = usableBackups(listing);
+        List<StoredBackup> bases = listing.items();
         for (int i = bases.size() - 1; i >= 0; i--) {
             Backup backup = bases.get(i).backup();
-            if (canReplayToEnd(positionOf(backup), backup.lastSeq())) {
+            if (isUsable(backup) && canReplayToEnd(positionOf(backup), backup.lastSeq())) {
                 return Optional.of(new Coverage(backup.at(), String.valueOf(backup.lastSeq())));
             }
         }
@@ -194,11 +195,21 @@ public final class RestorePointResolver {
         return resolution.nextSeq() - 1;
     }
 
-    private List<StoredBackup> usableBackups(BackupCatalog.Listing listing) {
-        return listing.items().stream()
-                .filter(item -> item.backup().belongsTo(clusterId.get())
-                        && !item.backup().verification().failed())
-                .toList();
+    LogMark.Relation relationTo(LogMark mark) throws InterruptedException {
+        LogArchive history = host.archive();
+        return readOnSeparateThread(() -> history.relationTo(mark));
+    }
+
+    /** Returns false for a backup of the history that the cluster had before a return to old disks. */
+    private boolean isUsable(Backup backup) throws InterruptedException {
+        return backup.belongsTo(clusterId.get())
+                && !backup.verification().failed()
+                && switch (relationTo(backup.mark())) {
+                    case CONTAINED -> true;
+                    case DIVERGED, AHEAD -> false;
+                    case DROPPED ->
+                        backup.lastSeq() + 1 < host.archive().firstSeq(); // No log can follow such a backup.
+                };
     }
 
     /**

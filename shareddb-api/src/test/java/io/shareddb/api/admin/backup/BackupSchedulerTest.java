@@ -2,6 +2,7 @@ package io.shareddb.api.admin.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.shareddb.api.admin.backup.archive.ContinuousArchive;
 import io.shareddb.api.admin.backup.store.Backup;
 import io.shareddb.api.admin.backup.store.BackupCodec;
 import io.shareddb.api.admin.backup.store.DirectoryObjects;
@@ -15,7 +16,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalTime;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,7 +35,7 @@ class BackupSchedulerTest {
     BackupSchedulerTest(@TempDir Path localDirectory, @TempDir Path targetDirectory) {
         this.targetDirectory = targetDirectory;
         this.local = new DirectoryStore("node1", localDirectory);
-        this.target = new TargetStore(new DirectoryObjects(targetDirectory, 0), new BackupCodec("key"));
+        this.target = new TargetStore(new DirectoryObjects(targetDirectory, 0), new BackupCodec("key"), () -> {});
     }
 
     @Test
@@ -84,10 +88,29 @@ class BackupSchedulerTest {
         assertThat(target.list()).hasSize(3);
     }
 
+    @Test
+    void backupsOfAFormerClusterExpireOnlyWhileTheTargetCanRebuildThePresent() throws IOException {
+        Backup newest = addOlder(".files", true);
+        addOlder(Backup.Kind.scheduled, "former", ".files", true);
+        deleteExpired(Optional.empty());
+        deleteExpired(Optional.of(addOlder(".files", false))); // The target has lost this backup since.
+        assertThat(target.list()).hasSize(2);
+
+        deleteExpired();
+        assertThat(target.list()).containsExactly(newest);
+    }
+
     private void deleteExpired() throws IOException {
+        deleteExpired(target.list().stream().filter(Backup::canSeedRebuild).max(Comparator.comparing(Backup::time)));
+    }
+
+    private void deleteExpired(Optional<Backup> base) throws IOException {
+        Set<String> clusters = Set.of("c1", "former");
         BackupScheduler.deleteExpired(
                 new BackupSchedule(List.of(LocalTime.of(3, 0)), false, 1, Duration.ofDays(30), 1000),
-                BackupScheduler.scheduledBy("c1", backups),
+                clusters,
+                backups,
+                base.map(backup -> new ContinuousArchive.Protection(backup, clusters)),
                 NOW);
     }
 
@@ -104,7 +127,7 @@ class BackupSchedulerTest {
                 kind,
                 at.toString(),
                 "1",
-                new Backup.Source(cluster, "MariaDB 11.4.5", "0-1-1"),
+                new Backup.Source(cluster, "MariaDB 11.4.5", "0-1-1", "1-0", "plain"),
                 "",
                 id + format + ".gpg",
                 4,

@@ -9,7 +9,7 @@ import io.shareddb.log.archive.encoding.FieldWriter;
  *
  * <pre>
  * int&lt;8&gt; next index | int&lt;8&gt; seq | int&lt;8&gt; epoch | int&lt;8&gt; generation | int&lt;8&gt; next batch
- * int&lt;8&gt; timestamp | text position | text last transactionId
+ * int&lt;8&gt; timestamp | text position | text last transactionId | int&lt;8&gt; digest
  * </pre>
  *
  * @param nextIndex the index of the next log entry
@@ -20,6 +20,7 @@ import io.shareddb.log.archive.encoding.FieldWriter;
  * @param timestampMillis the capture time of transaction {@code seq}
  * @param position the position, as text, of an engine that has applied all transactions up to {@code seq}
  * @param lastId the id of transaction {@code seq} as text, or an empty string if there is none
+ * @param digest the digest of the {@link LogMark} before the next entry
  */
 record Checkpoint(
         long nextIndex,
@@ -29,9 +30,10 @@ record Checkpoint(
         long nextBatch,
         long timestampMillis,
         String position,
-        String lastId) {
+        String lastId,
+        long digest) {
     /** The state before the first log entry. */
-    static final Checkpoint START = new Checkpoint(1, 0, 0, 0, 1, 0, "", "");
+    static final Checkpoint START = new Checkpoint(1, 0, 0, 0, 1, 0, "", "", 0);
 
     static Checkpoint read(FieldReader reader) {
         return new Checkpoint(
@@ -42,7 +44,8 @@ record Checkpoint(
                 reader.int8(),
                 reader.int8(),
                 reader.text(),
-                reader.text());
+                reader.text(),
+                reader.int8());
     }
 
     void write(FieldWriter writer) {
@@ -53,6 +56,7 @@ record Checkpoint(
                 .int8(nextBatch)
                 .int8(timestampMillis)
                 .text(position)
-                .text(lastId);
+                .text(lastId)
+                .int8(digest);
     }
 }

@@ -11,6 +11,17 @@ import io.shareddb.log.position.EnginePosition;
  * @param position the position of an engine that has applied all committed transactions
  * @param timestampMillis the capture time of the last transaction, in milliseconds since 1970; 0 before the first
  * @param logIndex the index of the last log entry that this state includes
+ * @param digest the digest of the log up to that entry
  */
 public record CommitPoint(
-        long seq, long epoch, String family, EnginePosition position, long timestampMillis, long logIndex) {}
+        long seq,
+        long epoch,
+        String family,
+        EnginePosition position,
+        long timestampMillis,
+        long logIndex,
+        long digest) {
+    public LogMark mark() {
+        return new LogMark(logIndex, digest);
+    }
+}

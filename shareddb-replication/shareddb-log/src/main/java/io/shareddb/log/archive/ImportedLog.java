@@ -42,7 +42,7 @@ public final class ImportedLog implements AutoCloseable {
     }
 
     /**
-     * Adds the next excerpt, which may overlap the previous one. The first excerpt must start between transactions.
+     * Adds the excerpt that starts at the end of the previous one. The first excerpt must start between transactions.
      *
      * @throws LogCorruptException if the excerpt does not continue the history
      */
@@ -51,12 +51,12 @@ public final class ImportedLog implements AutoCloseable {
         if (spans.isEmpty()) {
             archive.onSnapshot(new Position(0, span.firstIndex() - 1), excerpt.state(), span.firstIndex());
         }
-        long nextIndex = archive.committed().logIndex() + 1;
-        if (span.firstIndex() > nextIndex) {
-            throw new LogCorruptException("log entry " + span.firstIndex() + " (expected: " + nextIndex + ")");
+        LogMark end = archive.committed().mark();
+        if (!span.start().equals(end)) {
+            throw new LogCorruptException("excerpt after " + span.start().text() + " (expected: " + end.text() + ")");
         }
-        spans.putIfAbsent(Math.max(span.lastIndex(), nextIndex - 1), span);
-        for (long index = nextIndex; index <= span.lastIndex(); index++) {
+        spans.putIfAbsent(span.lastIndex(), span);
+        for (long index = span.firstIndex(); index <= span.lastIndex(); index++) {
             archive.apply(excerpt.entry(index));
         }
     }

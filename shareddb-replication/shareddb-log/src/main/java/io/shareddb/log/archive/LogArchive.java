@@ -427,6 +427,25 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
         return new LogExporter(log, lookup.sequencerBefore(checkpoint -> checkpoint.nextIndex() <= start), start);
     }
 
+    /** Compares {@code mark} with the committed entries. Reads files. */
+    public LogMark.Relation relationTo(LogMark mark) throws InterruptedException {
+        LogMark own = committed.mark();
+        if (mark.index() > own.index()) {
+            return LogMark.Relation.AHEAD;
+        }
+        if (mark.index() < own.index()) {
+            try (LogExporter exporter = export(mark.index() + 1)) {
+                if (exporter.firstIndex() > mark.index() + 1) {
+                    return LogMark.Relation.DROPPED;
+                }
+                own = exporter.seek()
+                        .orElseThrow(() -> new IllegalStateException("the log is closed"))
+                        .mark();
+            }
+        }
+        return mark.equals(own) ? LogMark.Relation.CONTAINED : LogMark.Relation.DIVERGED;
+    }
+
     /** Returns the sequence number of the oldest transaction that can still be read. */
     public long firstSeq() {
         return index.findFirst(log.firstIndex())

@@ -20,7 +20,7 @@ import java.util.List;
  * the same entries, so excerpts from different nodes fit together. Immutable.
  *
  * <pre>
- * int&lt;1&gt; version, 1 | 5 x int&lt;8&gt; {@link Span} | block: {@link SnapshotMetadata} | one block per entry
+ * int&lt;1&gt; version, 2 | 7 x int&lt;8&gt; {@link Span} | block: {@link SnapshotMetadata} | one block per entry
  * block: int&lt;4&gt; length | bytes
  * </pre>
  *
@@ -30,7 +30,7 @@ public final class LogExcerpt {
     /** The size at which an excerpt ends. Its last entry may exceed this size. */
     static final int MAX_BYTES = 4 << 20;
 
-    private static final int VERSION = 1;
+    private static final int VERSION = 2;
     private static final int MAX_READ_BYTES = 4 * MAX_BYTES;
 
     private final Span span;
@@ -40,13 +40,23 @@ public final class LogExcerpt {
     /**
      * The part of the log that an excerpt holds.
      *
+     * @param start the mark before the first entry, at which the preceding excerpt ends
+     * @param end the mark after the last entry; equal to {@code start} if the excerpt is empty
      * @param startSeq the last transaction before the excerpt, or {@link #WITHIN_TRANSACTION}
      * @param lastSeq the last transaction that is complete at the end of the excerpt
      * @param lastMillis the capture time of that transaction, in milliseconds since 1970
      */
-    public record Span(long firstIndex, long lastIndex, long startSeq, long lastSeq, long lastMillis) {
+    public record Span(LogMark start, LogMark end, long startSeq, long lastSeq, long lastMillis) {
         /** The start of an excerpt that continues a large transaction. A replay cannot begin there. */
         public static final long WITHIN_TRANSACTION = -1;
+
+        public long firstIndex() {
+            return start.index() + 1;
+        }
+
+        public long lastIndex() {
+            return end.index();
+        }
 
         public boolean startsBetweenTransactions() {
             return startSeq != WITHIN_TRANSACTION;
@@ -78,7 +88,12 @@ public final class LogExcerpt {
         if (version != VERSION) {
             throw new IOException("log excerpt of version " + version + " (expected: " + VERSION + ")");
         }
-        Span span = new Span(in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readLong());
+        Span span = new Span(
+                new LogMark(in.readLong(), in.readLong()),
+                new LogMark(in.readLong(), in.readLong()),
+                in.readLong(),
+                in.readLong(),
+                in.readLong());
         byte[] state = readBlock(in, MAX_READ_BYTES);
         List<byte[]> payloads = new ArrayList<>();
         int remaining = MAX_READ_BYTES;
@@ -104,8 +119,10 @@ public final class LogExcerpt {
     public void write(OutputStream stream) throws IOException {
         DataOutputStream out = new DataOutputStream(stream);
         out.writeByte(VERSION);
-        out.writeLong(span.firstIndex());
-        out.writeLong(span.lastIndex());
+        for (LogMark mark : List.of(span.start(), span.end())) {
+            out.writeLong(mark.index());
+            out.writeLong(mark.digest());
+        }
         out.writeLong(span.startSeq());
         out.writeLong(span.lastSeq());
         out.writeLong(span.lastMillis());
@@ -145,6 +162,15 @@ public final class LogExcerpt {
             completed.clear();
         }
         return new Lookup(moment, false);
+    }
+
+    /** Returns whether the entries lead to {@code mark}, whose index must be within the span or directly before it. */
+    public boolean contains(LogMark mark) {
+        long digest = span.start().digest();
+        for (long index = span.firstIndex(); index <= mark.index(); index++) {
+            digest = LogMark.extend(digest, entry(index).payload());
+        }
+        return digest == mark.digest();
     }
 
     ByteBuffer state() {

@@ -18,6 +18,7 @@ public final class LogExporter implements AutoCloseable {
     private final LogCursor cursor;
     private final List<byte[]> payloads = new ArrayList<>();
     private long firstIndex;
+    private long startDigest;
     private long startSeq;
     private byte[] state = {};
     private int bytes;
@@ -35,7 +36,7 @@ public final class LogExporter implements AutoCloseable {
     }
 
     /** Returns the end of the history before the first excerpt, or empty if the log ends earlier. Call it first. */
-    public Optional<CommitPoint> seek() throws InterruptedException {
+    Optional<CommitPoint> seek() throws InterruptedException {
         while (sequencer.nextIndex() < firstIndex) {
             LogEntry entry = cursor.next(Duration.ZERO);
             if (entry == null) {
@@ -59,8 +60,7 @@ public final class LogExporter implements AutoCloseable {
                 return false;
             }
             if (sequencer.nextIndex() == firstIndex) {
-                state = copy(SnapshotMetadata.write(sequencer));
-                startSeq = isBetweenTransactions() ? sequencer.seq() : LogExcerpt.Span.WITHIN_TRANSACTION;
+                recordStart();
             }
             if (sequencer.nextIndex() >= firstIndex) {
                 payloads.add(copy(entry.payload()));
@@ -71,12 +71,19 @@ public final class LogExporter implements AutoCloseable {
         return true;
     }
 
+    private void recordStart() {
+        state = copy(SnapshotMetadata.write(sequencer));
+        startDigest = sequencer.commitPoint().digest();
+        startSeq = isBetweenTransactions() ? sequencer.seq() : LogExcerpt.Span.WITHIN_TRANSACTION;
+    }
+
     /** Prefers an end between two transactions, because a replay can start only there. */
     private boolean isFull() {
         return bytes >= (isBetweenTransactions() ? LogExcerpt.MAX_BYTES * 3 / 4 : LogExcerpt.MAX_BYTES);
     }
 
-    private boolean isBetweenTransactions() {
+    /** Returns false if the entries so far end within a large transaction. */
+    public boolean isBetweenTransactions() {
         return sequencer.partialTransaction() == null;
     }
 
@@ -90,11 +97,19 @@ public final class LogExporter implements AutoCloseable {
         return payloads.isEmpty();
     }
 
-    /** Ends the current excerpt, which must not be empty, and returns it. */
+    /** Ends the current excerpt, which may be empty, and returns it. Call {@link #fill} first. */
     public LogExcerpt take() {
+        if (payloads.isEmpty()) {
+            recordStart();
+        }
         CommitPoint end = sequencer.commitPoint();
         LogExcerpt excerpt = new LogExcerpt(
-                new LogExcerpt.Span(firstIndex, end.logIndex(), startSeq, end.seq(), end.timestampMillis()),
+                new LogExcerpt.Span(
+                        new LogMark(firstIndex - 1, startDigest),
+                        end.mark(),
+                        startSeq,
+                        end.seq(),
+                        end.timestampMillis()),
                 state,
                 payloads);
         firstIndex = sequencer.nextIndex();

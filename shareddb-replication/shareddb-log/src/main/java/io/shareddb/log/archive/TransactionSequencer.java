@@ -30,6 +30,7 @@ final class TransactionSequencer {
     private final PositionCodecs codecs;
 
     private long nextIndex;
+    private long digest;
     private long seq;
     private long generation;
     private long nextBatch;
@@ -53,6 +54,7 @@ final class TransactionSequencer {
     TransactionSequencer(PositionCodecs codecs, Checkpoint checkpoint, @Nullable EpochHeader header) {
         this.codecs = codecs;
         this.nextIndex = checkpoint.nextIndex();
+        this.digest = checkpoint.digest();
         this.seq = checkpoint.seq();
         this.generation = checkpoint.generation();
         this.nextBatch = checkpoint.nextBatch();
@@ -78,6 +80,7 @@ final class TransactionSequencer {
             throw new LogCorruptException("log entry " + index + " (expected: " + nextIndex + ")");
         }
         ByteBuffer payload = entry.payload();
+        digest = LogMark.extend(digest, payload);
         if (payload.hasRemaining()) {
             LogPayload content = LogPayload.read(payload);
             if (content instanceof EpochHeader newHeader) {
@@ -167,12 +170,13 @@ final class TransactionSequencer {
                 nextBatch,
                 timestampMillis,
                 position.text(),
-                lastId == null ? "" : lastId.text());
+                lastId == null ? "" : lastId.text(),
+                digest);
     }
 
     CommitPoint commitPoint() {
         String name = codec == null ? "" : codec.name();
-        return new CommitPoint(seq, epoch(), name, position, timestampMillis, nextIndex - 1);
+        return new CommitPoint(seq, epoch(), name, position, timestampMillis, nextIndex - 1, digest);
     }
 
     @Nullable

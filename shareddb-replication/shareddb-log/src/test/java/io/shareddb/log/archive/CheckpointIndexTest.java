@@ -16,7 +16,7 @@ class CheckpointIndexTest {
     Path directory;
 
     private static Checkpoint checkpoint(long nextIndex) {
-        return new Checkpoint(nextIndex, nextIndex, 4, 1, 1, 1000, "0-1-" + nextIndex, "0-1-" + nextIndex);
+        return new Checkpoint(nextIndex, nextIndex, 4, 1, 1, 1000, "0-1-" + nextIndex, "0-1-" + nextIndex, -nextIndex);
     }
 
     @Test

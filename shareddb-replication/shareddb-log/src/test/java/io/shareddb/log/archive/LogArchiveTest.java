@@ -40,7 +40,10 @@ class LogArchiveTest {
                 .containsExactly("1:0-1-1=events of 0-1-1", "2:0-1-2=events of 0-1-2", "3:0-1-3=events of 0-1-3");
         assertThat(node.readHistory(3)).containsExactly("3:0-1-3=events of 0-1-3");
         assertThat(node.readHistory(4)).isEmpty();
-        assertThat(node.archive.committed()).isEqualTo(new CommitPoint(3, 3, "fake", position("0-1-3"), 5000, 3));
+        assertThat(node.archive.committed())
+                .usingRecursiveComparison()
+                .ignoringFields("digest")
+                .isEqualTo(new CommitPoint(3, 3, "fake", position("0-1-3"), 5000, 3, 0));
         assertThat(node.archive.formatOf(3)).isEqualTo(ArchiveFixture.bytes("format3"));
     }
 
@@ -299,7 +302,9 @@ class LogArchiveTest {
                         .as("crash after %s, snapshot after %s", crashAfter, snapshotAfter)
                         .containsExactly("1:0-1-1=events of 0-1-1", "2:0-1-2=large", "3:0-2-3=events of 0-2-3");
                 assertThat(restarted.archive.committed())
-                        .isEqualTo(new CommitPoint(3, 2, "fake", position("0-2-3"), 5000, 6));
+                        .usingRecursiveComparison()
+                        .ignoringFields("digest")
+                        .isEqualTo(new CommitPoint(3, 2, "fake", position("0-2-3"), 5000, 6, 0));
                 assertThat(restarted.archive.openEpoch().batchCount()).isEqualTo(1);
             }
         }
@@ -488,5 +493,29 @@ class LogArchiveTest {
             }
             return id.hashCode();
         }
+    }
+
+    @Test
+    void marksSurviveASnapshotAndTellHistoriesWithEqualPositionsApart(@TempDir Path one, @TempDir Path two)
+            throws Exception {
+        ArchiveFixture original = new ArchiveFixture(one);
+        ArchiveFixture fork = new ArchiveFixture(two);
+        original.openEpoch(1, "");
+        fork.openEpoch(1, "");
+        LogMark common = original.archive.committed().mark();
+        original.appendBatch(1, 1, ArchiveFixture.firstFragment("0-1-1", "one"));
+        fork.appendBatch(1, 1, ArchiveFixture.firstFragment("0-1-1", "two"));
+        original.log.saveSnapshot();
+        original.appendBatch(1, 2, ArchiveFixture.lastFragment("same"));
+        LogMark end = original.archive.committed().mark();
+        assertThat(fork.archive.relationTo(end)).isEqualTo(LogMark.Relation.AHEAD);
+
+        fork.appendBatch(1, 2, ArchiveFixture.lastFragment("same"));
+        fork.openEpoch(2, "0-1-1");
+        assertThat(fork.archive.relationTo(common)).isEqualTo(LogMark.Relation.CONTAINED);
+        assertThat(fork.archive.relationTo(end)).isEqualTo(LogMark.Relation.DIVERGED);
+        fork.archive.compact(Long.MAX_VALUE, Long.MAX_VALUE);
+        assertThat(fork.archive.relationTo(end)).isEqualTo(LogMark.Relation.DROPPED);
+        assertThat(original.restarted(one).archive.committed().mark()).isEqualTo(LogMark.parse(end.text()));
     }
 }

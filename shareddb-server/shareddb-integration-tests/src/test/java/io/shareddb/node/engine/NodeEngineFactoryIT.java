@@ -8,6 +8,7 @@ import io.shareddb.cluster.member.LocalNode;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.RebuildPoint;
+import io.shareddb.log.archive.LogMark;
 import io.shareddb.node.config.internal.NodeConfig;
 import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.testing.Tags;
@@ -31,7 +32,7 @@ class NodeEngineFactoryIT {
                 List.of(new Member(local.id(), "node1", "127.0.0.1", 3307, 7071, 8008)),
                 local.id(),
                 List.of(),
-                new RebuildPoint("old", 1, 9));
+                new RebuildPoint("old", 1, 9, new LogMark(12, 0)));
         NodeEngineFactory factory = new NodeEngineFactory(
                 NodeConfig.read(Map.of("DB_INIT_PASS", "secret", "CLUSTER_SIZE", "1"), Map.of()), layout);
         Files.createDirectory(layout.rebuild());

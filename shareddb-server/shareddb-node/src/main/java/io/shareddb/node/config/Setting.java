@@ -269,8 +269,9 @@ public enum Setting {
     ENGINE_FAMILY(
             Group.ENGINE,
             "",
-            "The engine family, which must be the same on every node. The default is mysql, which covers MariaDB"
-                    + " and MySQL. The others are postgresql and mongodb. A cluster cannot change its family."),
+            "The engine family, which must be the same on every node: mysql (MariaDB and MySQL), postgresql or mongodb."
+                    + " The default is the family of DATA_DIR or of REBUILD_FROM, and otherwise mysql. A cluster cannot"
+                    + " change its family."),
     ENGINE_HOST(
             Group.ENGINE,
             "",
@@ -357,6 +358,8 @@ public enum Setting {
             "A passphrase that encrypts backups and the archived log, the same on every node. Keep a copy"
                     + " elsewhere, because a restore or a rebuild needs it."),
     BACKUP_KEY_FILE(Group.BACKUPS, "", "A file that contains BACKUP_KEY."),
+    BACKUP_KEY_PREVIOUS(Group.BACKUPS, "", "The passphrase before a change of BACKUP_KEY. Nodes only read with it."),
+    BACKUP_KEY_PREVIOUS_FILE(Group.BACKUPS, "", "A file that contains BACKUP_KEY_PREVIOUS."),
     BACKUP_TARGET(
             Group.BACKUPS,
             "",
@@ -553,6 +556,7 @@ public enum Setting {
                 || this == CLUSTER_SECRET
                 || this == CLUSTER_SECRET_PREVIOUS
                 || this == BACKUP_KEY
+                || this == BACKUP_KEY_PREVIOUS
                 || this == BACKUP_S3_SECRET_KEY;
     }
 

@@ -2,16 +2,36 @@ package io.shareddb.api.admin.backup.archive;
 
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.archive.LogMark;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.TimeUnit;
 
 /** The archive's view of its node. Thread-safe. */
 public interface ArchiveHost {
-    /** Returns whether this node is the leader and accepts writes. Only then do the other methods work. */
+    /** Returns whether this node is the leader and accepts writes.  */
     boolean isLeader();
 
     Membership membership();
 
     LogArchive archive();
+
+    /** Compares a mark with this node's log. Unlike a direct read of the log, this call may be interrupted. */
+    LogMark.Relation relationTo(LogMark mark) throws InterruptedException;
+
+    /** Returns the time in milliseconds since 1970. */
+    default long millis() {
+        return System.currentTimeMillis();
+    }
+
+    /** Returns the monotonic time. */
+    default long nanoTime() {
+        return System.nanoTime();
+    }
+
+    default void sleep(Duration duration) throws InterruptedException {
+        TimeUnit.NANOSECONDS.sleep(duration.toNanos());
+    }
 
     /** Waits until the log has every write that was acknowledged before the call. Only MongoDB's log can lag. */
     void awaitCaptured();

@@ -11,67 +11,81 @@ import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.engine.backup.DumpException;
 import io.shareddb.log.archive.LogExcerpt;
 import io.shareddb.log.archive.LogExcerpt.Span;
+import io.shareddb.log.archive.LogMark;
 import io.shareddb.log.io.FailureText;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The archived log in a backup target. Thread-safe; methods block.
+ * Reads the archived log in a backup target; {@link ArchiveGate} writes it. Thread-safe; methods block.
  *
  * <pre>
- * log/GENERATION/owner.json   the {@link Owner}; written once
- * log/GENERATION/head.json    the {@link Head} and a copy of the owner; written after the excerpts that it covers
- * log/GENERATION/FIRSTINDEX-LASTINDEX-STARTSEQ-LASTSEQ-LASTMILLIS.log
- *                             a zstd frame with the cluster's ID and a {@link LogExcerpt}, encrypted like a backup
+ * log/GENERATION/owner.json        the {@link Owner}; written once
+ * log/GENERATION/head.json         the {@link Head}; written after the excerpts that it covers
+ * log/GENERATION/NAME.log          a zstd frame with a {@link LogExcerpt}, encrypted like a backup
+ * log/GENERATION/damaged-NAME.log  the finding of a verification that the excerpt cannot be read
  * </pre>
  *
- * <p>A generation belongs to one cluster. A rebuilt or recovered cluster starts the next generation, so no cluster ever
- * writes to the objects of another.
+ * <p>{@link StoredExcerpt} describes the names. A generation belongs to one cluster.
  */
-record ArchiveStore(TargetStore target, BackupCodec codec) {
+final class ArchiveStore {
+    static final String OWNER = "owner.json";
+    static final String HEAD = "head.json";
+    static final String DAMAGED = "damaged-";
     private static final String ROOT = "log/";
-    private static final String OWNER = "owner.json";
-    private static final String HEAD = "head.json";
     private static final Pattern GENERATION = Pattern.compile("\\d{6}/");
-    private static final Pattern EXCERPT =
-            Pattern.compile("(\\d{18})-(\\d{18})-(x|\\d{1,18})-(\\d{1,18})-(\\d{1,18})\\.log");
-    private static final int BUFFER_BYTES = 64 << 10;
+    private static final int BUFFER_BYTES = 8 << 10;
+    private static final int MAX_LINKS = 4096;
+
+    private final TargetStore target;
+    private final BackupCodec codec;
+    private final Map<Link, Boolean> links = new ConcurrentHashMap<>();
 
     /**
      * The cluster that writes a generation.
      *
+     * @param family the name of the engine family in the cluster's log
      * @param sinceMillis the start of the generation, in milliseconds since 1970
      */
-    record Owner(String cluster, long sinceMillis) {}
+    record Owner(String cluster, String family, long sinceMillis) {}
 
     /**
-     * The end of a generation. It reveals the loss of the newest excerpts.
+     * The end of a generation. It identifies the history, and reveals the loss of the newest excerpts.
      *
+     * @param owner a copy, which keeps the loss of one small object from making a whole generation useless
      * @param completeMillis the time up to which the archive has every commit, in milliseconds since 1970
      * @param heartbeatMillis the longest interval between two heads of a running cluster
      */
-    record Head(long lastIndex, long lastSeq, long completeMillis, long heartbeatMillis) {}
+    record Head(Owner owner, StoredExcerpt last, long completeMillis, long heartbeatMillis) {
+        LogMark mark() {
+            return last.span().end();
+        }
+    }
 
-    /** The copy of the owner keeps the loss of one small object from making a whole generation useless. */
-    private record HeadFile(Owner owner, Head head) {}
+    private record Link(Span span, LogMark mark) {}
 
     /** Receives the excerpts of a listing. */
     @FunctionalInterface
-    interface SpanVisitor {
-        void visit(Span span) throws IOException;
+    interface ExcerptVisitor {
+        void visit(StoredExcerpt excerpt) throws IOException;
     }
 
     /** Thrown for an object that is missing or whose content is wrong, so that a retry cannot help. */
@@ -88,14 +102,23 @@ record ArchiveStore(TargetStore target, BackupCodec codec) {
         }
     }
 
-    ObjectStore objects() {
-        return target.objects();
+    ArchiveStore(ObjectStore objects, BackupCodec codec) {
+        this.target = new TargetStore(objects, codec);
+        this.codec = codec;
+    }
+
+    TargetStore target() {
+        return target;
+    }
+
+    BackupCodec codec() {
+        return codec;
     }
 
     /** Returns the numbers of the generations, newest first. */
     List<Integer> generations() throws IOException {
         List<Integer> numbers = new ArrayList<>();
-        objects().list(ROOT, "", entry -> {
+        target.objects().list(ROOT, "", entry -> {
             if (GENERATION.matcher(entry.name()).matches()) {
                 numbers.add(Integer.parseInt(entry.name().replace("/", "")));
             }
@@ -106,45 +129,52 @@ record ArchiveStore(TargetStore target, BackupCodec codec) {
 
     /** Returns false for the folder that an interrupted claim leaves in a directory. */
     private boolean isClaimed(int generation) throws IOException {
-        try {
-            var unused = owner(generation);
-            return true;
-        } catch (DamagedObjectException e) {
-            AtomicBoolean found = new AtomicBoolean();
-            objects()
+        AtomicBoolean found = new AtomicBoolean(target.exists(folder(generation) + OWNER));
+        if (!found.get()) {
+            target.objects()
                     .list(
                             folder(generation),
                             "",
                             entry -> found.compareAndSet(false, !entry.name().startsWith(".")));
-            return found.get();
         }
+        return found.get();
     }
 
-    private static String folder(int generation) {
+    static String folder(int generation) {
         return String.format(Locale.ROOT, "%s%06d/", ROOT, generation);
     }
 
     Owner owner(int generation) throws IOException {
-        try {
-            return readJson(folder(generation) + OWNER, Owner.class);
-        } catch (DamagedObjectException e) {
-            return readJson(folder(generation) + HEAD, HeadFile.class).owner();
-        }
+        Optional<Head> head = findHead(generation);
+        return head.isPresent() ? head.get().owner() : readJson(folder(generation) + OWNER, Owner.class);
     }
 
-    /** Tries to start a generation. Another cluster may be faster, which {@link #owner} then shows. */
-    void claim(int generation, String cluster, long nowMillis) throws IOException {
-        String key = folder(generation) + OWNER;
-        byte[] owner = ClusterJson.mapper().writeValueAsBytes(new Owner(cluster, nowMillis));
-        objects().putIfAbsent(key, target.withSignature(key, owner));
+    /** Returns the owners by generation, newest first. Omits those that are damaged or have a retired key. */
+    Map<Integer, Owner> readableOwners() throws IOException {
+        Map<Integer, Owner> owners = new LinkedHashMap<>();
+        for (int generation : generations()) {
+            try {
+                owners.put(generation, owner(generation));
+            } catch (DamagedObjectException e) {
+                if (owners.isEmpty()) { // An older generation must never pass for the newest.
+                    throw e;
+                }
+            }
+        }
+        return owners;
     }
 
     Head head(int generation) throws IOException {
-        return readJson(folder(generation) + HEAD, HeadFile.class).head();
+        return readJson(folder(generation) + HEAD, Head.class);
     }
 
-    void putHead(int generation, Owner owner, Head head) throws IOException {
-        target.put(folder(generation) + HEAD, ClusterJson.mapper().writeValueAsBytes(new HeadFile(owner, head)));
+    /** Returns the head, or empty if it is missing or damaged. */
+    Optional<Head> findHead(int generation) throws IOException {
+        try {
+            return Optional.of(head(generation));
+        } catch (DamagedObjectException e) {
+            return Optional.empty();
+        }
     }
 
     private <T> T readJson(String key, Class<T> type) throws IOException {
@@ -155,7 +185,7 @@ record ArchiveStore(TargetStore target, BackupCodec codec) {
                     .with(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
                     .readValue(fetch(key));
         } catch (JsonProcessingException e) {
-            throw new DamagedObjectException(objects().name() + key, new IOException("the JSON is not valid", e));
+            throw new DamagedObjectException(target.name() + key, new IOException("the JSON is not valid", e));
         }
     }
 
@@ -163,67 +193,83 @@ record ArchiveStore(TargetStore target, BackupCodec codec) {
         try {
             return target.fetch(key);
         } catch (NoSuchFileException | DumpException e) {
-            throw new DamagedObjectException(objects().name() + key, e);
+            throw new DamagedObjectException(target.name() + key, e);
         }
     }
 
     /** Lists the excerpts by their first index. Excerpts of different leaders may overlap. */
-    void listExcerpts(int generation, SpanVisitor visitor) throws IOException {
-        objects().list(folder(generation), "", entry -> {
-            Matcher name = EXCERPT.matcher(entry.name());
-            if (name.matches()) {
-                visitor.visit(new Span(
-                        Long.parseLong(name.group(1)),
-                        Long.parseLong(name.group(2)),
-                        name.group(3).equals("x") ? Span.WITHIN_TRANSACTION : Long.parseLong(name.group(3)),
-                        Long.parseLong(name.group(4)),
-                        Long.parseLong(name.group(5))));
+    void listExcerpts(int generation, ExcerptVisitor visitor) throws IOException {
+        list(generation, "", visitor);
+    }
+
+    /** Returns the excerpts that a verification could not read. */
+    Set<StoredExcerpt> damagedExcerpts(int generation) throws IOException {
+        Set<StoredExcerpt> damaged = new HashSet<>();
+        list(generation, DAMAGED, damaged::add);
+        return damaged;
+    }
+
+    private void list(int generation, String prefix, ExcerptVisitor visitor) throws IOException {
+        target.objects().list(folder(generation), prefix, entry -> {
+            Optional<StoredExcerpt> excerpt = StoredExcerpt.parse(entry.name().substring(prefix.length()));
+            if (excerpt.isPresent() && entry.bytes() > 0) {
+                visitor.visit(excerpt.get());
             }
         });
     }
 
-    static String fileName(Span span) {
-        return String.format(
-                Locale.ROOT,
-                "%018d-%018d-%s-%d-%d.log",
-                span.firstIndex(),
-                span.lastIndex(),
-                span.startsBetweenTransactions() ? String.valueOf(span.startSeq()) : "x",
-                span.lastSeq(),
-                span.lastMillis());
+    boolean exists(int generation, StoredExcerpt excerpt) throws IOException {
+        return target.exists(folder(generation) + excerpt.fileName());
     }
 
-    void put(int generation, String cluster, LogExcerpt excerpt) throws IOException {
+    /** Returns whether an excerpt has {@code mark}. Reads the excerpt once if its name does not decide. */
+    boolean contains(int generation, StoredExcerpt excerpt, LogMark mark) throws IOException {
+        Span span = excerpt.span();
+        if (mark.index() < span.firstIndex() || mark.index() >= span.lastIndex()) {
+            return mark.equals(span.start()) || mark.equals(span.end());
+        }
+        Boolean linked = links.get(new Link(span, mark));
+        if (linked == null) {
+            linked = read(generation, excerpt).contains(mark);
+            if (links.size() >= MAX_LINKS) {
+                links.clear();
+            }
+            links.put(new Link(span, mark), linked);
+        }
+        return linked;
+    }
+
+    byte[] encode(LogExcerpt excerpt) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (DataOutputStream out = new DataOutputStream(new BufferedOutputStream(
-                new ZstdOutputStream(codec.encrypt(bytes), 1).setChecksum(true), BUFFER_BYTES))) {
-            out.writeUTF(cluster);
+        try (OutputStream out = new BufferedOutputStream(
+                new ZstdOutputStream(codec.encrypt(bytes), 1).setChecksum(true), BUFFER_BYTES)) {
             excerpt.write(out);
         }
-        target.put(folder(generation) + fileName(excerpt.span()), bytes.toByteArray());
+        return bytes.toByteArray();
+    }
+
+    LogExcerpt read(int generation, StoredExcerpt excerpt) throws IOException {
+        return decode(generation, excerpt, fetch(generation, excerpt));
     }
 
     /** Returns the stored form of an excerpt, for {@link #decode}. */
-    byte[] fetch(int generation, Span span) throws IOException {
-        return fetch(folder(generation) + fileName(span));
+    byte[] fetch(int generation, StoredExcerpt excerpt) throws IOException {
+        return fetch(folder(generation) + excerpt.fileName());
     }
 
     /** Decodes an excerpt, and checks that it is the one that its name promises. */
-    LogExcerpt decode(int generation, String cluster, Span span, byte[] stored) throws DamagedObjectException {
-        try (DataInputStream in = new DataInputStream(new BufferedInputStream(
-                new ZstdInputStream(codec.decode(new ByteArrayInputStream(stored))), BUFFER_BYTES))) {
-            String writer = in.readUTF();
+    LogExcerpt decode(int generation, StoredExcerpt name, byte[] stored) throws DamagedObjectException {
+        try (InputStream in = new BufferedInputStream(
+                new ZstdInputStream(codec.decode(new ByteArrayInputStream(stored))), BUFFER_BYTES)) {
             LogExcerpt excerpt = LogExcerpt.read(in);
-            if (in.read() >= 0 || !writer.equals(cluster) || !excerpt.span().equals(span)) {
+            if (in.read() >= 0
+                    || !excerpt.span().equals(name.span())
+                    || !excerpt.contains(name.span().end())) {
                 throw new IOException("its content does not match its name");
             }
             return excerpt;
         } catch (IOException e) {
-            throw new DamagedObjectException(objects().name() + folder(generation) + fileName(span), e);
+            throw new DamagedObjectException(target.name() + folder(generation) + name.fileName(), e);
         }
-    }
-
-    void delete(int generation, Span span) throws IOException {
-        objects().delete(folder(generation) + fileName(span));
     }
 }

@@ -1,25 +1,23 @@
 package io.shareddb.api.admin.backup.archive;
 
-import io.shareddb.api.admin.backup.archive.ArchiveStore.DamagedObjectException;
+import io.shareddb.api.admin.backup.archive.ArchiveGate.Permit;
 import io.shareddb.api.admin.backup.archive.ArchiveStore.Head;
-import io.shareddb.api.admin.backup.archive.ArchiveStore.Owner;
-import io.shareddb.cluster.member.Membership;
-import io.shareddb.cluster.member.RebuildPoint;
-import io.shareddb.log.archive.LogExcerpt;
 import io.shareddb.log.archive.LogExporter;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.FailureText;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.LongSupplier;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,60 +26,54 @@ import org.slf4j.LoggerFactory;
  * Copies the committed log to the backup target while this node is the leader. Thread-safe.
  *
  * <p>The archiver reads the log's own files and keeps no queue, so an unreachable target affects neither commits nor
- * the disk. If retention deletes entries meanwhile, the archive continues after a gap. Committed entries are the same
- * on all nodes, so a deposed leader can only repeat what its successor writes.
+ * the disk. Each round continues from the head that it finds in the target, so it also repairs a target that was
+ * rolled back.
  */
 final class Archiver implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Archiver.class);
-    private static final Duration OWNER_CHECK_INTERVAL = Duration.ofMinutes(1);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration MAX_TICK = Duration.ofSeconds(1);
-
-    /** The number of missed heartbeats after which a rebuilt cluster considers its predecessor lost. */
-    private static final int SILENT_HEARTBEATS = 3;
+    private static final int MAX_EXCERPTS_PER_ROUND = 16;
 
     private final ArchiveStore store;
+    private final ArchiveGate gate;
     private final ArchiveHost host;
     private final Duration delay;
-    private final InstantSource clock;
-    private final LongSupplier nanoTime;
+    private final long tickMillis;
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Thread thread;
     private final ExecutorService barriers;
-    private volatile Status status = Status.IDLE;
-
-    private @Nullable Session session; // This field and those below are confined to the archiver's thread.
-    private long failedNanos;
-    private @Nullable Head predecessorHead;
-    private long predecessorSeenNanos;
-    private boolean predecessorRuns;
-    private long predecessorPolledNanos;
+    private final AtomicBoolean expedited = new AtomicBoolean();
+    private volatile State state = new Following();
+    private volatile long caughtUpMillis;
+    private int runs; // This field and those below are confined to the archiver's thread.
+    private @Nullable LogExporter exporter;
     private @Nullable Future<Long> barrier;
 
+    /** The outcome of the last round. Its {@code nanos} are from {@link ArchiveHost#nanoTime}. */
+    sealed interface State {}
+
+    record Following() implements State {}
+
+    record Starting() implements State {}
+
+    record Failed(String problem, long nanos) implements State {}
+
     /**
-     * The progress of the archiver.
+     * The target had this head and its newest excerpts.
      *
-     * @param generation the generation that this cluster owns, or 0 if that is not known yet
-     * @param starts the number of times that the archiver has resumed, each possibly after a gap
-     * @param problem the reason why the archiver cannot write, or an empty string
+     * @param run a number that changes whenever the target was not as the previous round had left it
+     * @param current false if the engine may have had commits that the log lacked
      */
-    record Status(int generation, int starts, @Nullable Head head, String problem) {
-        static final Status IDLE = new Status(0, 0, null, "");
-    }
+    record Confirmed(int generation, Head head, int run, boolean current, long nanos) implements State {}
 
     /** Creates an archiver, which owns {@code barriers}. A commit reaches the target within {@code delay}. */
-    Archiver(
-            ArchiveStore store,
-            ArchiveHost host,
-            Duration delay,
-            InstantSource clock,
-            LongSupplier nanoTime,
-            ExecutorService barriers) {
+    Archiver(ArchiveStore store, ArchiveGate gate, ArchiveHost host, Duration delay, ExecutorService barriers) {
         this.store = store;
+        this.gate = gate;
         this.host = host;
         this.delay = delay;
-        this.clock = clock;
-        this.nanoTime = nanoTime;
+        this.tickMillis = Math.min(MAX_TICK.toMillis(), delay.toMillis() / 10);
         this.barriers = barriers;
         this.thread = DaemonThreads.create("archiver", this::run);
     }
@@ -90,12 +82,21 @@ final class Archiver implements AutoCloseable {
         thread.start();
     }
 
-    Status status() {
-        return status;
+    State state() {
+        return state;
+    }
+
+    /** Returns whether a commit may have waited for longer than the promised delay. */
+    boolean isLate() {
+        return host.millis() - caughtUpMillis > delay.toMillis();
+    }
+
+    /** Makes the next step write an excerpt, even an empty one. */
+    void expedite() {
+        expedited.set(true);
     }
 
     private void run() {
-        long tickMillis = Math.min(MAX_TICK.toMillis(), delay.toMillis() / 10);
         try {
             while (!closed.await(tickMillis, TimeUnit.MILLISECONDS)) {
                 step(host.isLeader());
@@ -110,211 +111,121 @@ final class Archiver implements AutoCloseable {
 
     /** Does the work that is due. After {@link #start}, only the archiver's thread may call this method. */
     void step(boolean leading) throws InterruptedException {
-        if (leading && !status.problem().isEmpty() && !hasElapsed(failedNanos, delay.dividedBy(4))) {
-            return;
+        if (leading && state instanceof Following) {
+            caughtUpMillis = host.millis();
+            state = new Starting();
         }
-        String problem = "";
         try {
-            if (leading && session == null) {
-                session = resume();
-            }
-            if (session != null) {
-                session.advance(leading);
+            if (leading ? isDue() : hasRest()) {
+                runRound(leading);
+                while (leading
+                        && closed.getCount() > 0
+                        && host.isLeader()
+                        && Objects.requireNonNull(exporter).fill()) {
+                    runRound(leading);
+                }
             }
         } catch (IOException | RuntimeException e) {
-            problem = FailureText.of(e);
-            failedNanos = nanoTime.getAsLong();
-            if (leading && status.problem().isEmpty()) {
-                log.warn("cannot archive the log: {}", problem);
+            if (leading && !(state instanceof Failed)) {
+                log.warn("cannot archive the log: {}", FailureText.of(e));
+            }
+            state = new Failed(FailureText.of(e), host.nanoTime());
+            closeExporter();
+        }
+        if (!leading) {
+            state = new Following();
+            closeExporter();
+        }
+    }
+
+    private boolean isDue() throws InterruptedException {
+        if (!(state instanceof Confirmed confirmed) || exporter == null) {
+            return !(state instanceof Failed failed) || hasElapsed(failed.nanos(), delay.dividedBy(4));
+        }
+        long nowMillis = host.millis();
+        boolean full = exporter.fill();
+        boolean idle = exporter.isEmpty() && confirmed.current();
+        if (idle) {
+            caughtUpMillis = nowMillis;
+        }
+        // Half of the delay remains for the upload itself, or for a failover.
+        return full || expedited.get() || hasElapsed(confirmed.nanos(), idle ? delay : delay.dividedBy(2));
+    }
+
+    private boolean hasRest() throws InterruptedException {
+        return exporter != null && (exporter.fill() || !exporter.isEmpty());
+    }
+
+    private void runRound(boolean leading) throws IOException, InterruptedException {
+        long startNanos = host.nanoTime();
+        Permit permit = leading ? gate.openOrStart() : gate.open();
+        long capturedMillis = leading ? capturedMillis() : 0;
+        List<StoredExcerpt> excerpts = new ArrayList<>();
+        boolean intact = permit.last.isPresent() && store.exists(permit.generation, permit.last.get());
+        permit.last.filter(last -> intact).ifPresent(excerpts::add);
+        Optional<Head> before = permit.head.filter(head -> intact);
+        if (!(state instanceof Confirmed known && before.equals(Optional.of(known.head())))) {
+            runs++;
+            state = state instanceof Confirmed ? new Starting() : state;
+            closeExporter();
+        }
+        if (exporter == null) {
+            exporter = host.archive()
+                    .export(permit.last
+                            .map(last -> intact
+                                    ? last.span().lastIndex() + 1
+                                    : last.span().firstIndex())
+                            .orElse(1L));
+        }
+        // An unfinished transaction has the time of its first part.
+        boolean current = upload(exporter, permit, excerpts) && exporter.isBetweenTransactions() && capturedMillis > 0;
+        StoredExcerpt last = excerpts.get(excerpts.size() - 1);
+        // A later transaction may have the same time as the last one.
+        long completeMillis = Math.max(
+                before.map(Head::completeMillis).orElse(0L),
+                Math.max(last.span().lastMillis() - 1, current ? capturedMillis : 0));
+        Head head = new Head(permit.owner, last, completeMillis, delay.toMillis());
+        permit.put(head);
+        for (StoredExcerpt excerpt : excerpts) { // The target may have been unmounted or rolled back in between.
+            if (!store.exists(permit.generation, excerpt)) {
+                throw new IOException(store.target().name() + " has lost " + excerpt.fileName());
             }
         }
-        if (session != null && (!leading || !problem.isEmpty())) {
-            session.exporter.close();
-            session = null;
-        }
-        status = leading
-                ? new Status(status.generation(), status.starts(), status.head(), problem)
-                : new Status(0, status.starts(), null, "");
+        caughtUpMillis = completeMillis;
+        state = new Confirmed(permit.generation, head, runs, current, startNanos);
     }
 
-    private Session resume() throws IOException, InterruptedException {
-        Membership cluster = host.membership();
-        int generation = ownGeneration(cluster);
-        Owner owner = store.owner(generation);
-        Head head;
-        try {
-            head = store.head(generation);
-        } catch (DamagedObjectException e) { // The generation is new, or its retained log must be written again.
-            head = new Head(0, 0, 0, 0);
-        }
-        requireSameHistory(head);
-        return new Session(owner, generation, host.archive().export(head.lastIndex() + 1), head);
-    }
-
-    /** Keeps a cluster whose disks were returned to an earlier state from continuing the history that it has lost. */
-    private void requireSameHistory(Head head) throws IOException, InterruptedException {
-        try (LogExporter exporter = host.archive().export(head.lastIndex() + 1)) {
-            boolean retained = head.lastIndex() > 0 && exporter.firstIndex() == head.lastIndex() + 1;
-            if (retained
-                    && exporter.seek()
-                            .filter(end ->
-                                    end.seq() == head.lastSeq() && end.timestampMillis() <= head.completeMillis() + 1)
-                            .isEmpty()) {
-                throw new IOException(store.objects().name() + " has transactions that this cluster lacks, as after a"
-                        + " return to old disks; rebuild from it, or give this cluster a new BACKUP_TARGET");
-            }
-        }
-    }
-
-    /** Returns the newest generation, after starting a new one if this cluster may do so. */
-    private int ownGeneration(Membership cluster) throws IOException {
-        List<Integer> generations = store.generations();
-        int newest = generations.isEmpty() ? 0 : generations.get(0);
-        if (newest == 0 || succeeds(cluster, generations)) {
-            store.claim(++newest, cluster.clusterId(), clock.millis());
-        }
-        Owner owner = store.owner(newest);
-        if (!owner.cluster().equals(cluster.clusterId())) {
-            throw new IOException(store.objects().name() + " holds the archive of another cluster, " + owner.cluster()
-                    + "; give this cluster its own BACKUP_TARGET, or rebuild that cluster with REBUILD_FROM");
-        }
-        return newest;
-    }
-
-    /** Returns whether this cluster has replaced the newest generation's cluster, and has never had a generation. */
-    private boolean succeeds(Membership cluster, List<Integer> generations) throws IOException {
-        String newestOwner = store.owner(generations.get(0)).cluster();
-        if (cluster.isOrReplaces(newestOwner)) {
-            return !newestOwner.equals(cluster.clusterId());
-        }
-        RebuildPoint origin = cluster.rebuild();
-        if (origin == null) {
-            return false;
-        }
-        boolean holdsOrigin = false;
-        for (int generation : generations) {
-            String owner = store.owner(generation).cluster();
-            if (cluster.isOrReplaces(owner)) {
+    /** Uploads excerpts and adds them to the list, which is not empty afterwards. Returns false if more remain. */
+    private boolean upload(LogExporter source, Permit permit, List<StoredExcerpt> excerpts)
+            throws IOException, InterruptedException {
+        long startNanos = host.nanoTime();
+        boolean required = expedited.getAndSet(false) || excerpts.isEmpty();
+        while (source.fill()) {
+            excerpts.add(permit.put(source.take()));
+            if (excerpts.size() > MAX_EXCERPTS_PER_ROUND || hasElapsed(startNanos, delay.dividedBy(4))) {
                 return false;
             }
-            holdsOrigin |= owner.equals(origin.cluster());
         }
-        if (holdsOrigin) {
-            requireSilence(generations.get(0));
+        if (required || !source.isEmpty()) {
+            excerpts.add(permit.put(source.take()));
         }
-        return holdsOrigin;
+        return true;
     }
 
-    /** Keeps a copy of a running cluster, such as one for a drill, from taking that cluster's archive. */
-    private void requireSilence(int generation) throws IOException {
-        Head head;
-        try {
-            head = store.head(generation);
-        } catch (DamagedObjectException e) { // A running cluster would write its head again.
-            head = new Head(0, 0, 0, delay.toMillis());
-        }
-        predecessorRuns |= predecessorHead != null && head.completeMillis() > predecessorHead.completeMillis();
-        if (predecessorRuns) {
-            throw new IOException("the cluster from which this one was rebuilt has written to "
-                    + store.objects().name()
-                    + " since; give this cluster its own BACKUP_TARGET, or stop that cluster and restart this one");
-        }
-        // While this node could not read the target, the predecessor may have been unable to write to it.
-        if (!head.equals(predecessorHead) || hasElapsed(predecessorPolledNanos, delay.plus(MAX_TICK))) {
-            predecessorHead = head;
-            predecessorSeenNanos = nanoTime.getAsLong();
-        }
-        predecessorPolledNanos = nanoTime.getAsLong();
-        long silentMillis = SILENT_HEARTBEATS * head.heartbeatMillis();
-        if (nanoTime.getAsLong() - predecessorSeenNanos < TimeUnit.MILLISECONDS.toNanos(silentMillis)) {
-            throw new IOException("this cluster takes over " + store.objects().name()
-                    + " once the previous cluster has been silent for " + silentMillis / 1000 + " s");
-        }
-    }
-
-    /** The archiving from one resumption to the end of the leadership, or to the first failure. */
-    private final class Session {
-        private final Owner owner;
-        private final int generation;
-        private final LogExporter exporter;
-        private Head head;
-        private boolean started;
-        private long headNanos = nanoTime.getAsLong() - delay.toNanos();
-        private long ownerCheckNanos = nanoTime.getAsLong();
-
-        Session(Owner owner, int generation, LogExporter exporter, Head head) {
-            this.owner = owner;
-            this.generation = generation;
-            this.exporter = exporter;
-            this.head = head;
-        }
-
-        /** Uploads what is due. A node that no longer leads uploads everything that it has. */
-        void advance(boolean leading) throws IOException, InterruptedException {
-            long capturedMillis = leading && hasElapsed(headNanos, delay.dividedBy(2)) ? capturedMillis() : 0;
-            while (exporter.fill()) {
-                upload();
-                writeHeadIfOlderThan(delay.dividedBy(2));
-                if (closed.getCount() == 0 || !host.isLeader()) {
-                    return;
-                }
-            }
-            // Half of the delay remains for the upload itself, or for a failover.
-            boolean unwritten = !exporter.isEmpty() || !head.equals(status.head());
-            Duration interval = unwritten ? delay.dividedBy(2) : delay;
-            if (leading ? hasElapsed(headNanos, interval) : unwritten) {
-                if (!exporter.isEmpty()) {
-                    upload();
-                }
-                if (leading) {
-                    head = new Head(
-                            head.lastIndex(),
-                            head.lastSeq(),
-                            Math.max(head.completeMillis(), capturedMillis),
-                            delay.toMillis());
-                }
-                writeHeadIfOlderThan(Duration.ZERO);
-            }
-            if (hasElapsed(ownerCheckNanos, OWNER_CHECK_INTERVAL)) {
-                ownerCheckNanos = nanoTime.getAsLong();
-                var unused = ownGeneration(host.membership());
-            }
-        }
-
-        private void upload() throws IOException {
-            LogExcerpt excerpt = exporter.take();
-            LogExcerpt.Span span = excerpt.span();
-            store.put(generation, owner.cluster(), excerpt);
-            if (head.lastIndex() > 0 && span.firstIndex() > head.lastIndex() + 1) {
-                host.recordEvent(
-                        "error",
-                        "The archive has a gap",
-                        "The log after transaction " + head.lastSeq() + " was deleted before it reached "
-                                + store.objects().name() + ". Later states can be rebuilt after the next backup.");
-            }
-            // A later transaction may have the same time.
-            long completeMillis = Math.max(head.completeMillis(), span.lastMillis() - 1);
-            head = new Head(span.lastIndex(), span.lastSeq(), completeMillis, delay.toMillis());
-        }
-
-        private void writeHeadIfOlderThan(Duration age) throws IOException {
-            if (hasElapsed(headNanos, age)) {
-                headNanos = nanoTime.getAsLong();
-                store.putHead(generation, owner, head);
-                status = new Status(generation, status.starts() + (started ? 0 : 1), head, "");
-                started = true;
-            }
+    private void closeExporter() {
+        if (exporter != null) {
+            exporter.close();
+            exporter = null;
         }
     }
 
     /** Returns a recent time before which the log has every acknowledged write, or 0 while the log lags behind. */
     private long capturedMillis() throws InterruptedException {
         if (barrier == null) {
-            long nowMillis = clock.millis();
-            barrier = barriers.submit(host::awaitCaptured, nowMillis);
+            barrier = barriers.submit(host::awaitCaptured, host.millis());
         }
         try {
-            long millis = barrier.get(Math.min(MAX_TICK.toMillis(), delay.toMillis() / 10), TimeUnit.MILLISECONDS);
+            long millis = barrier.get(tickMillis, TimeUnit.MILLISECONDS);
             barrier = null;
             return millis;
         } catch (ExecutionException e) {
@@ -327,7 +238,7 @@ final class Archiver implements AutoCloseable {
     }
 
     private boolean hasElapsed(long sinceNanos, Duration duration) {
-        return nanoTime.getAsLong() - sinceNanos >= duration.toNanos();
+        return host.nanoTime() - sinceNanos >= duration.toNanos();
     }
 
     /** Uploads the rest of the log if this node was archiving, and waits a few seconds for that. Idempotent. */

@@ -1,241 +1,265 @@
 package io.shareddb.api.admin.backup.archive;
 
 import io.shareddb.api.admin.backup.archive.ArchiveStore.Head;
+import io.shareddb.api.admin.backup.archive.ArchiveStore.Owner;
+import io.shareddb.api.admin.backup.archive.Archiver.Confirmed;
+import io.shareddb.api.admin.backup.archive.Survey.Base;
 import io.shareddb.api.admin.backup.store.Backup;
 import io.shareddb.api.admin.backup.store.BackupCodec;
+import io.shareddb.api.admin.backup.store.ObjectStore;
 import io.shareddb.api.admin.backup.store.TargetStore;
+import io.shareddb.api.admin.backup.store.TargetStore.Inventory;
 import io.shareddb.api.admin.monitor.ArchiveStatus;
-import io.shareddb.log.archive.LogArchive;
-import io.shareddb.log.archive.LogExcerpt;
+import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.FailureText;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Collectors;
 
 /**
  * Keeps the backup target able to rebuild the cluster. On the leader, it archives the log, starts a backup whenever
- * none leads to the present, and deletes the log before the oldest backup. One thread calls {@link #maintain}; the
- * other methods are thread-safe.
+ * none leads to the present, and deletes the log that no backup needs. One thread calls {@link #maintain}, and one
+ * calls {@link #prune}; the other methods are thread-safe.
  */
 public final class ContinuousArchive implements AutoCloseable {
-    private static final Duration SURVEY_INTERVAL = Duration.ofHours(1);
-    private static final Duration INVENTORY_INTERVAL = Duration.ofMinutes(1);
-    private static final Duration UNPROTECTED_INVENTORY_INTERVAL = Duration.ofSeconds(2);
+    private static final Duration MIN_INVENTORY_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration MAX_INVENTORY_INTERVAL = Duration.ofMinutes(1);
+    /** The age at which a confirmation no longer supports a claim, in addition to the archive delay. */
+    private static final Duration MAX_AGE = Duration.ofMinutes(2);
+
     private static final Duration MIN_RETRY_DELAY = Duration.ofSeconds(10);
     private static final Duration MAX_RETRY_DELAY = Duration.ofMinutes(30);
 
-    private final TargetStore target;
     private final ArchiveStore store;
+    private final TargetStore target;
     private final ArchiveHost host;
     private final Duration delay;
-    private final InstantSource clock;
-    private final LongSupplier nanoTime;
     private final Archiver archiver;
-    private volatile @Nullable Findings findings;
-    private volatile List<String> damagedBackups = List.of();
+    private final LogUpkeep upkeep;
+    private volatile Examination examination;
+    private BackupNeed need; // Confined to the maintaining thread.
+    private Optional<Inventory> pruned = Optional.empty(); // Confined to the pruning thread.
 
-    private volatile String surveyProblem = "";
-    private long inventoryNanos; // This field and those below belong to the maintaining thread.
-    private boolean backupRunning;
-    private long nextBackupNanos;
-    private Duration retryDelay = MIN_RETRY_DELAY;
-    private Instant lastProtected;
+    /** The outcome of the last examination of the target. */
+    private sealed interface Examination {
+        /** Returns the {@link ArchiveHost#nanoTime} of this outcome. */
+        long nanos();
+    }
+
+    private record Pending(long nanos) implements Examination {}
+
+    private record Unreadable(String problem, long nanos) implements Examination {}
+
+    private record Examined(Coverage coverage, long nanos) implements Examination {}
+
+    /** The time since which the target has needed a backup, and the next attempt to create one. */
+    private record BackupNeed(long sinceMillis, long nextNanos, Duration retryDelay) {}
 
     /**
-     * The result of a survey.
+     * The evidence that retention needs before it deletes a backup in the target.
      *
-     * @param starts the value of {@link Archiver.Status#starts} before the survey
-     * @param oldest the oldest backup from which the log leads to the present
-     * @param gaps the number of gaps after the oldest backup in the target
+     * @param base the newest backup from which the target can rebuild the present
+     * @param clusters this cluster and those that had the target before it
      */
-    private record Findings(int starts, long nanos, Set<Backup> backups, Optional<Backup> oldest, int gaps) {}
+    public record Protection(Backup base, Set<String> clusters) {
+        /** Returns whether the target can spare {@code backup}, given a fresh listing of its backups. */
+        public boolean canSpare(Backup backup, List<Backup> listed) {
+            return !backup.id().equals(base.id())
+                    && listed.stream().anyMatch(other -> other.id().equals(base.id()) && other.canSeedRebuild());
+        }
+    }
 
-    /** Starts to archive. A commit reaches {@code target} within {@code delay}. */
-    public ContinuousArchive(TargetStore target, BackupCodec codec, Duration delay, ArchiveHost host) {
-        this(
-                new ArchiveStore(target, codec),
-                host,
-                delay,
-                InstantSource.system(),
-                System::nanoTime,
-                Executors.newSingleThreadExecutor(DaemonThreads.factory("archive-barrier")));
+    /** Creates an archive that has not started. A commit will reach {@code objects} within {@code delay}. */
+    public ContinuousArchive(ObjectStore objects, BackupCodec codec, Duration delay, ArchiveHost host) {
+        this(objects, codec, delay, host, Executors.newSingleThreadExecutor(DaemonThreads.factory("archive-barrier")));
+    }
+
+    ContinuousArchive(
+            ObjectStore objects, BackupCodec codec, Duration delay, ArchiveHost host, ExecutorService barriers) {
+        this.store = new ArchiveStore(objects, codec);
+        ArchiveGate gate = new ArchiveGate(store, host, delay);
+        this.target = new TargetStore(objects, codec, gate::await);
+        this.host = host;
+        this.delay = delay;
+        this.archiver = new Archiver(store, gate, host, delay, barriers);
+        this.upkeep = new LogUpkeep(store, gate, host);
+        this.examination = new Pending(host.nanoTime());
+        this.need = new BackupNeed(host.millis(), host.nanoTime(), MIN_RETRY_DELAY);
+    }
+
+    public void start() {
         archiver.start();
     }
 
-    /** Creates an archive whose {@link #archiver} has not been started. */
-    ContinuousArchive(
-            ArchiveStore store,
-            ArchiveHost host,
-            Duration delay,
-            InstantSource clock,
-            LongSupplier nanoTime,
-            ExecutorService barriers) {
-        this.target = store.target();
-        this.store = store;
-        this.host = host;
-        this.delay = delay;
-        this.clock = clock;
-        this.nanoTime = nanoTime;
-        this.archiver = new Archiver(store, host, delay, clock, nanoTime, barriers);
-        this.inventoryNanos = nanoTime.getAsLong();
-        this.nextBackupNanos = inventoryNanos;
-        this.lastProtected = clock.instant();
+    /** Returns the store for backups, whose changes pass the same gate as those of the log. */
+    public TargetStore target() {
+        return target;
     }
 
     Archiver archiver() {
         return archiver;
     }
 
-    /** Does the work that is due. Call this method about once per second. May block for minutes. */
+    /** Examines the target and starts a backup, if either is due. Call this method about once per second. Blocks. */
     public void maintain() throws IOException {
-        Archiver.Status status = archiver.status();
-        Head head = status.head();
-        if (head == null) {
-            findings = null;
-            surveyProblem = "";
-        }
-        if (head == null || !status.problem().isEmpty()) {
+        if (!(archiver.state() instanceof Confirmed archived)) {
+            examination = new Pending(host.nanoTime());
             return;
         }
-        boolean backupEnded = backupRunning;
-        backupRunning = host.isBackupRunning();
-        backupEnded &= !backupRunning;
-        Findings current = findings;
-        boolean outdated = current == null
-                || !surveyProblem.isEmpty()
-                || backupEnded
-                || current.starts() != status.starts()
-                || nanoTime.getAsLong() - current.nanos() > SURVEY_INTERVAL.toNanos()
-                || current.oldest().filter(oldest -> !leadsToPresent(oldest)).isPresent();
-        Duration interval =
-                current != null && current.oldest().isPresent() ? INVENTORY_INTERVAL : UNPROTECTED_INVENTORY_INTERVAL;
-        if (outdated || nanoTime.getAsLong() - inventoryNanos > interval.toNanos()) {
-            inventoryNanos = nanoTime.getAsLong();
-            try {
-                survey(status, head, outdated ? null : current);
-                surveyProblem = "";
-            } catch (IOException | RuntimeException e) {
-                surveyProblem = "cannot examine " + target.name() + ": " + FailureText.of(e);
-                throw e;
-            }
+        Optional<Coverage> known = coverage(archived)
+                .filter(found -> found.awaitedIndex() > archived.head().mark().index()
+                        && host.nanoTime() - found.expiryNanos() < 0);
+        Duration interval = known.flatMap(Coverage::oldest).isPresent()
+                ? Collections.min(List.of(delay, MAX_INVENTORY_INTERVAL))
+                : MIN_INVENTORY_INTERVAL;
+        if (known.isPresent() && host.nanoTime() - examination.nanos() < interval.toNanos()) {
+            return;
+        }
+        boolean backupRunning = host.isBackupRunning(); // A backup that has ended by now is in the inventory.
+        Coverage found;
+        try {
+            Inventory inventory = target.inventory();
+            found = known.isPresent() && known.get().inventory().equals(inventory)
+                    ? known.get()
+                    : Coverage.examine(store, host, archived, inventory);
+            examination = new Examined(found, host.nanoTime());
+        } catch (IOException | RuntimeException e) {
+            examination = new Unreadable("cannot examine " + target.name() + ": " + FailureText.of(e), host.nanoTime());
+            throw e;
+        }
+        if (found.oldest().isPresent()) {
+            need = new BackupNeed(host.millis(), host.nanoTime(), MIN_RETRY_DELAY);
+        } else if (found.awaitedIndex() != Long.MAX_VALUE) {
+            archiver.expedite();
+        } else if (!backupRunning && host.nanoTime() - need.nextNanos() >= 0) {
+            startBackup();
         }
     }
 
-    /** Lists the backups, and the log too unless the backups are those of {@code known}. */
-    private void survey(Archiver.Status status, Head head, @Nullable Findings known) throws IOException {
-        TargetStore.Inventory inventory = target.inventory();
-        damagedBackups = inventory.problems();
-        String cluster = host.membership().clusterId();
-        List<Backup> backups = inventory.complete().stream()
-                .filter(backup -> backup.belongsTo(cluster))
-                .toList();
-        if (known != null && known.backups().equals(Set.copyOf(backups))) {
-            startBackupIfNeeded(known);
-            return;
+    private void startBackup() {
+        BackupNeed before = need;
+        need = new BackupNeed(
+                before.sinceMillis(),
+                host.nanoTime() + before.retryDelay().toNanos(),
+                Collections.min(List.of(before.retryDelay().multipliedBy(2), MAX_RETRY_DELAY)));
+        if (host.startBaseBackup(Instant.ofEpochMilli(before.sinceMillis()))) {
+            archiver.expedite(); // The last excerpt of an idle cluster may be damaged, or have the previous key.
+        } else {
+            need = before;
         }
-        Survey survey = Survey.of(store, status.generation(), backups, span -> true);
-        Optional<Backup> oldest = survey.bases().stream()
-                .filter(base -> survey.chainOf(base)
-                        .filter(chain -> chain.last().lastIndex() >= head.lastIndex())
-                        .isPresent())
-                .map(Survey.Base::backup)
-                .filter(this::leadsToPresent)
-                .reduce((newer, older) -> older);
-        long neededIndex = survey.bases().stream()
-                .flatMap(base -> base.start().stream())
-                .mapToLong(LogExcerpt.Span::firstIndex)
-                .min()
-                .orElse(0);
-        long chains = survey.chains().stream()
-                .filter(chain -> chain.last().lastIndex() >= neededIndex)
-                .count();
-        Findings found = new Findings(
-                status.starts(), nanoTime.getAsLong(), Set.copyOf(backups), oldest, (int) Math.max(0, chains - 1));
-        findings = found;
-        startBackupIfNeeded(found);
+    }
+
+    private Optional<Coverage> coverage(Confirmed archived) {
+        return examination instanceof Examined examined
+                        && isRecent(examined.nanos())
+                        && isRecent(archived.nanos())
+                        && examined.coverage().appliesTo(archived, host)
+                ? Optional.of(examined.coverage())
+                : Optional.empty();
+    }
+
+    private boolean isRecent(long nanos) {
+        return host.nanoTime() - nanos < MAX_AGE.plus(delay).toNanos();
+    }
+
+    private Optional<Coverage> coverageOfPresent() {
+        return archiver.state() instanceof Confirmed archived
+                ? coverage(archived).filter(found -> found.oldest().isPresent())
+                : Optional.empty();
+    }
+
+    /** Returns empty unless this node leads and has confirmed that the target can rebuild the present. */
+    public Optional<Protection> protection() {
+        return coverageOfPresent()
+                .map(found -> new Protection(
+                        found.bases().get(0).backup(),
+                        found.owners().values().stream().map(Owner::cluster).collect(Collectors.toSet())));
+    }
+
+    /** Deletes the log that no backup needs, if the backups have changed. May block for minutes. */
+    public void prune() throws IOException {
         // A backup that is unfinished, or whose manifest is damaged, may need older excerpts.
-        if (!backupRunning && inventory.problems().isEmpty() && neededIndex > 0) {
-            store.listExcerpts(status.generation(), span -> {
-                if (span.lastIndex() < neededIndex && host.isLeader()) {
-                    store.delete(status.generation(), span);
-                }
-            });
+        Optional<Coverage> due = coverageOfPresent()
+                .filter(found -> !pruned.equals(Optional.of(found.inventory()))
+                        && found.inventory().problems().isEmpty()
+                        && !host.isBackupRunning());
+        if (due.isPresent() && upkeep.prune(due.get())) {
+            pruned = due.map(Coverage::inventory);
         }
     }
 
-    /** Returns false if the family's own history has a gap after {@code backup}, as MongoDB's can. */
-    private boolean leadsToPresent(Backup backup) {
-        LogArchive history = host.archive();
-        return history.parsePosition(Objects.requireNonNull(backup.source()).position())
-                .filter(position -> position.leadsTo(history.committed().position()))
-                .isPresent();
-    }
-
-    private void startBackupIfNeeded(Findings current) {
-        if (current.oldest().isPresent()) {
-            retryDelay = MIN_RETRY_DELAY;
-            lastProtected = clock.instant();
-        } else if (!backupRunning && nanoTime.getAsLong() - nextBackupNanos >= 0) {
-            nextBackupNanos = nanoTime.getAsLong() + retryDelay.toNanos();
-            if (host.startBaseBackup(lastProtected)) {
-                retryDelay = Collections.min(List.of(retryDelay.multipliedBy(2), MAX_RETRY_DELAY));
-            } else {
-                nextBackupNanos = nanoTime.getAsLong();
-            }
-        }
+    /**
+     * Reads the log that a rebuild from {@code backup} needs, and returns the reason why it is unusable, if any. The
+     * status no longer counts on an excerpt that this method has found damaged. May block for minutes.
+     */
+    public Optional<String> verifyLogAfter(Backup backup, TaskContext task) throws IOException {
+        return backup.canSeedRebuild() ? upkeep.verifyAfter(backup, task) : Optional.empty();
     }
 
     /** Returns the state of the archive, or empty unless this node leads and has examined it. Does not block. */
     public Optional<ArchiveStatus> status() {
-        Archiver.Status status = archiver.status();
-        Head head = status.head();
-        Findings current = findings;
-        String problem = status.problem().isEmpty() ? surveyProblem : status.problem();
-        // A resumed archive may have a gap that earlier findings do not know.
-        if (head == null || current == null || current.starts() != status.starts()) {
-            return Optional.of(new ArchiveStatus(target.name(), null, null, null, null, 0, problem))
-                    .filter(unknown -> !problem.isEmpty());
+        Archiver.State state = archiver.state();
+        if (state instanceof Archiver.Following) {
+            return Optional.empty();
         }
-        Optional<Backup> oldest = current.oldest();
-        Instant complete = Instant.ofEpochMilli(head.completeMillis());
-        return Optional.of(new ArchiveStatus(
-                target.name(),
-                oldest.map(Backup::at).orElse(null),
-                oldest.map(Backup::seq).orElse(null),
-                oldest.map(backup -> Collections.max(List.of(backup.time(), complete))
-                                .toString())
-                        .orElse(null),
-                oldest.map(backup -> String.valueOf(Math.max(backup.lastSeq(), head.lastSeq())))
-                        .orElse(null),
-                current.gaps(),
-                problem.isEmpty() ? describeProblem(current, complete) : problem));
+        if (state instanceof Archiver.Failed failed) {
+            return Optional.of(withoutRange(0, failed.problem()));
+        }
+        Optional<String> late = Optional.of("the archive is more than " + delay.toSeconds() + " s behind")
+                .filter(text -> archiver.isLate());
+        Optional<ArchiveStatus> known = state instanceof Confirmed archived
+                ? coverage(archived).flatMap(found -> describe(archived.head(), found, late))
+                : Optional.empty();
+        Optional<String> problem = examination instanceof Unreadable unreadable
+                ? Optional.of(unreadable.problem())
+                : isRecent(examination.nanos())
+                        ? late
+                        : Optional.of("the listing of " + target.name() + " does not end");
+        return known.or(() -> problem.map(text -> withoutRange(0, text)));
     }
 
-    private String describeProblem(Findings current, Instant complete) {
-        if (current.oldest().isEmpty()) {
-            return current.gaps() > 0
-                    ? "the archive has a gap, so the present cannot be rebuilt until the next backup is complete"
-                    : "the cluster cannot be rebuilt until its first backup is in " + target.name();
+    private Optional<ArchiveStatus> describe(Head head, Coverage found, Optional<String> late) {
+        Optional<Base> oldest = found.oldest();
+        if (oldest.isEmpty()) {
+            return Optional.of(withoutRange(
+                    found.gaps(),
+                    found.gaps() > 0
+                            ? "the archive has a gap, so the present cannot be rebuilt until the next backup is complete"
+                            : "the cluster cannot be rebuilt until its first backup"
+                                    + (store.codec().suffix().isEmpty() ? "" : " with the current BACKUP_KEY")
+                                    + " is in " + target.name()));
         }
-        // The head of an idle cluster is written once per delay.
-        Duration tolerance = delay.multipliedBy(2).plusSeconds(5);
-        return complete.plus(tolerance).isBefore(clock.instant())
-                ? "the archive is more than " + tolerance.toSeconds() + " s behind"
-                : damagedBackups.stream()
-                        .findFirst()
-                        .map(damage -> damage + ", so no old log is deleted")
-                        .orElse("");
+        Backup backup = oldest.get().backup();
+        long from = Math.max(
+                Math.min(backup.time().toEpochMilli(), head.completeMillis()),
+                Math.max(oldest.get().millis(), head.owner().sinceMillis()));
+        long toSeq = head.last().span().lastSeq();
+        if (from > head.completeMillis() || backup.lastSeq() > toSeq) {
+            return Optional.empty(); // The next head completes the first moment.
+        }
+        return Optional.of(new ArchiveStatus(
+                target.name(),
+                Instant.ofEpochMilli(from).toString(),
+                backup.seq(),
+                Instant.ofEpochMilli(head.completeMillis()).toString(),
+                String.valueOf(toSeq),
+                found.gaps(),
+                late.or(() -> found.inventory().problems().stream()
+                                .findFirst()
+                                .map(damage -> damage + ", so no old log is deleted"))
+                        .orElse("")));
+    }
+
+    private ArchiveStatus withoutRange(int gaps, String problem) {
+        return new ArchiveStatus(target.name(), null, null, null, null, gaps, problem);
     }
 
     /** Archives the rest of the log, and stops. Call this method before the log closes. Idempotent. */

@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -35,20 +36,20 @@ import java.nio.file.StandardOpenOption;
 import java.security.DigestInputStream;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,7 +59,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Rebuild {
     private static final Logger log = LoggerFactory.getLogger(Rebuild.class);
-    private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
     /** Most excerpts are small, so the latency of each request would limit a single download. */
@@ -70,8 +71,8 @@ public final class Rebuild {
     private final Path directory;
     private final Consumer<String> status;
     private final Estimate estimate = new Estimate(System::nanoTime);
-    private final Set<Object> damaged = new HashSet<>();
-    private final List<String> problems = new ArrayList<>();
+    private final RebuildSource.Exclusions excluded =
+            new RebuildSource.Exclusions(new LinkedHashMap<>(), new LinkedHashMap<>());
     private String phase = "";
     private long loggedNanos;
 
@@ -81,9 +82,8 @@ public final class Rebuild {
         void install(EngineInstallation.Seed seed) throws IOException, InterruptedException;
     }
 
-    private interface Transfer<T> {
-        T run() throws IOException, InterruptedException;
-    }
+    /** The objects of one attempt. */
+    private record Plan(RebuildSource.Contents contents, Backup backup, List<StoredExcerpt> excerpts) {}
 
     /**
      * Prepares a rebuild.
@@ -100,7 +100,7 @@ public final class Rebuild {
     }
 
     /**
-     * Runs the rebuild. If an object is damaged, it reaches the same state from other objects where possible.
+     * Runs the rebuild. If a backup or an excerpt fails, it reaches the same state from other objects where possible.
      *
      * @throws RebuildException if the state cannot be reached
      */
@@ -108,7 +108,7 @@ public final class Rebuild {
         try {
             DurableFiles.createDirectories(directory);
             while (!attempt(installer)) {
-                log.warn("the rebuild looks for another way, because {}", problems.get(problems.size() - 1));
+                requireRunning();
             }
             Folders.delete(directory);
         } catch (IOException | EngineException | LogCorruptException e) {
@@ -119,61 +119,93 @@ public final class Rebuild {
         }
     }
 
-    /** Returns false if the attempt has found a damaged object. */
-    private boolean attempt(Installer installer) throws IOException, InterruptedException {
-        RebuildSource.Contents contents = retrying(() -> source.examine(point.generation(), damaged, problems));
+    private Plan plan() throws IOException {
+
+        RebuildSource.Contents contents = source.examine(point.generation(), Optional.of(point.history()), excluded);
         if (!contents.cluster().equals(point.cluster())) {
-            throw new RebuildException(store.objects().name() + " is not the archive from which this cluster formed");
+            throw new RebuildException(store.target().name() + " is not the archive from which this cluster formed");
         }
-        Survey.Base base = RebuildSource.requireBaseFor(contents, point.seq());
-        Backup backup = base.backup();
+        Backup backup = contents.backupFor(point);
+        if (backup.lastSeq() == point.seq()) {
+            return new Plan(contents, backup, List.of());
+        }
+        List<StoredExcerpt> excerpts = contents.survey()
+                .excerptsAfter(
+                        backup.lastSeq(), contents.baseFor(point).orElseThrow().chain());
+        long before = excerpts.stream()
+                .filter(excerpt -> excerpt.span().lastSeq() < point.seq())
+                .count();
+        return new Plan(contents, backup, excerpts.subList(0, (int) before + 1));
+    }
+
+    /** Returns false if the attempt has excluded an object. */
+    private boolean attempt(Installer installer) throws IOException, InterruptedException {
+        Plan plan = retrying(this::plan);
+        Backup backup = plan.backup();
+        deleteBackupsExcept(backup);
         Path index = directory.resolve("index");
         Folders.delete(index);
-        try (ImportedLog history =
-                new ImportedLog(Files.createDirectory(index), source.families(), this::readExcerpt)) {
-            Optional<HistoryRange> replay = Optional.empty();
-            if (backup.lastSeq() < point.seq()) {
-                if (!importLog(base.start().orElseThrow(), history)) {
-                    return false;
-                }
-                replay = Optional.of(range(history.archive(), backup, contents));
+        Map<Span, StoredExcerpt> names =
+                plan.excerpts().stream().collect(Collectors.toMap(StoredExcerpt::span, name -> name));
+        try (ImportedLog history = new ImportedLog(
+                Files.createDirectory(index),
+                source.families(),
+                span -> readExcerpt(Objects.requireNonNull(names.get(span))))) {
+            if (!importLog(plan.excerpts(), history)) {
+                return false;
             }
+            Optional<HistoryRange> replay =
+                    names.isEmpty() ? Optional.empty() : Optional.of(range(history.archive(), backup, plan.contents()));
             try {
                 install(backup, download(backup), replay, installer);
                 return true;
-            } catch (DamagedObjectException e) {
-                Files.deleteIfExists(directory.resolve(backup.file()));
-                return exclude(backup.id(), e);
+            } catch (IOException | RuntimeException e) {
+                requireRunning();
+                return exclude(
+                        excluded.backups(),
+                        backup.id(),
+                        "the attempt with " + backup.id() + " failed: " + FailureText.of(e));
             }
         }
     }
 
-    private boolean exclude(Object object, DamagedObjectException problem) {
-        damaged.add(object);
-        problems.add(String.valueOf(problem.getMessage()));
+    /** Makes room for a download. The last backup that failed stays, so that a restart need not download it again. */
+    private void deleteBackupsExcept(Backup backup) throws IOException {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "b-*")) {
+            for (Path file : files) {
+                if (!file.endsWith(backup.file())) {
+                    Files.delete(file);
+                }
+            }
+        }
+    }
+
+    private <T> boolean exclude(Map<T, String> objects, T object, String problem) {
+        objects.put(object, problem);
+        log.warn("the rebuild looks for another way, because {}", problem);
         return false;
     }
 
     /** Returns false if an excerpt is damaged. */
-    private boolean importLog(Span start, ImportedLog history) throws IOException, InterruptedException {
-        List<Span> spans = retrying(() -> listFrom(start));
+    private boolean importLog(List<StoredExcerpt> excerpts, ImportedLog history)
+            throws IOException, InterruptedException {
         ExecutorService threads = Executors.newFixedThreadPool(PARALLEL_DOWNLOADS, DaemonThreads.factory("rebuild"));
         try {
             Queue<Future<?>> prefetches = new ArrayDeque<>();
-            for (int i = 0, next = 0; i < spans.size(); i++) {
-                for (; next < Math.min(spans.size(), i + 2 * PARALLEL_DOWNLOADS); next++) {
-                    Span ahead = spans.get(next);
+            for (int i = 0, next = 0; i < excerpts.size(); i++) {
+                for (; next < Math.min(excerpts.size(), i + 2 * PARALLEL_DOWNLOADS); next++) {
+                    StoredExcerpt ahead = excerpts.get(next);
                     prefetches.add(threads.submit(() -> downloadExcerpt(ahead)));
                 }
-                report("downloading the log", i, spans.size());
+                report("downloading the log", i, excerpts.size());
                 awaitQuietly(prefetches.remove());
-                Span span = spans.get(i);
+                StoredExcerpt excerpt = excerpts.get(i);
                 try {
-                    var unused = retrying(() -> downloadExcerpt(span));
-                    history.add(readExcerpt(span));
+                    var unused = retrying(() -> downloadExcerpt(excerpt));
+                    history.add(readExcerpt(excerpt));
                 } catch (DamagedObjectException e) {
-                    Files.deleteIfExists(directory.resolve(ArchiveStore.fileName(span)));
-                    return exclude(span, e);
+                    Files.deleteIfExists(directory.resolve(excerpt.fileName()));
+                    return exclude(excluded.excerpts(), excerpt, String.valueOf(e.getMessage()));
                 }
             }
             return true;
@@ -191,38 +223,23 @@ public final class Rebuild {
         }
     }
 
-    /** Lists the excerpts from {@code start} to the one that completes the requested transaction. */
-    private List<Span> listFrom(Span start) throws IOException {
-        List<Span> spans = new ArrayList<>(List.of(start));
-        store.listExcerpts(point.generation(), span -> {
-            Span last = spans.get(spans.size() - 1);
-            if (last.lastSeq() < point.seq() && span.lastIndex() > last.lastIndex() && !damaged.contains(span)) {
-                spans.add(span);
-            }
-        });
-        return spans;
-    }
-
-    private Path downloadExcerpt(Span span) throws IOException {
-        Path file = directory.resolve(ArchiveStore.fileName(span));
+    private Path downloadExcerpt(StoredExcerpt excerpt) throws IOException {
+        Path file = directory.resolve(excerpt.fileName());
         if (Files.notExists(file)) {
-            DurableFiles.write(file, store.fetch(point.generation(), span), unused -> {});
+            DurableFiles.write(file, store.fetch(point.generation(), excerpt), unused -> {});
         }
         return file;
     }
 
-    private LogExcerpt readExcerpt(Span span) throws IOException {
-        byte[] stored = Files.readAllBytes(directory.resolve(ArchiveStore.fileName(span)));
-        return store.decode(point.generation(), point.cluster(), span, stored);
+    private LogExcerpt readExcerpt(StoredExcerpt excerpt) throws IOException {
+        byte[] stored = Files.readAllBytes(directory.resolve(excerpt.fileName()));
+        return store.decode(point.generation(), excerpt, stored);
     }
 
     private HistoryRange range(LogArchive history, Backup backup, RebuildSource.Contents contents)
-            throws IOException, InterruptedException {
+            throws InterruptedException {
         String from = Objects.requireNonNull(backup.source()).position();
         EnginePosition start = history.parsePosition(from).orElseThrow();
-        if (history.committed().seq() < point.seq()) {
-            throw new IOException("the archive changed during the rebuild; start the node again");
-        }
         if (!start.leadsTo(history.positionAt(point.seq()))) { // The family's own history has a gap.
             long reachable = backup.lastSeq();
             for (long beyond = point.seq(); beyond - reachable > 1; ) {
@@ -233,10 +250,11 @@ public final class Rebuild {
                     beyond = middle;
                 }
             }
-            long millis = TransactionHistory.find(history, reachable, RETRY_DELAY)
+            long millis = TransactionHistory.find(history, reachable, READ_TIMEOUT)
                     .map(TransactionRecord::timestampMillis)
                     .orElse(backup.time().toEpochMilli());
-            throw contents.refuse("the engine's own log had a gap", Optional.of(new Moment(reachable, millis)));
+            throw contents.refuse(
+                    "the engine's own log had a gap", Optional.of(contents.describe(new Moment(reachable, millis))));
         }
         return new HistoryRange(history, from, history.positionAt(point.seq()), point.seq());
     }
@@ -245,7 +263,7 @@ public final class Rebuild {
     private Path download(Backup backup) throws IOException, InterruptedException {
         Path file = directory.resolve(backup.file());
         boolean resumed = Files.exists(file);
-        String name = store.objects().name() + backup.file();
+        String name = store.target().name() + backup.file();
         boolean unused = retrying(() -> {
             long bytes = file.toFile().length();
             if (bytes > 0) {
@@ -288,37 +306,28 @@ public final class Rebuild {
     private void install(Backup backup, Path file, Optional<HistoryRange> replay, Installer installer)
             throws IOException, InterruptedException {
         try (InputStream stored = observe(file, "installing " + backup.id());
-                InputStream content = decode(backup, stored)) {
+                InputStream content = store.codec().decode(stored)) {
             long transactions = point.seq() - backup.lastSeq();
             installer.install(new EngineInstallation.Seed(
                     content,
                     replay,
                     new TaskContext(directory, activity -> requireRunning()),
                     seq -> report("replaying the log", Math.max(0, seq - backup.lastSeq()), transactions)));
-        } catch (DumpException e) {
-            throw new DamagedObjectException(store.objects().name() + backup.file(), e);
         }
     }
 
-    private InputStream decode(Backup backup, InputStream stored) throws DamagedObjectException {
-        try {
-            return store.codec().decode(stored);
-        } catch (IOException e) { // The node that wrote this backup had another key.
-            throw new DamagedObjectException(store.objects().name() + backup.file(), e);
-        }
-    }
-
-    private <T> T retrying(Transfer<T> transfer) throws DamagedObjectException, InterruptedException {
-        while (true) {
+    /** Retries without limit. An object counts as missing only while the rest of the archive is there. */
+    private <T> T retrying(RebuildSource.Transfer<T> transfer) throws IOException, InterruptedException {
+        RebuildSource.Transfer<T> checked = () -> {
             try {
                 return transfer.run();
             } catch (DamagedObjectException e) {
-                throw e;
-            } catch (IOException e) {
-                publish("waiting", "the rebuild waits for its source: " + FailureText.of(e));
-                TimeUnit.MILLISECONDS.sleep(RETRY_DELAY.toMillis());
+                throw store.generations().isEmpty()
+                        ? new IOException(store.target().name() + " is empty", e)
+                        : e;
             }
-        }
+        };
+        return source.retrying(checked, Long.MAX_VALUE, reason -> publish("waiting", reason));
     }
 
     private static void requireRunning() throws InterruptedIOException {

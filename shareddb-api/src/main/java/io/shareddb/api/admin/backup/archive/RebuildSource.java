@@ -3,6 +3,11 @@ package io.shareddb.api.admin.backup.archive;
 import io.shareddb.api.admin.backup.archive.ArchiveStore.DamagedObjectException;
 import io.shareddb.api.admin.backup.archive.ArchiveStore.Head;
 import io.shareddb.api.admin.backup.archive.ArchiveStore.Owner;
+import io.shareddb.api.admin.backup.archive.RequestedState.AtBackup;
+import io.shareddb.api.admin.backup.archive.RequestedState.AtSeq;
+import io.shareddb.api.admin.backup.archive.RequestedState.AtTime;
+import io.shareddb.api.admin.backup.archive.Survey.Base;
+import io.shareddb.api.admin.backup.archive.Survey.Chain;
 import io.shareddb.api.admin.backup.store.Backup;
 import io.shareddb.api.admin.backup.store.BackupCodec;
 import io.shareddb.api.admin.backup.store.ObjectStore;
@@ -12,18 +17,23 @@ import io.shareddb.engine.EngineKind;
 import io.shareddb.log.archive.LogExcerpt;
 import io.shareddb.log.archive.LogExcerpt.Moment;
 import io.shareddb.log.archive.LogExcerpt.Span;
+import io.shareddb.log.archive.LogMark;
+import io.shareddb.log.io.FailureText;
 import io.shareddb.log.position.PositionCodec;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.time.Duration;
 import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
-import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
-import java.util.regex.Pattern;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -34,216 +44,352 @@ import org.slf4j.LoggerFactory;
  * exactly is refused, and never replaced by an earlier one. Thread-safe; methods block.
  */
 public final class RebuildSource {
-    /** The syntax of a requested state: {@code latest}, a time, {@code [generation:]seq} or the ID of a backup. */
-    public static final Pattern POINT = Pattern.compile(
-            "latest|\\d{4}-\\d\\d-\\d\\dT[\\d:.]+(Z|[+-][\\d:]+)|(\\d{1,6}:)?\\d{1,18}|b-\\d{8}-\\d{6}-[0-9a-f]{4}");
-
     private static final Logger log = LoggerFactory.getLogger(RebuildSource.class);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
+    /** A wrong address looks like an outage, so the first accesses give up at last. A started rebuild never does. */
+    private static final int FIRST_ATTEMPTS = 60;
 
-    private final TargetStore target;
     private final ArchiveStore store;
+    private final TargetStore target;
     private final List<? extends PositionCodec> families;
+    private final Duration retryDelay;
+
+    /** The objects that a rebuild could not use, each with the reason. The keys of {@code backups} are their IDs. */
+    record Exclusions(Map<String, String> backups, Map<StoredExcerpt, String> excerpts) {
+        static final Exclusions NONE = new Exclusions(Map.of(), Map.of());
+    }
+
+    /** An access to the source that can be repeated. */
+    interface Transfer<T> {
+        T run() throws IOException, InterruptedException;
+    }
 
     /** The contents of one generation, and the problems that its listing has revealed. */
-    record Contents(int generation, String cluster, Survey survey, List<String> problems) {
+    record Contents(int generation, String cluster, Survey survey, Set<String> problems) {
         /** Returns the refusal of a state at or after {@code seq}, which names the last recoverable point. */
         RebuildException refuse(long seq, String reason) {
-            return refuse(reason, survey.lastReachBefore(seq));
+            return refuse(reason, lastPointBefore(seq));
         }
 
-        RebuildException refuse(String reason, Optional<Moment> last) {
-            return new RebuildException(Stream.concat(Stream.of(reason), problems.stream())
-                            .collect(Collectors.joining("; "))
-                    + ". "
-                    + last.map(moment -> describe(generation, moment))
-                            .orElseGet(() -> "No earlier point of generation " + generation + " is recoverable."));
+        RebuildException refuse(String reason, Optional<String> lastPoint) {
+            return new RebuildException(
+                    Stream.concat(Stream.of(reason), problems.stream()).collect(Collectors.joining("; ")) + ". "
+                            + lastPoint.orElseGet(
+                                    () -> "No earlier point of generation " + generation + " is recoverable."));
+        }
+
+        RebuildException unreachable(long seq) {
+            return refuse(
+                    seq,
+                    "transaction " + seq + " cannot be reached, because "
+                            + (lastPointBefore(seq).isPresent()
+                                    ? "a part of the log before it is missing or damaged"
+                                    : "no intact backup precedes it"));
+        }
+
+        Optional<String> lastPointBefore(long seq) {
+            return lastPointBefore(seq, Instant.MAX);
+        }
+
+        Optional<String> lastPointBefore(long seq, Instant time) {
+            Optional<Moment> end = survey.bases()
+                    .map(base -> base.chain().last())
+                    .filter(last -> last.lastSeq() < seq)
+                    .map(last -> new Moment(last.lastSeq(), last.lastMillis()))
+                    .max(Comparator.comparingLong(Moment::seq));
+            return survey.seeds().stream()
+                    .filter(seed -> seed.lastSeq() <= seq && !seed.time().isAfter(time))
+                    .filter(seed -> seed.lastSeq() > end.map(Moment::seq).orElse(-1L))
+                    .findFirst()
+                    .map(seed -> describe(new Moment(seed.lastSeq(), seed.time().toEpochMilli()), seed.id()))
+                    .or(() -> end.map(this::describe));
+        }
+
+        String describe(Moment moment) {
+            return describe(moment, generation + ":" + moment.seq());
+        }
+
+        private static String describe(Moment moment, String at) {
+            return "The last recoverable point is transaction " + moment.seq() + " of "
+                    + Instant.ofEpochMilli(moment.millis())
+                    + ". To give up the later commits, start with empty data directories and REBUILD_AT=" + at;
+        }
+
+        /** Returns the newest backup that leads to {@code point}, whose history must be the tip of the survey. */
+        Backup backupFor(RebuildPoint point) {
+            return survey.seeds().stream()
+                    .filter(seed -> seed.lastSeq() == point.seq() && seed.mark().equals(point.history()))
+                    .findFirst()
+                    .or(() -> baseFor(point).map(Base::backup))
+                    .orElseThrow(() -> unreachable(point.seq()));
+        }
+
+        Optional<Base> baseFor(RebuildPoint point) {
+            return survey.bases()
+                    .filter(base -> survey.containsTip(base.chain()) && base.reaches(point.seq()))
+                    .findFirst();
+        }
+
+        RebuildPoint point(long seq, LogMark history) {
+            return new RebuildPoint(cluster, generation, seq, history);
         }
     }
 
     public RebuildSource(ObjectStore objects, BackupCodec codec, List<? extends PositionCodec> families) {
-        this.target = new TargetStore(objects, codec);
-        this.store = new ArchiveStore(target, codec);
-        this.families = families;
+        this(objects, codec, families, RETRY_DELAY);
     }
 
-    private static String describe(int generation, Moment moment) {
-        return "The last recoverable point is transaction " + moment.seq() + " of "
-                + Instant.ofEpochMilli(moment.millis())
-                + ". To give up the later commits, start with empty data directories and REBUILD_AT=" + generation + ":"
-                + moment.seq();
+    RebuildSource(ObjectStore objects, BackupCodec codec, List<? extends PositionCodec> families, Duration retryDelay) {
+        this.store = new ArchiveStore(objects, codec);
+        this.target = store.target();
+        this.families = families;
+        this.retryDelay = retryDelay;
+    }
+
+    /** Returns the name of the engine family in the archived log. Waits and fails as {@link #resolve} does. */
+    public String family(Consumer<String> status) {
+        return start(() -> owners().values().iterator().next().family(), status);
     }
 
     /**
      * Finds the requested state, and checks that all its objects exist and that the key fits.
      *
-     * @param at a text that matches {@link #POINT}
      * @param engine this node's engine, or empty on a witness
-     * @throws RebuildException if the state cannot be reached, or if the target cannot be read
+     * @param status receives the reason before each retry
+     * @throws RebuildException if the state cannot be reached, or if the target stays unreadable for minutes
      */
-    public RebuildPoint resolve(String at, Optional<EngineKind> engine) {
+    public RebuildPoint resolve(RequestedState at, Optional<EngineKind> engine, Consumer<String> status) {
+        return start(
+                () -> {
+                    RebuildPoint point = choose(at);
+                    Backup base = examine(point.generation(), Optional.of(point.history()), Exclusions.NONE)
+                            .backupFor(point);
+                    String writer = Objects.requireNonNull(base.source()).engine();
+                    if (engine.isPresent()
+                            && !(writer + ".").startsWith(engine.get().series() + ".")) {
+                        throw new RebuildException("the backups come from " + writer + ", but this node has "
+                                + engine.get().describe() + ". Set ENGINE_BINARY to the same series");
+                    }
+                    log.info(
+                            "the rebuild starts from {} and ends at transaction {}: generation={} cluster={}",
+                            base.id(),
+                            point.seq(),
+                            point.generation(),
+                            point.cluster());
+                    return point;
+                },
+                status);
+    }
+
+    private <T> T start(Transfer<T> transfer, Consumer<String> status) {
         try {
-            List<Integer> generations = store.generations();
-            if (generations.isEmpty()) {
-                throw new RebuildException(target.name() + " holds no archive");
-            }
-            Contents contents = examine(chooseGeneration(at, generations), Set.of(), List.of());
-            requireBase(contents, generations, engine);
-            long seq = chooseSeq(at, contents);
-            Backup base = requireBaseFor(contents, seq).backup();
-            log.info(
-                    "the rebuild starts from {} and ends at transaction {}: generation={} cluster={}",
-                    base.id(),
-                    seq,
-                    contents.generation(),
-                    contents.cluster());
-            return new RebuildPoint(contents.cluster(), contents.generation(), seq);
-        } catch (IOException | DateTimeParseException e) {
+            return retrying(
+                    () -> {
+                        try {
+                            return transfer.run();
+                        } catch (AccessDeniedException e) {
+                            throw new RebuildException(e);
+                        }
+                    },
+                    FIRST_ATTEMPTS,
+                    status);
+        } catch (IOException e) {
             throw new RebuildException(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new RebuildException("the rebuild was stopped");
         }
     }
 
-    private int chooseGeneration(String at, List<Integer> generations) throws IOException {
-        if (at.matches("\\d+:\\d+")) {
-            return Integer.parseInt(at.substring(0, at.indexOf(':')));
-        }
-        Backup backup = Backup.isId(at) ? target.manifest(at) : null;
-        for (int generation : generations) {
-            if (backup != null
-                    ? backup.belongsTo(store.owner(generation).cluster())
-                    : !isTime(at) || store.owner(generation).sinceMillis() <= millisOf(at)) {
-                return generation;
-            }
-        }
-        throw new RebuildException(at + " is not part of the archive in " + target.name() + ", which starts at "
-                + Instant.ofEpochMilli(
-                        store.owner(generations.get(generations.size() - 1)).sinceMillis()));
-    }
-
-    private static boolean isTime(String at) {
-        return at.contains("T");
-    }
-
-    private static long millisOf(String time) {
-        return OffsetDateTime.parse(time).toInstant().toEpochMilli();
-    }
-
-    /**
-     * Lists a generation.
-     *
-     * @param damaged the excerpts and the IDs of the backups that must not be used
-     */
-    Contents examine(int generation, Set<Object> damaged, List<String> knownProblems) throws IOException {
-        Owner owner = store.owner(generation);
-        TargetStore.Inventory inventory = target.inventory();
-        List<Backup> backups = inventory.complete().stream()
-                .filter(backup -> backup.belongsTo(owner.cluster()) && !damaged.contains(backup.id()))
-                .toList();
-        Survey survey = Survey.of(store, generation, backups, span -> !damaged.contains(span));
-        return new Contents(
-                generation,
-                owner.cluster(),
-                survey,
-                Stream.concat(knownProblems.stream(), inventory.problems().stream())
-                        .toList());
-    }
-
-    /** Refuses a generation without a backup, and one of another engine. */
-    private void requireBase(Contents contents, List<Integer> generations, Optional<EngineKind> engine)
-            throws IOException {
-        if (contents.survey().bases().isEmpty()) {
-            String reason = "generation " + contents.generation() + " in " + target.name() + " has no usable backup";
-            for (int older : generations) {
-                Optional<Moment> last = older < contents.generation()
-                        ? examine(older, Set.of(), List.of()).survey().lastReachBefore(Long.MAX_VALUE)
-                        : Optional.empty();
-                if (last.isPresent()) {
-                    throw new Contents(older, "", contents.survey(), contents.problems()).refuse(reason, last);
+    <T> T retrying(Transfer<T> transfer, long attempts, Consumer<String> status)
+            throws IOException, InterruptedException {
+        for (long attempt = 1; ; attempt++) {
+            try {
+                return transfer.run();
+            } catch (IOException e) {
+                if (e instanceof DamagedObjectException || attempt == attempts) {
+                    throw e;
                 }
+                status.accept("the rebuild waits for its source: " + FailureText.of(e));
+                TimeUnit.NANOSECONDS.sleep(retryDelay.toNanos());
             }
-            throw contents.refuse(reason, Optional.empty());
-        }
-        String writer = Objects.requireNonNull(
-                        contents.survey().bases().get(0).backup().source())
-                .engine();
-        if (engine.isPresent() && !(writer + ".").startsWith(engine.get().series() + ".")) {
-            throw new RebuildException("the backups come from " + writer + ", but this node has "
-                    + engine.get().describe() + ". Set ENGINE_FAMILY and ENGINE_BINARY to the same series");
         }
     }
 
-    private long chooseSeq(String at, Contents contents) throws IOException {
-        if (Backup.isId(at)) {
-            return target.manifest(at).lastSeq();
+    private Map<Integer, Owner> owners() throws IOException {
+        Map<Integer, Owner> owners = store.readableOwners();
+        if (owners.isEmpty()) {
+            throw new RebuildException(target.name() + " holds no archive");
         }
-        if (at.matches("[\\d:]+")) {
-            return Long.parseLong(at.substring(at.indexOf(':') + 1));
+        return owners;
+    }
+
+    private RebuildPoint choose(RequestedState at) throws IOException {
+        if (at instanceof AtSeq requested
+                && requested.generation().isPresent()) { // Later generations may be unreadable.
+            return atSeq(requested.seq(), examine(requested.generation().get(), Exclusions.NONE));
         }
-        if (isTime(at)) {
-            OptionalLong seq = seqAt(millisOf(at), contents);
-            if (seq.isPresent()) {
-                return seq.getAsLong();
+        Map<Integer, Owner> owners = owners();
+        if (at instanceof AtBackup requested) {
+            Backup backup = target.list().stream()
+                    .filter(listed -> listed.id().equals(requested.id()))
+                    .findFirst()
+                    .orElseThrow(
+                            () -> new RebuildException(target.name() + " has no readable backup " + requested.id()));
+            int generation = newest(owners, owner -> backup.belongsTo(owner.cluster()), requested.id());
+            return new RebuildPoint(store.owner(generation).cluster(), generation, backup.lastSeq(), backup.mark());
+        }
+        if (at instanceof AtTime requested) {
+            Instant time = requested.time();
+            int generation =
+                    newest(owners, owner -> !time.isBefore(Instant.ofEpochMilli(owner.sinceMillis())), time.toString());
+            return atTime(time, examineWithBackup(generation, owners));
+        }
+        Contents newest = examineWithBackup(owners.keySet().iterator().next(), owners);
+        return at instanceof AtSeq requested ? atSeq(requested.seq(), newest) : latest(newest);
+    }
+
+    private int newest(Map<Integer, Owner> owners, Predicate<Owner> matches, String requested) {
+        long start =
+                owners.values().stream().mapToLong(Owner::sinceMillis).min().orElseThrow();
+        return owners.entrySet().stream()
+                .filter(entry -> matches.test(entry.getValue()))
+                .map(Map.Entry::getKey)
+                .findFirst()
+                .orElseThrow(() -> new RebuildException(requested + " is not part of the archive in " + target.name()
+                        + ", which starts at " + Instant.ofEpochMilli(start)));
+    }
+
+    Contents examine(int generation, Optional<LogMark> tip, Exclusions excluded) throws IOException {
+        Owner owner = store.owner(generation);
+        if (families.stream().noneMatch(family -> family.name().equals(owner.family()))) {
+            throw new RebuildException(target.name() + " holds an archive of " + owner.family()
+                    + ", which this node's ENGINE_FAMILY cannot run");
+        }
+        String cluster = owner.cluster();
+        TargetStore.Inventory inventory = target.inventory();
+        Set<String> problems = new LinkedHashSet<>(excluded.backups().values());
+        problems.addAll(excluded.excerpts().values());
+        problems.addAll(inventory.problems());
+        List<String> keys = store.codec().keyIds(cluster);
+        Predicate<String> known = key -> {
+            if (!keys.contains(key)) {
+                problems.add("some objects have another key, which BACKUP_KEY_PREVIOUS can supply");
+            }
+            return keys.contains(key);
+        };
+        List<Backup> backups = inventory.of(cluster).stream()
+                .filter(backup -> !excluded.backups().containsKey(backup.id())
+                        && known.test(Objects.requireNonNull(backup.source()).key()))
+                .toList();
+        Survey survey = new Survey(
+                store,
+                generation,
+                tip,
+                backups,
+                excerpt -> !excluded.excerpts().containsKey(excerpt) && known.test(excerpt.key()));
+        problems.addAll(survey.damaged().values());
+        return new Contents(generation, cluster, survey, problems);
+    }
+
+    private Contents examine(int generation, Exclusions excluded) throws IOException {
+        return examine(generation, store.findHead(generation).map(Head::mark), excluded);
+    }
+
+    /** Refuses a generation that has no backup yet, and names the end of the previous one. */
+    private Contents examineWithBackup(int generation, Map<Integer, Owner> owners) throws IOException {
+        Contents contents = examine(generation, Exclusions.NONE);
+        long since = store.owner(generation).sinceMillis();
+        if (contents.survey().bases().findAny().isPresent()
+                || contents.survey().seeds().stream()
+                        .anyMatch(seed -> seed.time().toEpochMilli() >= since)) {
+            return contents;
+        }
+        Optional<String> last = Optional.empty();
+        for (int older : owners.keySet()) {
+            if (older < generation && last.isEmpty()) {
+                last = examine(older, Exclusions.NONE).lastPointBefore(Long.MAX_VALUE);
             }
         }
-        Head head;
+        throw contents.refuse(
+                "generation " + generation + " in " + target.name() + " has no usable backup",
+                last.or(() -> contents.lastPointBefore(Long.MAX_VALUE)));
+    }
+
+    private static RebuildPoint atSeq(long seq, Contents contents) {
+        return contents.survey()
+                .bases()
+                .filter(base -> base.reaches(seq))
+                .findFirst()
+                .map(base -> contents.point(seq, base.chain().last().end()))
+                .orElseThrow(() -> contents.unreachable(seq));
+    }
+
+    private RebuildPoint latest(Contents contents) throws IOException {
+        Head head = requireHead(contents);
+        Span end = contents.survey().main().map(Chain::last).orElse(head.last().span());
+        // A backup that is ahead of the log, but older than the head, belongs to a history that the cluster has left.
+        return contents.survey().seeds().stream()
+                .filter(seed -> seed.lastSeq() >= end.lastSeq()
+                        && seed.mark().index() > end.lastIndex()
+                        && seed.time().toEpochMilli() > head.completeMillis())
+                .findFirst()
+                .map(seed -> contents.point(seed.lastSeq(), seed.mark()))
+                .orElseGet(() -> contents.point(end.lastSeq(), end.end()));
+    }
+
+    private Head requireHead(Contents contents) throws IOException {
         try {
-            head = store.head(contents.generation());
+            return store.head(contents.generation());
         } catch (DamagedObjectException e) {
             throw contents.refuse(Long.MAX_VALUE, "the end of the archive is unknown, because " + e.getMessage());
         }
-        long listedSeq = contents.survey().chains().stream()
-                .mapToLong(chain -> chain.last().lastSeq())
-                .max()
-                .orElse(0);
-        if (!isTime(at)) {
-            return Math.max(head.lastSeq(), contents.survey().lastSeq());
-        }
-        if (millisOf(at) > head.completeMillis() || head.lastSeq() > listedSeq) {
-            throw contents.refuse(Long.MAX_VALUE, "the archive ends before " + at);
-        }
-        return listedSeq;
     }
 
-    /** Returns the last transaction at a time, or empty if no excerpt has a later transaction. */
-    private OptionalLong seqAt(long millis, Contents contents) throws IOException {
-        List<Span> later = new ArrayList<>();
-        store.listExcerpts(contents.generation(), span -> {
-            if (later.isEmpty() && span.lastMillis() > millis) {
-                later.add(span);
+    private RebuildPoint atTime(Instant time, Contents contents) throws IOException {
+        long millis = time.toEpochMilli();
+        long firstLaterSeq = Long.MAX_VALUE;
+        for (Chain chain : contents.survey().chains()) {
+            if (chain.last().lastMillis() > millis && chain.firstSeq() != Long.MAX_VALUE) {
+                Moment moment = lookUp(millis, chain, contents);
+                if (moment.millis() <= millis) {
+                    return contents.point(moment.seq(), chain.last().end());
+                }
+                firstLaterSeq = Math.min(firstLaterSeq, moment.seq());
+            } else if (chain.last().lastMillis() <= millis && contents.survey().containsTip(chain)) {
+                Head head = requireHead(contents);
+                if (millis <= head.completeMillis()
+                        && head.last().span().lastSeq() <= chain.last().lastSeq()) {
+                    return contents.point(chain.last().lastSeq(), chain.last().end());
+                }
             }
-        });
-        if (later.isEmpty()) {
-            return OptionalLong.empty();
         }
-        Span span = later.get(0);
+        throw contents.refuse(
+                (firstLaterSeq == Long.MAX_VALUE ? "the archive ends before " : "the archive lacks the log of ") + time,
+                contents.lastPointBefore(firstLaterSeq, time));
+    }
+
+    /** Returns the state before the chain's first transaction after {@code millis}. */
+    private Moment lookUp(long millis, Chain chain, Contents contents) throws IOException {
+        StoredExcerpt later = contents.survey().excerptsAfter(0, chain).stream()
+                .filter(excerpt -> excerpt.span().lastMillis() > millis)
+                .findFirst()
+                .orElseThrow();
         LogExcerpt.Lookup found;
         try {
-            found = store.decode(
-                            contents.generation(), contents.cluster(), span, store.fetch(contents.generation(), span))
-                    .lookUp(millis, families);
+            found = store.read(contents.generation(), later).lookUp(millis, families);
         } catch (DamagedObjectException e) {
-            throw examine(contents.generation(), Set.of(span), List.of())
-                    .refuse(span.lastSeq(), String.valueOf(e.getMessage()));
+            throw examine(
+                            contents.generation(),
+                            new Exclusions(Map.of(), Map.of(later, String.valueOf(e.getMessage()))))
+                    .refuse(later.span().lastSeq(), "the archive lacks the log of " + Instant.ofEpochMilli(millis));
         }
-        Moment moment = found.moment();
         if (found.beforeGap()) {
             throw contents.refuse(
-                    "the engine's own log had a gap at " + Instant.ofEpochMilli(millis), Optional.of(moment));
+                    "the engine's own log had a gap at " + Instant.ofEpochMilli(millis),
+                    Optional.of(contents.describe(found.moment())));
         }
-        if (moment.millis() > millis) {
-            throw contents.refuse(moment.seq(), "the archive lacks the log of " + Instant.ofEpochMilli(millis));
-        }
-        return OptionalLong.of(moment.seq());
-    }
-
-    static Survey.Base requireBaseFor(Contents contents, long seq) {
-        return contents.survey()
-                .baseFor(seq)
-                .orElseThrow(() -> contents.refuse(
-                        seq,
-                        "transaction " + seq + " cannot be reached, because "
-                                + (contents.survey().lastReachBefore(seq).isPresent()
-                                        ? "a part of the log before it is missing or damaged"
-                                        : "no intact backup precedes it")));
+        return found.moment();
     }
 
     ArchiveStore store() {

@@ -1,122 +1,212 @@
 package io.shareddb.api.admin.backup.archive;
 
+import io.shareddb.api.admin.backup.archive.ArchiveStore.DamagedObjectException;
 import io.shareddb.api.admin.backup.store.Backup;
-import io.shareddb.log.archive.LogExcerpt.Moment;
 import io.shareddb.log.archive.LogExcerpt.Span;
+import io.shareddb.log.archive.LogMark;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
-import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The states that one generation of the archive can reconstruct, according to the names of its objects. Immutable.
- *
- * @param bases the backups from which a rebuild can start, newest first
- * @param chains the gapless runs of excerpts, oldest first
+ * The states that one generation of the archive can reconstruct. An excerpt continues only the excerpt that ends at its
+ * start mark, and a chain continues only the backups whose marks it contains. Objects of different histories therefore
+ * never meet, even in one generation. The memory does not grow with the length of a chain. Not thread-safe.
  */
-record Survey(List<Base> bases, List<Chain> chains) {
-    /**
-     * A backup from which a rebuild can start.
-     *
-     * @param start the last excerpt from which the log can continue the backup, if there is one
-     */
-    record Base(Backup backup, Optional<Span> start) {}
+final class Survey {
+    private final ArchiveStore store;
+    private final int generation;
+    private final Optional<LogMark> tip;
+    private final Predicate<StoredExcerpt> usable;
+    private final List<Backup> seeds;
+    private final long oldestSeq;
+    private long excerpts;
+    private final Set<LogMark> marks = new HashSet<>();
+    private final Map<StoredExcerpt, String> damaged = new LinkedHashMap<>();
+    private final Map<LogMark, Chain> ends = new LinkedHashMap<>();
+    /** The chains that already have a continuation. Another leader may have written a second one. */
+    private final Map<LogMark, Chain> continued = new HashMap<>();
 
-    /** A run of excerpts without a gap, whose newest excerpt is {@code last}. */
-    record Chain(long firstIndex, Span last) {}
+    /**
+     * A run of excerpts without a gap.
+     *
+     * @param firstSeq the oldest state from which a replay can start, or {@link Long#MAX_VALUE}
+     * @param neededIndex the first entry that the oldest backup may need
+     * @param marks the marks of backups and the tip that the chain contains, each with its excerpt
+     */
+    record Chain(long firstIndex, long firstSeq, long neededIndex, Span last, Map<LogMark, Span> marks) {}
+
+    /** A backup, and a chain that continues it. */
+    record Base(Backup backup, Chain chain) {
+        boolean reaches(long seq) {
+            return backup.lastSeq() <= seq && seq <= chain.last().lastSeq();
+        }
+
+        /** Returns a time that does not precede the backup's last transaction, on the leader's clock. */
+        long millis() {
+            return Objects.requireNonNull(chain.marks().get(backup.mark())).lastMillis();
+        }
+    }
 
     /**
      * Lists a generation.
      *
+     * @param tip a mark that identifies the history of interest
      * @param backups the cluster's complete backups in the same target
-     * @param usable rejects the excerpts that are known to be damaged
+     * @param usable rejects the excerpts that are known to be unreadable
      */
-    static Survey of(ArchiveStore store, int generation, List<Backup> backups, Predicate<Span> usable)
+    Survey(
+            ArchiveStore store,
+            int generation,
+            Optional<LogMark> tip,
+            List<Backup> backups,
+            Predicate<StoredExcerpt> usable)
             throws IOException {
-        List<Backup> seeds = backups.stream()
+        this.store = store;
+        this.generation = generation;
+        this.tip = tip;
+        this.usable = usable;
+        this.seeds = backups.stream()
                 .filter(Backup::canSeedRebuild)
                 .sorted(Comparator.comparingLong(Backup::lastSeq)
                         .thenComparing(Backup::time)
                         .reversed())
                 .toList();
-        List<Chain> chains = new ArrayList<>();
-        Map<Backup, Span> starts = new HashMap<>();
-        store.listExcerpts(generation, span -> {
-            if (usable.test(span) && extend(chains, span) && span.startsBetweenTransactions()) {
-                long chainStart = chains.get(chains.size() - 1).firstIndex();
-                for (Backup seed : seeds) {
-                    // An earlier start is better, because a replay may examine the backup's last transaction.
-                    Span known = starts.get(seed);
-                    boolean first = known == null || known.firstIndex() < chainStart;
-                    if (span.startSeq() < seed.lastSeq() || (span.startSeq() == seed.lastSeq() && first)) {
-                        starts.put(seed, span);
-                    }
+        this.oldestSeq = seeds.stream().mapToLong(Backup::lastSeq).min().orElse(Long.MAX_VALUE);
+        seeds.forEach(seed -> marks.add(seed.mark()));
+        tip.ifPresent(marks::add);
+        store.listExcerpts(generation, excerpt -> {
+            excerpts++;
+            try {
+                if (usable.test(excerpt)) {
+                    add(excerpt);
                 }
+            } catch (DamagedObjectException e) {
+                damaged.put(excerpt, String.valueOf(e.getMessage()));
             }
         });
-        return new Survey(
-                seeds.stream()
-                        .map(seed -> new Base(seed, Optional.ofNullable(starts.get(seed))))
-                        .toList(),
-                List.copyOf(chains));
     }
 
-    /** Adds an excerpt to the last chain or starts a chain. Returns false if the excerpt has no new entries. */
-    private static boolean extend(List<Chain> chains, Span span) {
-        Chain current = chains.isEmpty() ? null : chains.get(chains.size() - 1);
-        if (current == null || span.firstIndex() > current.last().lastIndex() + 1) {
-            return chains.add(new Chain(span.firstIndex(), span));
+    private void add(StoredExcerpt excerpt) throws IOException {
+        Span span = excerpt.span();
+        continued.keySet().removeIf(end -> end.index() < span.start().index());
+        Chain before = ends.getOrDefault(
+                span.start(),
+                continued.getOrDefault(
+                        span.start(), new Chain(span.firstIndex(), Long.MAX_VALUE, span.firstIndex(), span, Map.of())));
+        Map<LogMark, Span> found = before.marks();
+        for (LogMark mark : marks) {
+            if (store.contains(generation, excerpt, mark)) {
+                found = new HashMap<>(found);
+                found.putIfAbsent(mark, span);
+            }
         }
-        boolean longer = span.lastIndex() > current.last().lastIndex();
-        if (longer) {
-            chains.set(chains.size() - 1, new Chain(current.firstIndex(), span));
+        ends.remove(span.start());
+        continued.put(span.start(), before);
+        long startSeq = span.startsBetweenTransactions() ? span.startSeq() : Long.MAX_VALUE;
+        ends.merge(
+                span.end(),
+                new Chain(
+                        before.firstIndex(),
+                        Math.min(before.firstSeq(), startSeq),
+                        startSeq < oldestSeq ? span.firstIndex() : before.neededIndex(),
+                        span,
+                        found),
+                BinaryOperator.minBy(Comparator.comparingLong(Chain::firstSeq)));
+    }
+
+    /** Returns the backups that have a suitable format, newest first, whether or not a chain continues them. */
+    List<Backup> seeds() {
+        return seeds;
+    }
+
+    long excerptCount() {
+        return excerpts;
+    }
+
+    /** Returns a message for each excerpt that had to be read and was damaged. */
+    Map<StoredExcerpt, String> damaged() {
+        return damaged;
+    }
+
+    /** Returns the chain that contains the tip and ends last. */
+    Optional<Chain> main() {
+        return newestFirst().filter(this::containsTip).findFirst();
+    }
+
+    boolean containsTip(Chain chain) {
+        return tip.filter(chain.marks()::containsKey).isPresent();
+    }
+
+    /** Returns the main chain, and then the chains before its start. Omits the dead ends of former leaders. */
+    List<Chain> chains() {
+        long start = main().map(Chain::firstIndex).orElse(Long.MAX_VALUE);
+        return Stream.concat(main().stream(), newestFirst().filter(chain -> chain.firstIndex() < start))
+                .toList();
+    }
+
+    private Stream<Chain> newestFirst() {
+        return ends.values().stream()
+                .sorted(Comparator.comparingLong(chain -> -chain.last().lastIndex()));
+    }
+
+    /** Returns the starting points of a rebuild in the order of {@link #chains}, and then newest first. */
+    Stream<Base> bases() {
+        return chains().stream().flatMap(chain -> seeds.stream()
+                .filter(seed ->
+                        chain.firstSeq() <= seed.lastSeq() && chain.marks().containsKey(seed.mark()))
+                .map(seed -> new Base(seed, chain)));
+    }
+
+    /** Returns the first entry that any backup may need, or {@link Long#MAX_VALUE}. */
+    long neededIndex() {
+        return ends.values().stream()
+                .filter(chain -> chain.last().lastSeq() >= oldestSeq)
+                .mapToLong(Chain::neededIndex)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    /**
+     * Lists the excerpts with which {@code chain} continues the transaction {@code seq}, oldest first. They include
+     * that transaction if possible, because a replay may examine it.
+     */
+    List<StoredExcerpt> excerptsAfter(long seq, Chain chain) throws IOException {
+        record Route(
+                StoredExcerpt last, long firstSeq, @Nullable Route before) {}
+        Map<LogMark, Route> routes = new HashMap<>();
+        store.listExcerpts(generation, excerpt -> {
+            Span span = excerpt.span();
+            if (usable.test(excerpt) && !damaged.containsKey(excerpt)) {
+                long startSeq = span.startsBetweenTransactions() ? span.startSeq() : Long.MAX_VALUE;
+                Route before = startSeq < seq ? null : routes.get(span.start());
+                Route route =
+                        new Route(excerpt, before == null ? startSeq : Math.min(startSeq, before.firstSeq()), before);
+                routes.merge(span.end(), route, BinaryOperator.minBy(Comparator.comparingLong(Route::firstSeq)));
+            }
+        });
+        Deque<StoredExcerpt> found = new ArrayDeque<>();
+        for (Route route = routes.get(chain.last().end());
+                route != null && route.firstSeq() != Long.MAX_VALUE;
+                route = route.before()) {
+            found.addFirst(route.last());
         }
-        return longer;
-    }
-
-    /** Returns the chain that continues {@code base}. That chain may not have reached the backup yet. */
-    Optional<Chain> chainOf(Base base) {
-        return base.start().flatMap(start -> chains.stream()
-                .filter(chain -> chain.firstIndex() <= start.firstIndex())
-                .reduce((earlier, later) -> later));
-    }
-
-    /** Returns the latest state that a rebuild from {@code base} can reach. */
-    Moment reach(Base base) {
-        Backup backup = base.backup();
-        return chainOf(base)
-                .map(Chain::last)
-                .filter(last -> last.lastSeq() > backup.lastSeq())
-                .map(last -> new Moment(last.lastSeq(), last.lastMillis()))
-                .orElse(new Moment(backup.lastSeq(), backup.time().toEpochMilli()));
-    }
-
-    /** Returns the newest backup from which a rebuild can reach the transaction {@code seq}. */
-    Optional<Base> baseFor(long seq) {
-        return bases.stream()
-                .filter(base -> base.backup().lastSeq() <= seq && reach(base).seq() >= seq)
-                .findFirst();
-    }
-
-    /** Returns the latest state before {@code seq} at which a reconstructible range ends. */
-    Optional<Moment> lastReachBefore(long seq) {
-        return bases.stream()
-                .map(this::reach)
-                .filter(reach -> reach.seq() < seq)
-                .max(Comparator.comparingLong(Moment::seq));
-    }
-
-    /** Returns the last transaction that any object is known to hold. */
-    long lastSeq() {
-        return LongStream.concat(
-                        chains.stream().mapToLong(chain -> chain.last().lastSeq()),
-                        bases.stream().mapToLong(base -> base.backup().lastSeq()))
-                .max()
-                .orElse(0);
+        if (found.isEmpty() || found.getFirst().span().startSeq() > Math.max(seq, chain.firstSeq())) {
+            throw new IOException("the log in " + store.target().name() + " changed while it was listed");
+        }
+        return List.copyOf(found);
     }
 }

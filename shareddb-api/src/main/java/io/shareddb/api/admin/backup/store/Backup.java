@@ -2,6 +2,7 @@ package io.shareddb.api.admin.backup.store;
 
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.engine.backup.TableChecksum;
+import io.shareddb.log.archive.LogMark;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -53,8 +54,20 @@ public record Backup(
         uploaded
     }
 
-    /** The source of a backup: the cluster's id, the engine's product and version, and the engine's position. */
-    public record Source(String cluster, String engine, String position) {}
+    /**
+     * The source of a backup.
+     *
+     * @param cluster the cluster's id
+     * @param engine the engine's product and version
+     * @param position the engine's position
+     * @param mark the {@link LogMark} of the donor at the end of the backup; only a log with this mark may continue it
+     * @param key the {@linkplain BackupCodec#keyId ID of the key} that encrypted the file
+     */
+    public record Source(String cluster, String engine, String position, String mark, String key) {
+        public Source {
+            mark = LogMark.parse(mark).text();
+        }
+    }
 
     /**
      * The result of the last attempt to load a backup. The {@code state} is {@code none}, {@code ok} or {@code failed}.
@@ -107,6 +120,11 @@ public record Backup(
     /** Returns the last transaction in a backup that a cluster has written. */
     public long lastSeq() {
         return Long.parseLong(seq);
+    }
+
+    /** Returns the mark that identifies the history of a backup that a cluster has written. */
+    public LogMark mark() {
+        return LogMark.parse(Objects.requireNonNull(source).mark());
     }
 
     /** Returns whether a rebuild can start from this backup. An SQL dump lacks the exact accounts and settings. */

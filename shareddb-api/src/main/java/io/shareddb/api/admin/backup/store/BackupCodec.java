@@ -2,6 +2,7 @@ package io.shareddb.api.admin.backup.store;
 
 import io.shareddb.engine.backup.DumpException;
 import io.shareddb.log.io.BulkInputStream;
+import io.shareddb.log.io.Sha256;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.EOFException;
@@ -15,8 +16,10 @@ import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.stream.Stream;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
@@ -67,12 +70,20 @@ public final class BackupCodec {
 
     private final byte[] signingSalt = new byte[SALT_BYTES];
     private final @Nullable DerivedOnce encryption;
-    private final @Nullable DerivedPerSalt decryption;
+    private final List<DerivedPerSalt> keys; // The current key is first.
 
     /** Creates a codec. An empty {@code key} disables encryption. */
     public BackupCodec(String key) {
+        this(key, "");
+    }
+
+    /** Creates a codec that also reads the files of {@code previousKey}, unless either key is empty. */
+    public BackupCodec(String key, String previousKey) {
         this.encryption = key.isEmpty() ? null : new DerivedOnce(key);
-        this.decryption = key.isEmpty() ? null : new DerivedPerSalt(key);
+        this.keys = Stream.of(key, previousKey)
+                .takeWhile(text -> !text.isEmpty())
+                .map(DerivedPerSalt::new)
+                .toList();
         new SecureRandom().nextBytes(signingSalt);
     }
 
@@ -163,18 +174,33 @@ public final class BackupCodec {
 
     /** Returns the signature of {@code content} under {@code name}: a salt and an HMAC-SHA256. Needs a key. */
     byte[] sign(String name, byte[] content) {
-        return sign(signingSalt, name, content);
+        return sign(keys.get(0), signingSalt, name, content);
     }
 
     boolean isSignature(byte[] signature, String name, byte[] content) {
-        return MessageDigest.isEqual(signature, sign(Arrays.copyOf(signature, SALT_BYTES), name, content));
+        byte[] salt = Arrays.copyOf(signature, SALT_BYTES);
+        return keys.stream().anyMatch(key -> MessageDigest.isEqual(signature, sign(key, salt, name, content)));
     }
 
-    private byte[] sign(byte[] salt, String name, byte[] content) {
+    /** Returns a short name of the current key. Guessing the key from it is as hard as guessing it from a file. */
+    public String keyId(String cluster) {
+        return keyIds(cluster).get(0);
+    }
+
+    /** Returns the IDs of all keys that this codec can read, starting with the current one. */
+    public List<String> keyIds(String cluster) {
+        byte[] salt = Arrays.copyOf(Sha256.newDigest().digest(cluster.getBytes(StandardCharsets.UTF_8)), SALT_BYTES);
+        return keys.isEmpty()
+                ? List.of("plain")
+                : keys.stream()
+                        .map(key -> HexFormat.of().formatHex(sign(key, salt, "key", salt), SALT_BYTES, SALT_BYTES + 4))
+                        .toList();
+    }
+
+    private static byte[] sign(DerivedPerSalt passphrase, byte[] salt, String name, byte[] content) {
         try {
             S2K derivation = new S2K(HashAlgorithmTags.SHA256, salt, S2K_COUNT);
-            byte[] key = Objects.requireNonNull(decryption)
-                    .makeKeyFromPassPhrase(SymmetricKeyAlgorithmTags.AES_256, derivation);
+            byte[] key = passphrase.makeKeyFromPassPhrase(SymmetricKeyAlgorithmTags.AES_256, derivation);
             Mac mac = Mac.getInstance("HmacSHA256");
             mac.init(new SecretKeySpec(key, mac.getAlgorithm()));
             mac.update((name + "\0").getBytes(StandardCharsets.UTF_8));
@@ -200,19 +226,33 @@ public final class BackupCodec {
         };
     }
 
-    private InputStream decrypt(InputStream in) throws IOException {
+    /** Tries each key. The start of a file shows whether a key fits. */
+    private InputStream decrypt(BufferedInputStream in) throws IOException {
+        IOException failure = new IOException("the file is encrypted, and this node has no BACKUP_KEY");
+        in.mark(BUFFER_BYTES);
+        for (DerivedPerSalt key : keys) {
+            in.reset();
+            try {
+                return decrypt(in, key);
+            } catch (IOException e) {
+                failure = e;
+            }
+        }
+        throw failure;
+    }
+
+    private static InputStream decrypt(InputStream in, DerivedPerSalt key) throws IOException {
         try {
             if (new BcPGPObjectFactory(in).nextObject() instanceof PGPEncryptedDataList list
-                    && decryption != null
                     && list.get(0) instanceof PGPPBEEncryptedData data) {
-                InputStream plaintext = data.getDataStream(decryption);
+                InputStream plaintext = data.getDataStream(key);
                 return withEndCheck(literalData(plaintext), () -> {
                     if (!data.verify()) {
                         throw new PGPException("the integrity check failed");
                     }
                 });
             }
-            throw new IOException("the file is encrypted, and this node has no BACKUP_KEY");
+            throw new PGPException("the file is not encrypted with a passphrase");
         } catch (PGPException | RuntimeException e) {
             throw new IOException("the file is damaged or was encrypted with a key other than BACKUP_KEY", e);
         }

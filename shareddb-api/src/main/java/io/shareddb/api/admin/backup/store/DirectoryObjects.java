@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -34,7 +35,7 @@ public record DirectoryObjects(Path root, long reserveBytes) implements ObjectSt
 
     private Path resolve(String key) throws IOException {
         if (!Files.isDirectory(root)) {
-            throw new IOException(root + " is not a directory");
+            throw new AccessDeniedException(null, null, root + " is not a directory");
         }
         return root.resolve(key);
     }

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.shareddb.engine.backup.DumpException;
 import io.shareddb.engine.snapshot.FilesWriter;
+import io.shareddb.log.io.Sha256;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,14 +15,14 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.security.DigestOutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -45,6 +46,7 @@ public final class TargetStore implements BackupStore {
     private final ObjectStore objects;
     private final BackupCodec codec;
     private final boolean signed;
+    private final Gate gate;
 
     // The key is the backup's id and the object's version.
     private volatile Map<String, Backup> manifestCache = Map.of();
@@ -55,9 +57,30 @@ public final class TargetStore implements BackupStore {
      * @param complete the backups whose file has the size in the manifest
      * @param problems one message for each other backup, including those whose manifest cannot be parsed
      */
-    public record Inventory(List<Backup> complete, List<String> problems) {}
+    public record Inventory(List<Backup> complete, List<String> problems) {
+        /** Returns the complete backups of one cluster. */
+        public List<Backup> of(String cluster) {
+            return complete.stream().filter(backup -> backup.belongsTo(cluster)).toList();
+        }
+    }
 
+    /** Decides whether this node may change the target now. */
+    @FunctionalInterface
+    public interface Gate {
+        /** Throws an exception with the reason and the remedy if the target must not be changed. */
+        void check() throws IOException;
+    }
+
+    /** Creates a store that only reads. */
     public TargetStore(ObjectStore objects, BackupCodec codec) {
+        this(objects, codec, () -> {
+            throw new IOException(objects.name() + " is open only for reading");
+        });
+    }
+
+    /** Creates a store that asks {@code gate} before each change. */
+    public TargetStore(ObjectStore objects, BackupCodec codec, Gate gate) {
+        this.gate = gate;
         this.objects = objects;
         this.codec = codec;
         this.signed = !codec.suffix().isEmpty();
@@ -74,6 +97,7 @@ public final class TargetStore implements BackupStore {
 
     /** Uploads the file as {@link ObjectStore#upload} describes, and then its manifest. */
     public void add(Backup backup, Path file, Path journal, FilesWriter.Progress progress) throws IOException {
+        gate.check();
         objects.upload(backup.file(), file, journal, progress);
         if (signed) {
             ByteArrayOutputStream signatures = new ByteArrayOutputStream();
@@ -89,15 +113,32 @@ public final class TargetStore implements BackupStore {
 
     /** Replaces the manifest. */
     public void update(Backup backup) throws IOException {
-        put(backup.id() + Backup.MANIFEST_SUFFIX, backup.toJson());
+        gate.check();
+        String key = backup.id() + Backup.MANIFEST_SUFFIX;
+        objects.put(key, withSignature(key, backup.toJson()));
     }
 
-    /** Creates or replaces a small object, which must not be empty. */
-    public void put(String key, byte[] content) throws IOException {
-        objects.put(key, withSignature(key, content));
+    /** Returns whether an object exists and is not empty. */
+    public boolean exists(String key) throws IOException {
+        try {
+            return objects.read(key, 0, 1).length > 0;
+        } catch (NoSuchFileException e) {
+            return false;
+        }
     }
 
-    /** Returns the stored form of a small object. */
+    /** Reads the manifest and the whole file of a backup, and returns whether both are intact. */
+    public boolean hasIntactCopy(Backup backup, FilesWriter.Progress progress) throws IOException {
+        try (DigestOutputStream out = new DigestOutputStream(OutputStream.nullOutputStream(), Sha256.newDigest())) {
+            copy(backup, 0, out, progress);
+            return HexFormat.of().formatHex(out.getMessageDigest().digest()).equals(backup.sha256())
+                    && manifest(backup.id()).sha256().equals(backup.sha256());
+        } catch (NoSuchFileException | DumpException | JsonProcessingException e) {
+            return false;
+        }
+    }
+
+    /** Returns the stored form of a small object, which must not be empty. */
     public byte[] withSignature(String key, byte[] content) {
         String field = signed ? ",\"hmac\":\"" + HexFormat.of().formatHex(codec.sign(key, content)) + "\"" : "";
         return replaceField(content, content.length - 1, field);
@@ -160,14 +201,14 @@ public final class TargetStore implements BackupStore {
     }
 
     private Map<String, ObjectStore.Entry> listObjects() throws IOException {
-        Map<String, ObjectStore.Entry> entries = new HashMap<>();
+        Map<String, ObjectStore.Entry> entries = new TreeMap<>();
         objects.list("", "b-", entry -> entries.put(entry.name(), entry));
         return entries;
     }
 
     private List<Backup> readManifests(Map<String, ObjectStore.Entry> entries, Consumer<String> problems)
             throws IOException {
-        Map<String, Backup> all = new HashMap<>();
+        Map<String, Backup> all = new TreeMap<>();
         for (ObjectStore.Entry entry : entries.values()) {
             String id = entry.name().replace(Backup.MANIFEST_SUFFIX, "");
             if (Backup.isId(id)) {
@@ -198,12 +239,12 @@ public final class TargetStore implements BackupStore {
     }
 
     /** Copies a backup's file from {@code from} on. {@code progress} receives the offset after each chunk. */
-    public void copy(Backup backup, long from, OutputStream out, LongConsumer progress) throws IOException {
+    public void copy(Backup backup, long from, OutputStream out, FilesWriter.Progress progress) throws IOException {
         long start = from - from % CHUNK_BYTES;
         try (InputStream in = objects.open(backup.file(), start)) {
             for (; start < backup.bytes(); start += CHUNK_BYTES) {
                 out.write(restOfChunk(backup, Math.max(from, start), in.readNBytes(CHUNK_BYTES)));
-                progress.accept(Math.min(backup.bytes(), start + CHUNK_BYTES));
+                progress.onProgress(Math.min(backup.bytes(), start + CHUNK_BYTES));
             }
         }
     }
@@ -222,6 +263,7 @@ public final class TargetStore implements BackupStore {
 
     @Override
     public void delete(Backup backup) throws IOException {
+        gate.check();
         objects.delete(backup.id() + Backup.MANIFEST_SUFFIX);
         objects.delete(backup.file());
         objects.delete(backup.file() + SIGNATURES_SUFFIX);

@@ -140,7 +140,12 @@ components:
         seq: {type: [string, "null"], description: Null for an uploaded dump.}
         source:
           type: [object, "null"]
-          properties: {cluster: {type: string}, engine: {type: string}, position: {type: string}}
+          properties:
+            cluster: {type: string}
+            engine: {type: string}
+            position: {type: string}
+            mark: {type: string, description: The index and digest of the log that may continue the backup.}
+            key: {type: string, description: "The ID of the key that encrypted the file, or plain."}
         database: {type: string, description: The default database of an uploaded dump.}
         file: {type: string, description: Ends with .gpg if the backup is encrypted.}
         bytes: {type: integer}

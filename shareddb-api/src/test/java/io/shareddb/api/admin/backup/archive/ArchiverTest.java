@@ -1,7 +1,9 @@
 package io.shareddb.api.admin.backup.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.shareddb.api.admin.backup.store.TargetStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,6 +22,7 @@ class ArchiverTest {
     ArchiverTest(@TempDir Path directory) throws Exception {
         target = new TargetFixture(directory);
         node = target.node("original");
+        node.readyForBackup = false;
         node.commitAndArchive(1);
     }
 
@@ -37,7 +40,7 @@ class ArchiverTest {
 
         node.stepAfter(1);
         assertThat(target.excerptEnds(1)).containsExactly(1, 3);
-        assertThat(target.store.head(1).lastSeq()).isEqualTo(3);
+        assertThat(target.store.head(1).last().span().lastSeq()).isEqualTo(3);
     }
 
     @Test
@@ -58,7 +61,7 @@ class ArchiverTest {
         node.commitAndArchive(1);
 
         assertThat(target.excerptEnds(1)).containsExactly(1, 2);
-        assertThat(target.store.head(1).lastSeq()).isEqualTo(2);
+        assertThat(target.store.head(1).last().span().lastSeq()).isEqualTo(2);
         assertThat(node.continuous.status()).isEmpty();
 
         node.leader = true;
@@ -75,7 +78,7 @@ class ArchiverTest {
         node.commitAndArchive(1);
 
         assertThat(target.store.generations()).containsExactly(1);
-        assertThat(target.store.head(1).lastSeq()).isEqualTo(2);
+        assertThat(target.store.head(1).last().span().lastSeq()).isEqualTo(2);
     }
 
     @Test
@@ -116,6 +119,12 @@ class ArchiverTest {
                     .as("the log is %s", length)
                     .contains("has transactions that this cluster lacks");
         }
+        FakeBackup backup = FakeBackup.of(1, ".files", oldDisks, oldDisks.codec, "rows");
+        TargetStore store = oldDisks.continuous.target();
+        assertThatThrownBy(() -> backup.upload(store, target.newDirectory()))
+                .hasMessageContaining("this cluster lacks");
+        assertThatThrownBy(() -> store.update(backup.manifest())).hasMessageContaining("this cluster lacks");
+        assertThatThrownBy(() -> store.delete(backup.manifest())).hasMessageContaining("this cluster lacks");
         assertThat(target.files()).isEqualTo(before);
     }
 
@@ -173,11 +182,11 @@ class ArchiverTest {
     }
 
     @Test
-    void supersededClustersNoticeWithinAMinuteAndNeverTakeTheTargetBack() throws Exception {
+    void supersededClustersNoticeAtTheirNextWriteAndNeverTakeTheTargetBack() throws Exception {
         FakeArchiveHost first = target.rebuiltNode("first", "original");
         first.runFor(31);
         target.rebuiltNode("second", "original").runFor(31);
-        first.stepAfter(29);
+        first.stepAfter(0);
         assertThat(first.problem()).contains("holds the archive of another cluster, second");
 
         Map<Path, String> before = target.files();
@@ -187,5 +196,30 @@ class ArchiverTest {
             assertThat(superseded.problem()).contains("holds the archive of another cluster, second");
         }
         assertThat(target.files()).isEqualTo(before);
+    }
+
+    @Test
+    void oldDisksWhoseLogCannotBeComparedGetAGenerationOfTheirOwn() throws Exception {
+        Map<Path, String> before = target.files();
+        FakeArchiveHost oldDisks = target.node("original");
+        oldDisks.commitAndArchive(3);
+        oldDisks.compactLog();
+        oldDisks.runFor(35);
+
+        assertThat(target.store.generations()).containsExactly(2, 1);
+        assertThat(target.files()).containsAllEntriesOf(before);
+    }
+
+    @Test
+    void emptyMountPointIsNotMistakenForANewTarget() throws Exception {
+        target.unmount();
+        Files.createDirectory(target.root);
+        node.commitAndArchive(2);
+        assertThat(node.problem()).contains("has lost its archive");
+
+        Files.delete(target.root);
+        target.mount();
+        node.stepAfter(3);
+        assertThat(target.excerptEnds(1)).containsExactly(1, 3);
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.api.admin.backup.store.Backup;
 import io.shareddb.api.admin.monitor.ArchiveStatus;
+import io.shareddb.engine.backup.TaskContext;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -94,6 +95,7 @@ class ContinuousArchiveTest {
         node.leader = false;
         target.advanceClock(Duration.ofMinutes(2));
         node.continuous.maintain();
+        node.continuous.prune();
 
         assertThat(node.status().fromSeq()).isEqualTo("2");
         assertThat(target.excerptEnds(1)).containsExactly(0, 1, 2);
@@ -109,7 +111,7 @@ class ContinuousArchiveTest {
     }
 
     @Test
-    void rebuiltClusterDeletesOnlyInItsOwnGeneration() throws Exception {
+    void rebuiltClusterDeletesTheFormerLogWithItsLastBackup() throws Exception {
         Map<Path, String> before = target.files();
         FakeArchiveHost rebuilt = target.rebuiltNode("rebuilt", "original");
         rebuilt.runFor(31);
@@ -120,13 +122,17 @@ class ContinuousArchiveTest {
 
         assertThat(target.excerptEnds(2)).containsExactly(2);
         assertThat(target.files()).containsAllEntriesOf(before);
+
+        assertThat(rebuilt.continuous.protection().orElseThrow().clusters()).contains("original");
+        target.delete(base);
+        rebuilt.stepAfter(10);
+        assertThat(target.excerptEnds(1)).isEmpty();
     }
 
     @Test
     void dumpsAndFailedBackupsNeitherProtectTheClusterNorReleaseTheLog() throws Exception {
         target.backUp(node, ".sql");
-        target.store
-                .target()
+        target.unguarded(node.codec)
                 .update(target.backUp(node).with(new Backup.Verification("failed", null, null), List.of()));
         target.delete(base);
         stepToNextInventory();
@@ -185,7 +191,7 @@ class ContinuousArchiveTest {
         target.unmount();
         node.commitAndArchive(1);
         assertThat(node.problem()).contains("is not a directory");
-        assertThat(node.status().toSeq()).isEqualTo("2");
+        assertThat(node.status().toSeq()).isNull();
 
         target.mount();
         node.stepAfter(3);
@@ -200,10 +206,11 @@ class ContinuousArchiveTest {
         node.compactLog();
         target.mount();
         node.commitAndArchive(1);
+        node.runFor(35);
         assertThat(node.events)
                 .singleElement()
                 .asString()
-                .startsWith("error: The archive has a gap. The log after transaction 2 ");
+                .startsWith("error: The archive has a gap. A part of the log was ");
         assertThat(node.problem()).contains("the archive has a gap");
         assertThat(node.status().toSeq()).isNull();
         assertThat(node.startedBackups).hasSize(1);
@@ -211,18 +218,19 @@ class ContinuousArchiveTest {
         Backup afterGap = target.backUp(node);
         stepToNextInventory();
         assertProtected(afterGap, 4, 1);
-        assertThat(target.excerptEnds(1)).containsExactly(0, 1, 2, 4);
+        assertThat(target.excerptEnds(1)).containsExactly(0, 1, 2);
 
         target.delete(base);
         stepToNextInventory();
         assertProtected(afterGap, 4, 0);
-        assertThat(target.excerptEnds(1)).containsExactly(4);
+        assertThat(target.excerptEnds(1)).isEmpty();
+        assertThat(target.excerptEnds(2)).containsExactly(4);
     }
 
     @Test
-    void lostExcerptIsNoticedAfterAnHour() throws Exception {
+    void lostExcerptIsNoticedAfterAMinute() throws Exception {
         Files.delete(target.excerptOf(1));
-        node.stepAfter(3600);
+        node.stepAfter(60);
 
         assertThat(node.problem()).contains("the archive has a gap");
         assertThat(node.startedBackups).hasSize(1);
@@ -241,12 +249,40 @@ class ContinuousArchiveTest {
     void rangeDoesNotGrowWhileTheLogLagsBehindTheEngine() throws Exception {
         Instant complete = target.now();
         node.captureFails = true;
-        node.stepAfter(25);
+        node.stepAfter(10);
         assertThat(node.problem()).isEmpty();
 
         node.stepAfter(1);
-        assertThat(node.problem()).isEqualTo("the archive is more than 25 s behind");
+        assertThat(node.problem()).isEqualTo("the archive is more than 10 s behind");
         assertThat(node.status().to()).isEqualTo(complete.toString());
+    }
+
+    @Test
+    void verificationReadsTheLogAndTheStatusDropsADamagedExcerpt() throws Exception {
+        TaskContext task = new TaskContext(target.newDirectory(), phase -> {});
+        assertThat(node.continuous.verifyLogAfter(base, task)).isEmpty();
+        Files.writeString(target.excerptOf(2), "damage");
+
+        assertThat(node.continuous.verifyLogAfter(base, task).orElseThrow())
+                .contains(target.excerptOf(2) + " is damaged");
+        stepToNextInventory();
+        assertThat(node.status().to()).isNull();
+        assertThat(node.startedBackups).hasSize(1);
+
+        Backup replacement = target.backUp(node);
+        stepToNextInventory();
+        assertProtected(replacement, 2, 1);
+        assertThat(node.continuous.verifyLogAfter(replacement, task)).isEmpty();
+    }
+
+    @Test
+    void targetThatHangsIsReportedAfterTheDelayAndLosesItsClaimLater() {
+        node.commit();
+        target.advanceClock(Duration.ofSeconds(10));
+        assertThat(node.problem()).isEqualTo("the archive is more than 10 s behind");
+        target.advanceClock(Duration.ofMinutes(2));
+        assertThat(node.status().to()).isNull();
+        assertThat(node.continuous.protection()).isEmpty();
     }
 
     private void replaceBase() throws IOException {

@@ -1,11 +1,13 @@
 package io.shareddb.api.admin.backup.archive;
 
 import io.netty.util.concurrent.ImmediateEventExecutor;
+import io.shareddb.api.admin.backup.store.BackupCodec;
 import io.shareddb.api.admin.monitor.ArchiveStatus;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.log.archive.ArchiveFixture;
 import io.shareddb.log.archive.Fragment;
 import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.archive.LogMark;
 import io.shareddb.log.position.FakeCodec;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -24,6 +26,7 @@ final class FakeArchiveHost implements ArchiveHost {
     /** The argument of each successful call of {@link #startBaseBackup}. */
     final List<Instant> startedBackups = new ArrayList<>();
 
+    BackupCodec codec = new BackupCodec("");
     Membership membership;
     boolean leader = true;
     boolean backupRunning;
@@ -47,7 +50,7 @@ final class FakeArchiveHost implements ArchiveHost {
 
     private ContinuousArchive newArchive() {
         return new ContinuousArchive(
-                target.open(""), this, DELAY, target::now, target::nanoTime, ImmediateEventExecutor.INSTANCE);
+                target.store.target().objects(), codec, DELAY, this, ImmediateEventExecutor.INSTANCE);
     }
 
     /** Simulates a crash and a restart, which keep only the log. */
@@ -60,6 +63,7 @@ final class FakeArchiveHost implements ArchiveHost {
         target.advanceClock(Duration.ofSeconds(seconds));
         continuous.archiver().step(leader);
         continuous.maintain();
+        continuous.prune();
     }
 
     /** Runs one step per second. */
@@ -134,6 +138,24 @@ final class FakeArchiveHost implements ArchiveHost {
     public LogArchive archive() {
         return log.archive;
     }
+
+    @Override
+    public LogMark.Relation relationTo(LogMark mark) throws InterruptedException {
+        return archive().relationTo(mark);
+    }
+
+    @Override
+    public long millis() {
+        return target.now().toEpochMilli();
+    }
+
+    @Override
+    public long nanoTime() {
+        return target.nanoTime();
+    }
+
+    @Override
+    public void sleep(Duration duration) {}
 
     @Override
     public void awaitCaptured() {

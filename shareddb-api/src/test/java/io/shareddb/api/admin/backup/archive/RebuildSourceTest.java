@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.shareddb.api.admin.backup.store.Backup;
 import io.shareddb.api.admin.backup.store.BackupCodec;
 import io.shareddb.cluster.member.RebuildPoint;
+import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.log.position.FakeCodec;
 import java.io.IOException;
@@ -27,6 +28,7 @@ class RebuildSourceTest {
     private final TargetFixture target;
     private final FakeArchiveHost node;
     private final Backup base;
+    private BackupCodec key = new BackupCodec("");
 
     RebuildSourceTest(@TempDir Path directory) throws Exception {
         target = new TargetFixture(directory);
@@ -45,7 +47,7 @@ class RebuildSourceTest {
     void latestAndNumbersSelectThatTransaction() throws Exception {
         assertThat(rebuild("latest")).containsExactly("backup of 0", "log to a-3");
         assertThat(rebuild("2")).containsExactly("backup of 0", "log to a-2");
-        assertThat(resolve("1:1")).isEqualTo(new RebuildPoint("original", 1, 1));
+        assertThat(resolve("1:1")).extracting("cluster", "generation", "seq").containsExactly("original", 1, 1L);
         assertThat(rebuild(base.id())).containsExactly("backup of 0");
         assertRefused("4", "transaction 4 cannot be reached", "REBUILD_AT=1:3");
     }
@@ -114,14 +116,15 @@ class RebuildSourceTest {
         node.compactLog();
         target.mount();
         node.commitAndArchive(1);
-        assertRefused("latest", "transaction 6 cannot be reached", "REBUILD_AT=1:3");
+        node.runFor(35);
+        assertRefused("latest", "generation 2", "has no usable backup", "REBUILD_AT=1:3");
 
         target.backUp(node);
         node.commitAndArchive(1);
         assertThat(rebuild("latest")).containsExactly("backup of 6", "log to a-7");
-        assertThat(rebuild("3")).containsExactly("backup of 0", "log to a-3");
-        assertRefused("4", "cannot be reached", "REBUILD_AT=1:3");
-        assertRefused("2026-12-01T10:00:20Z", "the archive lacks the log of", "REBUILD_AT=1:3");
+        assertThat(rebuild("1:3")).containsExactly("backup of 0", "log to a-3");
+        assertRefused("1:4", "cannot be reached", "REBUILD_AT=1:3");
+        assertRefused("2026-12-01T10:00:20Z", "the archive ends before", "REBUILD_AT=1:3");
     }
 
     @Test
@@ -157,32 +160,85 @@ class RebuildSourceTest {
         target.backUp(rebuilt);
         rebuilt.commitAndArchive(1);
         for (String at : List.of("latest", "1", target.now().toString())) {
-            assertThat(resolve(at)).isEqualTo(new RebuildPoint("rebuilt", 2, 1));
+            assertThat(resolve(at)).extracting("cluster", "generation", "seq").containsExactly("rebuilt", 2, 1L);
         }
         for (String at : List.of("1:0", base.id(), base.at())) {
-            assertThat(resolve(at)).isEqualTo(new RebuildPoint("original", 1, 0));
+            assertThat(resolve(at)).extracting("cluster", "generation", "seq").containsExactly("original", 1, 0L);
         }
     }
 
     @Test
     void engineOfAnotherSeriesIsRefusedButAWitnessIsNot() throws Exception {
-        assertThatThrownBy(() -> source("").resolve("latest", Optional.of(EngineKind.of("MariaDB", "10.1.5"))))
+        assertThatThrownBy(() -> source(key)
+                        .resolve(
+                                new RequestedState.Latest(),
+                                Optional.of(EngineKind.of("MariaDB", "10.1.5")),
+                                reason -> {}))
                 .isInstanceOf(RebuildException.class)
                 .hasMessageContaining("the backups come from MariaDB 10.11.5");
-        assertThat(source("").resolve("latest", Optional.empty()).seq()).isEqualTo(3);
+        assertThat(source(key)
+                        .resolve(new RequestedState.Latest(), Optional.empty(), reason -> {})
+                        .seq())
+                .isEqualTo(3);
     }
 
     @Test
-    void wrongOrMissingKeyIsRefused() throws Exception {
-        ArchiveStore.Owner owner = new ArchiveStore.Owner("encrypted", 0);
-        ArchiveStore signed = target.open("key");
-        signed.claim(2, owner.cluster(), owner.sinceMillis());
-        signed.putHead(2, owner, target.store.head(1));
-
+    void keyIsRotatedWithoutAnUnprotectedMoment() throws Exception {
+        target.unmount();
+        Files.createDirectory(target.root);
+        restartWith(new BackupCodec("old"));
+        target.backUp(node);
         assertRefused("latest", "BACKUP_KEY is needed");
-        assertThatThrownBy(() -> source("another key").resolve("latest", Optional.empty()))
-                .isInstanceOf(RebuildException.class)
-                .hasMessageContaining("BACKUP_KEY is not the key");
+
+        key = new BackupCodec("new");
+        restartWith(key);
+        assertThat(node.problem()).contains("BACKUP_KEY is not the key");
+        assertThatThrownBy(() -> node.continuous.target().delete(base)).hasMessageContaining("is not the key");
+        assertRefused("latest", "BACKUP_KEY is not the key");
+
+        key = new BackupCodec("new", "old");
+        restartWith(key);
+        assertThat(node.problem()).contains("first backup with the current BACKUP_KEY");
+        assertThat(rebuild("latest")).containsExactly("backup of 4", "log to a-6");
+
+        target.backUp(node);
+        node.commitAndArchive(1);
+        key = new BackupCodec("new");
+        assertThat(node.status().fromSeq()).isEqualTo("6");
+        assertThat(rebuild("latest")).containsExactly("backup of 6", "log to a-7");
+        assertRefused("5", "BACKUP_KEY_PREVIOUS");
+    }
+
+    private void restartWith(BackupCodec codec) throws Exception {
+        node.codec = codec;
+        node.restart();
+        node.commitAndArchive(1);
+    }
+
+    @Test
+    void backupOfAnotherHistoryIsUsedOnlyByItsId() throws Exception {
+        FakeArchiveHost oldDisks = target.node("original");
+        oldDisks.commit();
+        oldDisks.commit();
+        Backup foreign = target.backUp(oldDisks);
+
+        assertThat(rebuild("latest")).containsExactly("backup of 0", "log to a-3");
+        assertThat(rebuild("2")).containsExactly("backup of 0", "log to a-2");
+        assertThat(rebuild(foreign.id())).containsExactly("backup of 2");
+    }
+
+    @Test
+    void anyFailureOfTheEngineLeadsToAnOlderBackupAndIsReported() throws Exception {
+        Backup newer = target.backUp(node);
+        Rebuild rebuild = new Rebuild(source(key), resolve("latest"), target.newDirectory(), progress -> {});
+
+        assertThatThrownBy(() -> rebuild.run(seed -> {
+                    throw new EngineException(
+                            "cannot replay the " + new String(seed.backup().readAllBytes(), UTF_8));
+                }))
+                .hasMessageContainingAll(
+                        newer.id() + " failed: cannot replay the backup of 3",
+                        base.id() + " failed: cannot replay the backup of 0");
     }
 
     @Test
@@ -195,18 +251,22 @@ class RebuildSourceTest {
         assertRefused("latest", "holds no archive");
     }
 
-    private RebuildSource source(String key) {
-        return new RebuildSource(target.store.objects(), new BackupCodec(key), List.of(new FakeCodec()));
+    private RebuildSource source(BackupCodec codec) {
+        return new RebuildSource(target.store.target().objects(), codec, List.of(new FakeCodec()));
     }
 
     private RebuildPoint resolve(String at) {
-        return source("").resolve(at, Optional.of(EngineKind.of("MariaDB", "10.11.9")));
+        return source(key)
+                .resolve(
+                        RequestedState.parse(at).orElseThrow(),
+                        Optional.of(EngineKind.of("MariaDB", "10.11.9")),
+                        reason -> {});
     }
 
     /** Returns the backup that the engine receives, and the end of the replay if there is one. */
     private List<String> rebuild(String at) throws Exception {
         List<String> installed = new ArrayList<>();
-        new Rebuild(source(""), resolve(at), target.newDirectory(), progress -> {}).run(seed -> {
+        new Rebuild(source(key), resolve(at), target.newDirectory(), progress -> {}).run(seed -> {
             installed.add(new String(seed.backup().readAllBytes(), UTF_8));
             seed.replay()
                     .ifPresent(range -> installed.add("log to " + range.to().text()));

@@ -1,7 +1,5 @@
 package io.shareddb.api.admin.backup.archive;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.shareddb.api.admin.backup.store.Backup;
 import io.shareddb.api.admin.backup.store.BackupCodec;
 import io.shareddb.api.admin.backup.store.DirectoryObjects;
@@ -10,8 +8,7 @@ import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.RebuildPoint;
 import io.shareddb.log.NodeId;
-import io.shareddb.log.archive.LogExcerpt.Span;
-import io.shareddb.log.io.Sha256;
+import io.shareddb.log.archive.LogMark;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +17,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -40,12 +36,12 @@ final class TargetFixture implements AutoCloseable {
     TargetFixture(Path directory) throws IOException {
         this.directory = directory;
         this.root = Files.createDirectory(directory.resolve("target"));
-        this.store = open("");
+        this.store = new ArchiveStore(new DirectoryObjects(root, 0), new BackupCodec(""));
     }
 
-    ArchiveStore open(String key) {
-        BackupCodec codec = new BackupCodec(key);
-        return new ArchiveStore(new TargetStore(new DirectoryObjects(root, 0), codec), codec);
+    /** Returns a store that bypasses the gate, as a write does that arrives late. */
+    TargetStore unguarded(BackupCodec codec) {
+        return new TargetStore(store.target().objects(), codec, () -> {});
     }
 
     Instant now() {
@@ -74,7 +70,7 @@ final class TargetFixture implements AutoCloseable {
     }
 
     FakeArchiveHost rebuiltNode(String cluster, String origin) throws IOException {
-        return node(cluster, new RebuildPoint(origin, 1, 0));
+        return node(cluster, new RebuildPoint(origin, 1, 0, new LogMark(0, 0)));
     }
 
     Path newDirectory() throws IOException {
@@ -95,54 +91,42 @@ final class TargetFixture implements AutoCloseable {
 
     /** Stores a backup of the node's last transaction. Its content is the text {@code backup of SEQ}. */
     Backup backUp(FakeArchiveHost node, String suffix) throws IOException {
-        String id = String.format(Locale.ROOT, "b-20261201-100000-%04x", ++backups);
-        String seq = String.valueOf(node.archive().committed().seq());
-        byte[] content = ("backup of " + seq).getBytes(UTF_8);
-        Backup backup = new Backup(
-                id,
-                "base",
-                Backup.Kind.scheduled,
-                now.toString(),
-                seq,
-                new Backup.Source(node.membership.clusterId(), "MariaDB 10.11.5", node.position()),
-                "",
-                id + suffix,
-                content.length,
-                HexFormat.of().formatHex(Sha256.newDigest().digest(content)),
-                0,
-                "node1",
-                "admin",
-                Backup.Verification.NONE,
-                List.of());
-        Files.write(root.resolve(backup.file()), content);
-        store.target().update(backup);
-        return backup;
+        FakeBackup backup = FakeBackup.of(
+                ++backups,
+                suffix,
+                node,
+                node.codec,
+                "backup of " + node.archive().committed().seq());
+        backup.upload(unguarded(node.codec), directory);
+        return backup.manifest();
     }
 
     void delete(Backup backup) throws IOException {
-        store.target().delete(backup);
+        unguarded(store.codec()).delete(backup);
     }
 
-    private List<Span> excerpts(int generation) throws IOException {
-        List<Span> spans = new ArrayList<>();
-        store.listExcerpts(generation, spans::add);
-        return spans;
+    private List<StoredExcerpt> excerpts(int generation) throws IOException {
+        List<StoredExcerpt> excerpts = new ArrayList<>();
+        store.listExcerpts(generation, excerpts::add);
+        return excerpts;
     }
 
-    /** Returns the last transaction of each excerpt. */
+    /** Returns the last transaction of each excerpt that is not empty. */
     List<Integer> excerptEnds(int generation) throws IOException {
         return excerpts(generation).stream()
+                .map(StoredExcerpt::span)
+                .filter(span -> !span.start().equals(span.end()))
                 .map(span -> Math.toIntExact(span.lastSeq()))
                 .toList();
     }
 
     /** Returns the first excerpt of generation 1 that ends with the given transaction. */
     Path excerptOf(long seq) throws IOException {
-        Span found = excerpts(1).stream()
-                .filter(span -> span.lastSeq() == seq)
+        StoredExcerpt found = excerpts(1).stream()
+                .filter(excerpt -> excerpt.span().lastSeq() == seq)
                 .findFirst()
                 .orElseThrow();
-        return logFile(ArchiveStore.fileName(found));
+        return logFile(found.fileName());
     }
 
     /** Returns a file of generation 1. */

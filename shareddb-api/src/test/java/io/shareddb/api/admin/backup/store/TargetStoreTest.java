@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.engine.backup.DumpException;
+import io.shareddb.log.io.Sha256;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,7 +21,7 @@ class TargetStoreTest {
     private static final int CHUNK_BYTES = 2 << 20;
     private static final BackupCodec CODEC = new BackupCodec("key");
 
-    private final byte[] content = new byte[2 * CHUNK_BYTES + 100];
+    private final byte[] content = content();
     private final Backup backup = new Backup(
             ID,
             "nightly",
@@ -30,7 +32,7 @@ class TargetStoreTest {
             "",
             ID + ".sql.gpg",
             content.length,
-            "",
+            HexFormat.of().formatHex(Sha256.newDigest().digest(content)),
             0,
             "node1",
             "admin",
@@ -42,9 +44,7 @@ class TargetStoreTest {
     TargetStoreTest(@TempDir Path directory) throws IOException {
         this.directory = directory;
         this.store = open(CODEC);
-        for (int i = 0; i < content.length; i++) {
-            content[i] = (byte) (i % 251);
-        }
+
         store.add(
                 backup,
                 Files.write(directory.resolve("source"), content),
@@ -53,7 +53,7 @@ class TargetStoreTest {
     }
 
     private TargetStore open(BackupCodec codec) {
-        return new TargetStore(new DirectoryObjects(directory, 0), codec);
+        return new TargetStore(new DirectoryObjects(directory, 0), codec, () -> {});
     }
 
     @Test
@@ -71,8 +71,8 @@ class TargetStoreTest {
         Path manifest = directory.resolve(ID + ".json");
         Files.copy(manifest, directory.resolve("b-20261202-100000-abcd.json"));
         Files.writeString(manifest, Files.readString(manifest).replace("nightly", "edited"));
-        open(new BackupCodec("")).put("b-20261203-100000-abcd.json", backup.toJson());
-        open(new BackupCodec("another key")).put("b-20261204-100000-abcd.json", backup.toJson());
+        put(open(new BackupCodec("")), "b-20261203-100000-abcd.json", backup.toJson());
+        put(open(new BackupCodec("another key")), "b-20261204-100000-abcd.json", backup.toJson());
 
         assertThat(store.inventory().complete()).isEmpty();
         assertThat(store.inventory().problems()).hasSize(4);
@@ -108,13 +108,37 @@ class TargetStoreTest {
     void rowsCannotImitateASignature() throws IOException {
         TargetStore plain = open(new BackupCodec(""));
         byte[] excerpt = store.withSignature("1.log", new byte[10]);
-        plain.put("1.log", excerpt);
+        put(plain, "1.log", excerpt);
 
         assertThat(plain.fetch("1.log")).isEqualTo(excerpt);
     }
 
     @Test
+    void copyIsIntactOnlyWithTheHashOfItsManifest() throws IOException {
+        assertThat(open(new BackupCodec("new key", "key")).hasIntactCopy(backup, offset -> {}))
+                .isTrue();
+        TargetStore plain = open(new BackupCodec(""));
+        plain.update(backup);
+        assertThat(plain.hasIntactCopy(backup, offset -> {})).isTrue();
+        content[CHUNK_BYTES] ^= 1;
+        Files.write(directory.resolve(backup.file()), content);
+        assertThat(plain.hasIntactCopy(backup, offset -> {})).isFalse();
+    }
+
+    @Test
     void nodeWithoutTheKeyAsksForIt() {
         assertThatThrownBy(() -> open(new BackupCodec("")).manifest(ID)).hasMessage("BACKUP_KEY is needed");
+    }
+
+    private void put(TargetStore writer, String key, byte[] object) throws IOException {
+        Files.write(directory.resolve(key), writer.withSignature(key, object));
+    }
+
+    private static byte[] content() {
+        byte[] content = new byte[2 * CHUNK_BYTES + 100];
+        for (int i = 0; i < content.length; i++) {
+            content[i] = (byte) (i % 251);
+        }
+        return content;
     }
 }

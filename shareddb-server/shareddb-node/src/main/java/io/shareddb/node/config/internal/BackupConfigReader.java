@@ -2,7 +2,7 @@ package io.shareddb.node.config.internal;
 
 import io.shareddb.api.admin.backup.BackupHost.BackupSettings;
 import io.shareddb.api.admin.backup.BackupSchedule;
-import io.shareddb.api.admin.backup.archive.RebuildSource;
+import io.shareddb.api.admin.backup.archive.RequestedState;
 import io.shareddb.api.admin.backup.store.BackupCodec;
 import io.shareddb.api.admin.backup.store.DirectoryObjects;
 import io.shareddb.api.admin.backup.store.ObjectStore;
@@ -35,11 +35,16 @@ final class BackupConfigReader {
             reader.addProblem(
                     Setting.BACKUP_DIR, "a directory other than BACKUP_TARGET, which the node does not trust");
         }
+        String key = reader.textOrFile(Setting.BACKUP_KEY);
+        String previousKey = reader.textOrFile(Setting.BACKUP_KEY_PREVIOUS);
+        if (key.isEmpty() && !previousKey.isEmpty()) {
+            reader.addProblem(Setting.BACKUP_KEY, "a value, since BACKUP_KEY_PREVIOUS is set");
+        }
         return new BackupSettings(
                 directory.isEmpty()
                         ? new NodeLayout(dataDirectory).dumps()
                         : Path.of(directory).toAbsolutePath(),
-                new BackupCodec(reader.textOrFile(Setting.BACKUP_KEY)),
+                new BackupCodec(key, previousKey),
                 target,
                 reader.duration(Setting.BACKUP_ARCHIVE_DELAY, Duration.ofSeconds(1), Duration.ofHours(1)),
                 format.equals("auto") ? target.isPresent() : format.equals("snapshot"),
@@ -47,18 +52,20 @@ final class BackupConfigReader {
     }
 
     static Optional<RebuildConfig> readRebuild(SettingReader reader) {
-        String at = reader.text(
-                Setting.REBUILD_AT,
-                RebuildSource.POINT,
-                "latest, a time such as 2026-12-01T10:00Z, a sequence number or the ID of a backup");
+        Optional<RequestedState> at = RequestedState.parse(reader.text(Setting.REBUILD_AT));
+        if (at.isEmpty()) {
+            reader.addProblem(
+                    Setting.REBUILD_AT,
+                    "latest, a time such as 2026-12-01T10:00Z, a sequence number or the ID of a backup");
+        }
         Optional<ObjectStore> source = store(reader, Setting.REBUILD_FROM, 0);
-        if (!reader.isSet(Setting.REBUILD_FROM) && !at.equals("latest")) {
+        if (!reader.isSet(Setting.REBUILD_FROM) && !at.equals(Optional.of(new RequestedState.Latest()))) {
             reader.addProblem(Setting.REBUILD_FROM, "a value, since REBUILD_AT is set");
         }
         Stream.of(Setting.ENGINE_HOST, Setting.ADOPT)
                 .filter(setting -> source.isPresent() && reader.isSet(setting))
                 .forEach(setting -> reader.addProblem(setting, "no value, since REBUILD_FROM is set"));
-        return source.map(store -> new RebuildConfig(store, at));
+        return source.flatMap(store -> at.map(state -> new RebuildConfig(store, state)));
     }
 
     private static BackupSchedule schedule(SettingReader reader) {

@@ -1,6 +1,7 @@
 package io.shareddb.node.config.internal;
 
 import io.shareddb.api.admin.backup.BackupHost.BackupSettings;
+import io.shareddb.api.admin.backup.archive.RebuildException;
 import io.shareddb.api.admin.backup.archive.RebuildSource;
 import io.shareddb.api.admin.check.CheckScheduler.CheckSchedule;
 import io.shareddb.cluster.storage.StorageLimits;
@@ -8,10 +9,13 @@ import io.shareddb.engine.spi.EngineConfig;
 import io.shareddb.engine.spi.EngineProvider;
 import io.shareddb.node.config.ConfigException;
 import io.shareddb.node.config.Setting;
+import io.shareddb.node.layout.NodeLayout;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * The validated settings of one node. Immutable.
@@ -61,6 +65,21 @@ public record NodeConfig(
      */
     public static NodeConfig read(Map<String, String> environment, Map<Setting, String> flags) {
         return NodeConfigReader.read(new SettingReader(new SettingSources(environment, flags)));
+    }
+
+    /**
+     * Returns the family in {@code REBUILD_FROM} if this node may have to rebuild it. Blocks.
+     *
+     * @throws RebuildException if the archive cannot be read
+     */
+    public Optional<String> familyToRebuild(Consumer<String> status) {
+        return rebuild.filter(from -> Files.notExists(new NodeLayout(dataDirectory).log()))
+                .map(from -> open(from).family(status))
+                .flatMap(name -> EngineProvider.all().stream()
+                        .filter(provider -> provider.families().stream()
+                                .anyMatch(family -> family.name().equals(name)))
+                        .findFirst())
+                .map(EngineProvider::name);
     }
 
     /** Returns the provider of the node's engine family. */

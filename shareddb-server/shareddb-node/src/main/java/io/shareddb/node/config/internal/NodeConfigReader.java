@@ -81,7 +81,8 @@ final class NodeConfigReader {
                 limits(reader),
                 config.engine(),
                 config.storage(),
-                BackupConfigReader.read(reader, config.dataDirectory(), config.storage()),
+                BackupConfigReader.read(reader, config.dataDirectory(), config.storage())
+                        .withAccessOf(config.backups()),
                 config.rebuild(),
                 check,
                 config.logging().withLevel(logging(reader).level()),

@@ -1,11 +1,7 @@
 package io.shareddb.node.config.internal;
 
-import io.shareddb.api.admin.backup.archive.RebuildSource;
+import io.shareddb.api.admin.backup.archive.RequestedState;
 import io.shareddb.api.admin.backup.store.ObjectStore;
 
-/**
- * The archive from which a new cluster takes its data.
- *
- * @param at the requested state, in the syntax of {@link RebuildSource#POINT}
- */
-public record RebuildConfig(ObjectStore source, String at) {}
+/** The archive from which a new cluster takes its data, and the requested state. */
+public record RebuildConfig(ObjectStore source, RequestedState at) {}

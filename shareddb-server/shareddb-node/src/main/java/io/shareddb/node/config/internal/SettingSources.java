@@ -3,10 +3,13 @@ package io.shareddb.node.config.internal;
 import io.shareddb.engine.spi.EngineProvider;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.node.config.Setting;
+import io.shareddb.node.layout.FormatFile;
+import io.shareddb.node.layout.NodeLayout;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -76,10 +79,21 @@ public final class SettingSources {
 
     private Optional<EngineProvider> findFamily(String name) {
         try {
-            return Optional.of(EngineProvider.find(name));
+            return Optional.of((name.isEmpty() ? familyOfData() : Optional.<EngineProvider>empty())
+                    .orElseGet(() -> EngineProvider.find(name)));
         } catch (IllegalArgumentException e) {
             problems.add(
                     "ENGINE_FAMILY: " + (name.isEmpty() ? "not set" : name) + " (expected: " + e.getMessage() + ")");
+            return Optional.empty();
+        }
+    }
+
+    private Optional<EngineProvider> familyOfData() {
+        String directory = values.getOrDefault(Setting.DATA_DIR, "");
+        try {
+            return FormatFile.read(
+                    new NodeLayout(Path.of(directory.isEmpty() ? Setting.DATA_DIR.defaultText() : directory)));
+        } catch (IOException | InvalidPathException e) { // The start of the node reports this problem.
             return Optional.empty();
         }
     }
