@@ -76,6 +76,7 @@
     <mongodb-driver.version>5.15.0</mongodb-driver.version> <!-- administers MongoDB engines; reads and writes BSON -->
     <commons-compress.version>1.28.0</commons-compress.version> <!-- tar files of PostgreSQL base backups -->
     <xz.version>1.12</xz.version> <!-- unpacks the embedded PostgreSQL -->
+    <aws-sdk.version>2.59.7</aws-sdk.version> <!-- S3 and the credentials of roles, in shareddb-s3 only -->
 
     <!-- Tests. -->
     <junit.version>6.1.3</junit.version>
@@ -128,6 +129,13 @@
         <groupId>com.fasterxml.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>bom</artifactId>
+        <version>${aws-sdk.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -240,6 +248,11 @@
       <dependency>
         <groupId>io.shareddb</groupId>
         <artifactId>shareddb-proxy-mongodb</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.shareddb</groupId>
+        <artifactId>shareddb-s3</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -359,11 +372,6 @@
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcpg-jdk18on</artifactId>
         <version>${bouncycastle.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.github.davidmoten</groupId>
-        <artifactId>aws-lightweight-client-java</artifactId>
-        <version>0.1.24</version>
       </dependency>
       <dependency>
         <groupId>com.github.luben</groupId>

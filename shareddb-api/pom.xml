@@ -40,11 +40,6 @@
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpg-jdk18on</artifactId>
     </dependency>
-    <dependency>
-      <!-- Signs requests to S3, in 80 kB and without further dependencies. -->
-      <groupId>com.github.davidmoten</groupId>
-      <artifactId>aws-lightweight-client-java</artifactId>
-    </dependency>
   </dependencies>
 
   <profiles>

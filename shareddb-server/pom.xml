@@ -24,6 +24,7 @@
     <module>shareddb-proxy-postgresql</module>
     <module>shareddb-proxy-mongodb</module>
     <module>shareddb-node</module>
+    <module>shareddb-s3</module>
     <module>shareddb-launcher</module>
     <module>shareddb-junit</module>
     <module>shareddb-bom</module>

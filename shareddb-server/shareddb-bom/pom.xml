@@ -84,6 +84,11 @@
       </dependency>
       <dependency>
         <groupId>io.shareddb</groupId>
+        <artifactId>shareddb-s3</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.shareddb</groupId>
         <artifactId>shareddb-node</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -42,6 +42,12 @@ Zstandard
 BoringSSL
     The jars of netty-tcnative contain the license, which is also in licenses/libraries/.
 
+Data (in the jar of httpclient5)
+--------------------------------
+
+The Public Suffix List
+    Mozilla Public License 2.0: https://publicsuffix.org/list/
+
 Java libraries (lib/)
 ---------------------
 

@@ -110,6 +110,8 @@ class DependencyDirectionTest {
         confineLibrary("io.micrometer..", "io.shareddb.node.admin..");
         confineLibrary("io.prometheus..", "io.shareddb.node.admin..");
         confineLibrary("picocli..", LAUNCHER);
+        confineLibrary("software.amazon..", "io.shareddb.s3..");
+        confineLibrary("io.shareddb.s3..", "io.shareddb.s3..");
         confineLibrary("ch.qos.logback..", LAUNCHER);
     }
 

@@ -1,22 +1,18 @@
 package io.shareddb.launcher.client;
 
+import io.shareddb.log.tls.PemFiles;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.Socket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.Collection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /** Trusts the certificates of a PEM file. A certificate authority is trusted for the host names that it certifies. A
@@ -38,17 +34,9 @@ public final class TrustedCertificates extends X509ExtendedTrustManager {
      * @throws IOException if the file cannot be read or contains no certificate
      */
     public static SSLContext read(Path file) throws IOException {
-        try (InputStream pem = Files.newInputStream(file)) {
-            Collection<? extends Certificate> certificates =
-                    CertificateFactory.getInstance("X.509").generateCertificates(pem);
-            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-            store.load(null, null);
-            for (Certificate certificate : certificates) {
-                store.setCertificateEntry(String.valueOf(store.size()), certificate);
-            }
-            TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            factory.init(store);
-            X509ExtendedTrustManager delegate = Arrays.stream(factory.getTrustManagers())
+        try {
+            var certificates = PemFiles.readCertificates(file);
+            X509ExtendedTrustManager delegate = Arrays.stream(PemFiles.trustManagers(file))
                     .filter(X509ExtendedTrustManager.class::isInstance)
                     .map(X509ExtendedTrustManager.class::cast)
                     .findFirst()
@@ -57,7 +45,7 @@ public final class TrustedCertificates extends X509ExtendedTrustManager {
             context.init(null, new TrustManager[] {new TrustedCertificates(certificates, delegate)}, null);
             return context;
         } catch (GeneralSecurityException e) {
-            throw new IOException(file + " contains no certificate (expected: a PEM file)", e);
+            throw new IOException(file + " holds unusable certificates", e);
         }
     }
 

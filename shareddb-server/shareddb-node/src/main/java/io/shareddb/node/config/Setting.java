@@ -375,9 +375,14 @@ public enum Setting {
             "auto",
             "snapshot",
             "sql"),
-    BACKUP_S3_ENDPOINT(Group.BACKUPS, "", "The URL of an S3-compatible server. The default is Amazon S3."),
+    BACKUP_S3_ENDPOINT(
+            Group.BACKUPS,
+            "",
+            "The URL of an S3-compatible server. The default is Amazon S3. A URL such as"
+                    + " https://{bucket}.example.com selects virtual-hosted addressing instead of the path style."),
+    BACKUP_S3_CA(Group.BACKUPS, "", "A PEM file with the certificate authorities of the S3 server."),
     BACKUP_S3_REGION(Group.BACKUPS, "us-east-1", "The region of the bucket."),
-    BACKUP_S3_ACCESS_KEY(Group.BACKUPS, "", "The access key ID for the bucket."),
+    BACKUP_S3_ACCESS_KEY(Group.BACKUPS, "", "The access key ID for the bucket. The default is the platform's role."),
     BACKUP_S3_ACCESS_KEY_FILE(Group.BACKUPS, "", "A file that contains BACKUP_S3_ACCESS_KEY."),
     BACKUP_S3_SECRET_KEY(Group.BACKUPS, "", "The secret access key for the bucket."),
     BACKUP_S3_SECRET_KEY_FILE(Group.BACKUPS, "", "A file that contains BACKUP_S3_SECRET_KEY."),

@@ -8,7 +8,8 @@ import java.nio.file.Path;
 
 /**
  * A bucket or a directory outside the cluster, which all nodes share. A key is a relative path with slashes. A write is
- * atomic and durable. Thread-safe; methods block, and throw {@link NoSuchFileException} for a missing object.
+ * atomic and durable. Thread-safe; methods block, and throw {@link NoSuchFileException} for a missing object,
+ * and {@link java.nio.file.AccessDeniedException} for a failure that a retry cannot cure.
  */
 public interface ObjectStore {
     /**

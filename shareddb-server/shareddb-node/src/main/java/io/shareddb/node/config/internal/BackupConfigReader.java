@@ -4,9 +4,9 @@ import io.shareddb.api.admin.backup.BackupHost.BackupSettings;
 import io.shareddb.api.admin.backup.BackupSchedule;
 import io.shareddb.api.admin.backup.archive.RebuildSource;
 import io.shareddb.api.admin.backup.store.BackupCodec;
+import io.shareddb.api.admin.backup.store.BucketProvider;
 import io.shareddb.api.admin.backup.store.DirectoryObjects;
 import io.shareddb.api.admin.backup.store.ObjectStore;
-import io.shareddb.api.admin.backup.store.S3Objects;
 import io.shareddb.cluster.storage.StorageLimits;
 import io.shareddb.node.config.Setting;
 import io.shareddb.node.layout.NodeLayout;
@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.util.Optional;
+import java.util.ServiceLoader;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -83,21 +84,28 @@ final class BackupConfigReader {
         if (target.matches() && target.group(1) == null) {
             return Optional.of(new DirectoryObjects(Path.of(target.group()), reserveBytes));
         }
-        Stream.of(Setting.BACKUP_S3_ACCESS_KEY, Setting.BACKUP_S3_SECRET_KEY)
-                .filter(key -> !reader.isSet(key) && !reader.isSet(SettingSources.fileSetting(key)))
-                .forEach(key -> reader.addProblem(key, "a value, since " + location + " is set"));
-        String region = reader.text(Setting.BACKUP_S3_REGION);
+        boolean hasAccessKey = !reader.textOrFile(Setting.BACKUP_S3_ACCESS_KEY).isEmpty();
+        if (hasAccessKey == reader.textOrFile(Setting.BACKUP_S3_SECRET_KEY).isEmpty()) {
+            Setting missing = hasAccessKey ? Setting.BACKUP_S3_SECRET_KEY : Setting.BACKUP_S3_ACCESS_KEY;
+            reader.addProblem(missing, "both keys of the bucket, or neither");
+        }
         String endpoint = reader.text(Setting.BACKUP_S3_ENDPOINT, ENDPOINT, "a URL without a path");
         if (!target.matches()) {
             return Optional.empty();
         }
-        return Optional.of(new S3Objects(new S3Objects.Bucket(
+        var provider = ServiceLoader.load(BucketProvider.class, BucketProvider.class.getClassLoader())
+                .findFirst();
+        if (provider.isEmpty()) {
+            reader.addProblem(location, "a directory, or the dependency io.shareddb:shareddb-s3 for a bucket");
+        }
+        return provider.map(buckets -> buckets.open(new BucketProvider.Bucket(
                 target.group(1),
                 withTrailingSlash(target.group(2)),
-                endpoint.isEmpty() ? "https://s3." + region + ".amazonaws.com/" : withTrailingSlash(endpoint),
-                region,
-                reader.textOrFile(Setting.BACKUP_S3_ACCESS_KEY),
-                reader.textOrFile(Setting.BACKUP_S3_SECRET_KEY))));
+                endpoint,
+                reader.text(Setting.BACKUP_S3_REGION),
+                reader.optionalPath(Setting.BACKUP_S3_CA),
+                () -> reader.reread(Setting.BACKUP_S3_ACCESS_KEY),
+                () -> reader.reread(Setting.BACKUP_S3_SECRET_KEY))));
     }
 
     private static String withTrailingSlash(String text) {

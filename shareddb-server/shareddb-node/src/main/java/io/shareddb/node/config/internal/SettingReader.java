@@ -194,6 +194,14 @@ final class SettingReader {
         return UNREADABLE;
     }
 
+    /** Repeats {@link #textOrFile} on any thread, and throws {@link ConfigException} if the file is unusable. */
+    String reread(Setting setting) {
+        SettingReader fresh = new SettingReader(sources);
+        String value = fresh.textOrFile(setting);
+        fresh.throwIfInvalid();
+        return value;
+    }
+
     /** Reads a comma-separated list. Elements are trimmed, and empty elements are skipped. */
     <T> List<T> list(Setting setting, Function<String, T> parser) {
         return Arrays.stream(sources.text(setting).split(",", -1))

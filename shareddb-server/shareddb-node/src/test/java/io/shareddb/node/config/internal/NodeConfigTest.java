@@ -49,6 +49,13 @@ class NodeConfigTest {
     }
 
     @Test
+    void bucketNeedsItsModuleAndBothKeysOrNeither() {
+        assertThat(problems(Map.of("BACKUP_TARGET", "s3://bucket", "BACKUP_S3_ACCESS_KEY", "id")))
+                .anyMatch(problem -> problem.contains("the dependency io.shareddb:shareddb-s3"))
+                .contains("BACKUP_S3_SECRET_KEY: not set (expected: both keys of the bucket, or neither)");
+    }
+
+    @Test
     void everyProblemIsReportedAtOnce() {
         Map<String, String> environment = Map.of(
                 "CLIENT_PORT", "70000",
