@@ -46,8 +46,13 @@ backup:
     target: ""
     endpoint: ""
     region: us-east-1
-    # A Secret with the keys "access-key" and "secret-key".
+    # A Secret with the keys "access-key" and "secret-key". Without it, the nodes use the role of their ServiceAccount.
     existingSecret: ""
+    # A Secret whose key "ca.crt" holds the private certificate authority of the endpoint.
+    caSecret: ""
+
+# An existing ServiceAccount for the nodes, such as one with a role that may use the bucket.
+serviceAccountName: ""
 
 # Further settings from docs/reference/settings.md, such as ENGINE_MEMORY: 512MiB. A change restarts the pods.
 settings:

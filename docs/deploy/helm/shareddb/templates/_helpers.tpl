@@ -110,8 +110,13 @@ BACKUP_KEY_FILE: /etc/shareddb/backup/passphrase
 BACKUP_TARGET: {{ quote .target }}
 BACKUP_S3_ENDPOINT: {{ quote .endpoint }}
 BACKUP_S3_REGION: {{ quote .region }}
+{{- if .existingSecret }}
 BACKUP_S3_ACCESS_KEY_FILE: /etc/shareddb/s3/access-key
 BACKUP_S3_SECRET_KEY_FILE: /etc/shareddb/s3/secret-key
+{{- end }}
+{{- if .caSecret }}
+BACKUP_S3_CA: /etc/shareddb/s3-ca/ca.crt
+{{- end }}
 {{- end }}
 {{- end }}
 {{- end }}
@@ -124,6 +129,11 @@ tls: {{ include "shareddb.tlsSecret" . | quote }}
 backup: {{ quote . }}
 {{- end }}
 {{- if .Values.backup.s3.target }}
-s3: {{ required "backup.s3.target requires backup.s3.existingSecret" .Values.backup.s3.existingSecret | quote }}
+{{- with .Values.backup.s3.existingSecret }}
+s3: {{ quote . }}
+{{- end }}
+{{- with .Values.backup.s3.caSecret }}
+s3-ca: {{ quote . }}
+{{- end }}
 {{- end }}
 {{- end }}
