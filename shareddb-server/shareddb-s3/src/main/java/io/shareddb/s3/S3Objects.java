@@ -61,6 +61,7 @@ public final class S3Objects implements ObjectStore {
     private static final int MAX_PARTS = 10_000;
     private static final int READ_BYTES = 256 << 10;
     private static final int MIN_BYTES_PER_SECOND = 32 << 10;
+    private static final int RANGE_NOT_SATISFIABLE = 416;
     private static final int LIST_SECONDS = 10;
     private static final int SECONDS = 30; // The timeout of most requests.
     private static final int COMPLETE_SECONDS = 3600; // Some servers copy all parts first.
@@ -167,12 +168,19 @@ public final class S3Objects implements ObjectStore {
     @Override
     public byte[] read(String key, long offset, int maxBytes) throws IOException {
         String range = "bytes=" + offset + "-" + (offset + maxBytes - 1);
-        return run(
-                key,
-                SECONDS + maxBytes / MIN_BYTES_PER_SECOND,
-                s3 -> s3.getObject(
-                        get -> get.bucket(bucket).key(root + key).range(range),
-                        (response, body) -> body.readNBytes(maxBytes)));
+        try {
+            return run(
+                    key,
+                    SECONDS + maxBytes / MIN_BYTES_PER_SECOND,
+                    s3 -> s3.getObject(
+                            get -> get.bucket(bucket).key(root + key).range(range),
+                            (response, body) -> body.readNBytes(maxBytes)));
+        } catch (IOException e) {
+            if (status(e.getCause()) != RANGE_NOT_SATISFIABLE) {
+                throw e;
+            }
+            return new byte[0];
+        }
     }
 
     @Override

@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The range of states that the backup target alone can rebuild, as the leader reports it. The range has no gaps. Its
- * four fields are null if no backup leads to the present, or if the target cannot be read.
+ * four fields are null if no backup leads to the present, or if the target has not confirmed it recently.
  *
  * @param from the time of the oldest state, in ISO 8601 and UTC
  * @param to the time up to which the target has every commit

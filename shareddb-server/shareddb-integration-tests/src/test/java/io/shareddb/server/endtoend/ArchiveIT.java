@@ -7,6 +7,7 @@ import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.Poll;
+import io.shareddb.log.io.Folders;
 import io.shareddb.node.config.Setting;
 import io.shareddb.testing.Tags;
 import java.io.IOException;
@@ -63,6 +64,7 @@ class ArchiveIT {
             awaitProblem(node, "is not a directory");
             Files.move(away, target());
             awaitArchived(node);
+            verifyWithADamagedCopy(node);
         }
         assertThat(rebuiltRows(afterFirstRow.toString())).containsExactly("1");
 
@@ -75,11 +77,47 @@ class ArchiveIT {
         }
 
         Path damaged = excerptOf(seqs.get(1));
-        byte[] content = Files.readAllBytes(damaged);
-        content[content.length / 2] ^= 1;
-        Files.write(damaged, content);
+        damage(damaged);
         assertThat(refusal("1:" + seqs.get(1)))
                 .contains(damaged.getFileName() + " is damaged", "REBUILD_AT=1:" + seqs.get(0));
+    }
+
+    @Test
+    @Tag(Tags.NIGHTLY)
+    void restoreAfterAReturnToOldDisksIgnoresTheBackupsOfTheLostHistory() throws Exception {
+        try (TestCluster cluster = archivingCluster().start()) {
+            TestNode node = cluster.leader();
+            BackupClient backups = new BackupClient(node.adminPort());
+            Path disks = node.directory();
+            Path snapshot = directory.resolve("snapshot");
+            node.execute("CREATE DATABASE shop", "CREATE TABLE shop.t (id INT PRIMARY KEY)");
+            awaitArchived(node);
+            node.stop();
+            assertThat(new ProcessBuilder("cp", "-a", disks.toString(), snapshot.toString())
+                            .start()
+                            .waitFor())
+                    .isZero();
+            node.start();
+            cluster.awaitReady();
+            insertAndArchive(node, 1);
+            backups.run("/v1/backups", "");
+            node.stop();
+            Folders.delete(disks);
+            Files.move(snapshot, disks);
+            node.start();
+            cluster.awaitReady();
+
+            for (int id = 11; id <= 15; id++) {
+                node.execute("INSERT INTO shop.t VALUES (" + id + ")");
+            }
+            long seq = node.committedSeq();
+            node.execute("DROP TABLE shop.t");
+            backups.rollBack(String.valueOf(seq), "shop");
+            assertThat(rows(cluster)).containsExactly("11", "12", "13", "14", "15");
+            assertThat(backups.awaitFailure(backups.api().send("POST", "/v1/backups", "")))
+                    .contains("has transactions that this cluster lacks");
+        }
+        assertThat(rebuiltRows("latest")).containsExactly("1");
     }
 
     @Test
@@ -114,7 +152,22 @@ class ArchiveIT {
             assertThat(node.send("GET", "/v1/events", "").body()).contains("The archive has a gap");
         }
         assertThat(rebuiltRows("latest")).containsExactly("1", "2", "3");
-        assertThat(refusal(String.valueOf(seqInGap))).contains("cannot be reached", "last recoverable point");
+        assertThat(refusal("1:" + seqInGap)).contains("cannot be reached", "last recoverable point");
+    }
+
+    /** The later rebuilds have no other backup, so they show that the verification has replaced the copy. */
+    private void verifyWithADamagedCopy(TestNode node) throws Exception {
+        BackupClient backups = new BackupClient(node.adminPort());
+        JsonNode backup = backups.list().get(0);
+        damage(target().resolve(backup.path("file").asText()));
+        backups.run(BackupClient.path(backup) + "/verify", "");
+        assertThat(node.send("GET", "/v1/events", "").body()).contains("was missing or damaged");
+    }
+
+    private static void damage(Path file) throws IOException {
+        byte[] content = Files.readAllBytes(file);
+        content[content.length / 2] ^= 1;
+        Files.write(file, content);
     }
 
     private Path target() {

@@ -55,11 +55,12 @@ class BucketIT {
                         Statement statement = connection.createStatement()) {
                     assertThat(Engines.column(statement, CHECKSUM_QUERY)).isEqualTo(rows);
                 }
+                assertThat(backups.api()
+                                .send("DELETE", BackupClient.path(backup), "")
+                                .text())
+                        .contains("holds the archive of another cluster");
                 assertThat(bucket.resolve("prefix/" + backup.path("file").asText()))
                         .exists();
-                backups.api().send("DELETE", BackupClient.path(backup), "");
-                assertThat(bucket.resolve("prefix/" + backup.path("file").asText()))
-                        .doesNotExist();
             }
         }
     }

@@ -232,7 +232,7 @@ public final class ContinuousArchive implements AutoCloseable {
             return Optional.of(withoutRange(
                     found.gaps(),
                     found.gaps() > 0
-                            ? "the archive has a gap, so the present cannot be rebuilt until the next backup is complete"
+                            ? "the archive has a gap, so the present cannot be rebuilt until the next backup"
                             : "the cluster cannot be rebuilt until its first backup"
                                     + (store.codec().suffix().isEmpty() ? "" : " with the current BACKUP_KEY")
                                     + " is in " + target.name()));

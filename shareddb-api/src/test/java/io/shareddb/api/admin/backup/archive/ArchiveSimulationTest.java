@@ -14,12 +14,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs seeded schedules of {@link ArchiveSimulation}. {@code -Dshareddb.archive.schedules=10000 -Dshareddb.test.seed=1}
- * runs that many, starting at that seed.
+ * Runs seeded schedules of {@link ArchiveSimulation}.
+ * {@code -Dshareddb.simulation.schedules=10000 -Dshareddb.test.seed=1} runs that many, starting at that seed.
  */
 @Tag(Tags.RANDOM)
 class ArchiveSimulationTest {
-    private static final int SCHEDULES = Depth.rounds("shareddb.archive.schedules", 60, 200, 10_000);
+    private static final int SCHEDULES = Depth.rounds("shareddb.simulation.schedules", 60, 200, 10_000);
 
     @Test
     void everyClaimedMomentCanBeRebuilt(@TempDir Path directory) throws IOException {
