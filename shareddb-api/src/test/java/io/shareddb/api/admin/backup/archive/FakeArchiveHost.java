@@ -32,6 +32,7 @@ final class FakeArchiveHost implements ArchiveHost {
     boolean backupRunning;
     boolean readyForBackup = true;
     boolean captureFails;
+    Duration clockError = Duration.ZERO;
     ContinuousArchive continuous;
 
     private final TargetFixture target;
@@ -146,7 +147,7 @@ final class FakeArchiveHost implements ArchiveHost {
 
     @Override
     public long millis() {
-        return target.now().toEpochMilli();
+        return target.now().plus(clockError).toEpochMilli();
     }
 
     @Override
