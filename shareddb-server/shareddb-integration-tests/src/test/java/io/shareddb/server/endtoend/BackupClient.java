@@ -97,6 +97,6 @@ public record BackupClient(ApiClient api) {
     private HttpRequest.Builder request(String path) {
         return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + api.port() + path))
                 .timeout(TIMEOUT)
-                .header("Authorization", ApiClient.AUTHORIZATION);
+                .header("Authorization", api.authorization());
     }
 }

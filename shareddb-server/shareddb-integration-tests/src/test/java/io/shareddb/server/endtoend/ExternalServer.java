@@ -31,7 +31,7 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /** A MariaDB or MySQL server that runs independently of any operator, with its own process and configuration. */
-final class ExternalServer implements AutoCloseable {
+public final class ExternalServer implements AutoCloseable {
     /** The options that the documentation requires for MariaDB. */
     static final List<String> MARIADB_OPTIONS =
             List.of("--log-bin", "--init-rpl-role=SLAVE", "--skip-slave-start", "--read-only=1");
@@ -64,7 +64,7 @@ final class ExternalServer implements AutoCloseable {
      *
      * @param folder a directory that does not exist yet
      */
-    static Path createTemplate(EngineBinaries binaries, Path folder) throws InterruptedException, SQLException {
+    public static Path createTemplate(EngineBinaries binaries, Path folder) throws InterruptedException, SQLException {
         try (ManagedEngine engine = new ManagedEngine(ManagedEngineConfig.of(
                 folder,
                 EngineUnderTest.CACHE,
@@ -112,7 +112,7 @@ final class ExternalServer implements AutoCloseable {
      *
      * @param data the data directory of a new engine of the same version, which is copied
      */
-    ExternalServer(EngineBinaries binaries, Path data, Path directory, int port, List<String> options)
+    public ExternalServer(EngineBinaries binaries, Path data, Path directory, int port, List<String> options)
             throws IOException {
         this.binaries = binaries;
         this.directory = directory;
@@ -148,7 +148,7 @@ final class ExternalServer implements AutoCloseable {
         return node.set(Setting.ENGINE_HOST, address).set(Setting.ENGINE_PORT, String.valueOf(port));
     }
 
-    int port() {
+    public int port() {
         return port;
     }
 
@@ -159,7 +159,7 @@ final class ExternalServer implements AutoCloseable {
     }
 
     /** Starts the server and waits until it accepts connections. */
-    void start() throws IOException {
+    public void start() throws IOException {
         List<String> command = new ArrayList<>(binaries.baseCommand());
         if (binaries.product() == EngineBinaries.Product.MARIADB) {
             command.addAll(

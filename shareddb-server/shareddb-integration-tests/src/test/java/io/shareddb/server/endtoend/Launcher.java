@@ -19,7 +19,8 @@ public final class Launcher {
     public record Outcome(int exitCode, String output) {}
 
     /** Starts the script with {@code arguments} in the background, and appends its output to {@code output}. */
-    static Process start(Path output, Map<String, String> environment, List<String> arguments) throws IOException {
+    public static Process start(Path output, Map<String, String> environment, List<String> arguments)
+            throws IOException {
         List<String> command =
                 new ArrayList<>(List.of(REPOSITORY.resolve("shareddb").toString()));
         command.addAll(arguments);

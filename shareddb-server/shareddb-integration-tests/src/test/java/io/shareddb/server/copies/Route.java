@@ -1,0 +1,24 @@
+package io.shareddb.server.copies;
+
+/** A way in which data gets from one engine to another. */
+enum Route {
+    SWITCHOVER,
+    FAILOVER,
+    /** A reseed while all nodes run. It copies files, or uses the engine's own method. */
+    RESEED,
+    /** A reseed while the leader is the only donor. MariaDB and MySQL then copy rows. */
+    RESEED_FROM_LEADER,
+    /** The restore of a follower's backup in the default format. */
+    RESTORE,
+    RESTORE_OF_SQL,
+    /** The download, upload and restore of a dump. */
+    UPLOAD,
+    /** A restore to a transaction, from a backup and the log. */
+    ROLLBACK,
+    /** A rebuild from a follower's backup and the log. */
+    REBUILD,
+    /** A rebuild from the leader's backup and the log. That backup holds rows on MariaDB and MySQL. */
+    REBUILD_FROM_LEADER,
+    IMPORT,
+    UPGRADE
+}
