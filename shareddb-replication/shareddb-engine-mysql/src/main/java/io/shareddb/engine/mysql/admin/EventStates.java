@@ -1,16 +1,24 @@
 package io.shareddb.engine.mysql.admin;
 
+import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.catalog.Catalog.Program;
+import io.shareddb.engine.mysql.catalog.ShowCreateReader;
+import io.shareddb.engine.mysql.catalog.ShowCreateReader.Definition;
 import io.shareddb.engine.mysql.client.AdminSession;
+import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.log.io.Sha256;
+import io.shareddb.protocol.capability.CharacterSet;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -52,13 +60,9 @@ public final class EventStates {
         }
     }
 
-    /**
-     * Restores the states that the events had on the previous leader.
-     *
-     * @param session a session that does not write to the binlog
-     */
-    public static void restore(AdminSession session) {
-        restore(session, () -> recordedStates(session));
+    /** Restores the states that the events had on the previous leader. */
+    public static void restore(EngineAccess engine, AdminSession session) {
+        restore(engine, session, () -> recordedStates(session));
     }
 
     /** Returns the rows that a leader would record for the current event states. */
@@ -76,29 +80,38 @@ public final class EventStates {
      * Restores the states of the events that an applier has disabled. The states come from {@code rows}, which is
      * called only if needed.
      */
-    public static void restore(AdminSession session, Supplier<Map<String, String>> rows) {
+    public static void restore(EngineAccess engine, AdminSession session, Supplier<Map<String, String>> rows) {
         List<Program> events = disabledByApplier(session);
         Map<String, String> recorded = events.isEmpty() ? Map.of() : rows.get();
         for (Program event : events) {
             String status = recorded.get(key(event));
-            if (status == null) {
-                alter(session, event, "ENABLE");
-            } else if (status.equals(DISABLED)) {
-                alter(session, event, "DISABLE");
+            try {
+                if (status == null || status.equals(DISABLED)) {
+                    alter(engine, session, event, status == null ? "ENABLE" : "DISABLE");
+                }
+            } catch (EngineException e) { // A single event must not block writes to the cluster.
+                log.warn("cannot restore the state of the event {}: {}", event.quoted(), e.getMessage());
             }
         }
     }
 
     /**
-     * Alters an event. The statement names the definer, because {@code ALTER EVENT} would otherwise make the current
-     * user the definer.
+     * Changes only the state of an event, and only on this engine. {@code ALTER EVENT} gives the event the user, the
+     * character set and the collation of its session, so the statement repeats the original ones.
      */
-    private static void alter(AdminSession session, Program event, String change) {
-        String name = event.quoted();
-        try {
-            session.executeRaw("ALTER DEFINER=" + Quoting.account(event.definer()) + " EVENT " + name + " " + change);
-        } catch (SQLException e) { // A single event must not block writes to the cluster.
-            log.warn("cannot {} event {}: error {} {}", change, name, e.getErrorCode(), e.getMessage());
+    public static void alter(EngineAccess engine, AdminSession session, Program event, String state) {
+        Definition original = ShowCreateReader.definition(session, event.kind(), event.quoted());
+        String name = Quoting.identifier(event.name());
+        String sql = "ALTER DEFINER=" + Quoting.account(event.definer()) + " EVENT " + name + " " + state;
+        Optional<byte[]> encoded = CharacterSet.named(original.charset()).encode(sql);
+        byte[] bytes = encoded.orElse(sql.getBytes(StandardCharsets.UTF_8));
+        try (BulkConnection connection = BulkConnection.open(engine)) {
+            connection.execute("USE " + Quoting.identifier(event.database()));
+            connection.execute("SET sql_log_bin=0, lock_wait_timeout=5, collation_connection=" + original.collation()
+                    + ", character_set_client=" + (encoded.isPresent() ? original.charset() : "utf8mb4"));
+            connection.execute(new ByteArrayInputStream(bytes), bytes.length, sql);
+        } catch (IOException e) {
+            throw new EngineException("cannot alter the event " + event.quoted() + ": " + e.getMessage(), e);
         }
     }
 

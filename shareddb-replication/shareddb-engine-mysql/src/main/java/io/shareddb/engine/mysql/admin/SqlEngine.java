@@ -233,13 +233,8 @@ public abstract class SqlEngine implements MySqlAdministration {
         try (AdminSession session = openLeaderSession()) {
             session.execute("SET GLOBAL innodb_strict_mode=ON");
             allowWrites(session);
-            session.execute("SET SESSION sql_log_bin=0");
-            try {
-                EventStates.restore(session);
-                session.execute("SET GLOBAL event_scheduler=ON");
-            } finally {
-                session.execute("SET SESSION sql_log_bin=1");
-            }
+            EventStates.restore(access, session);
+            session.execute("SET GLOBAL event_scheduler=ON");
         }
     }
 

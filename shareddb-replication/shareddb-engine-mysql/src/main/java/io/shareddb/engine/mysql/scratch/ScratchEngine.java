@@ -119,7 +119,7 @@ public final class ScratchEngine implements AutoCloseable {
             }
         }
         try (AdminSession session = AdminSession.open(access().administration())) {
-            EventStates.restore(session);
+            EventStates.restore(access(), session);
         }
     }
 

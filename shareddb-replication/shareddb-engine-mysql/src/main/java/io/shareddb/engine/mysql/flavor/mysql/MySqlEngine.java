@@ -208,7 +208,7 @@ final class MySqlEngine extends SqlEngine {
 
     @Override
     public SnapshotLoader snapshotLoader() {
-        return new SqlSnapshotLoader(access(), new MySqlLoadDialect());
+        return new SqlSnapshotLoader(access(), new MySqlLoadDialect(access()));
     }
 
     @Override

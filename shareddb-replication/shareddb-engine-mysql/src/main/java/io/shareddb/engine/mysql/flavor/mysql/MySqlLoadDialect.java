@@ -1,11 +1,13 @@
 package io.shareddb.engine.mysql.flavor.mysql;
 
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.admin.EventStates;
 import io.shareddb.engine.mysql.admin.GlobalVariables;
 import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.copy.LoadDialect;
 import io.shareddb.engine.mysql.copy.LoadMarker;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.snapshot.SnapshotFrame;
 import io.shareddb.log.position.EnginePosition;
@@ -14,7 +16,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The MySQL-specific steps of loading a snapshot. */
-final class MySqlLoadDialect implements LoadDialect {
+record MySqlLoadDialect(EngineAccess access) implements LoadDialect {
     /** The size limit of a statement. Each statement is a transaction, and its undo log should stay small. */
     private static final long MAX_STATEMENT_BYTES = 64L << 20;
 
@@ -83,11 +85,10 @@ final class MySqlLoadDialect implements LoadDialect {
 
     @Override
     public void afterRows(AdminSession session) {
-        String disable = usesLegacySyntax(session) ? " DISABLE ON SLAVE" : " DISABLE ON REPLICA";
+        String disable = usesLegacySyntax(session) ? "DISABLE ON SLAVE" : "DISABLE ON REPLICA";
         for (Catalog.Program event : Catalog.of(session).events()) {
             if (event.status().equals("ENABLED")) {
-                session.execute(
-                        "ALTER DEFINER=" + Quoting.account(event.definer()) + " EVENT " + event.quoted() + disable);
+                EventStates.alter(access, session, event, disable);
             }
         }
     }
