@@ -37,6 +37,18 @@ public record TableDefinition(String database, String table, String sql) {
         return key.find() ? splitColumns(key.group(1)) : List.of();
     }
 
+    /** Returns the expression of a stored generated column, or the name itself for any other column. */
+    public String storedExpression(String quotedColumn) {
+        String text = "(?:(?! GENERATED ALWAYS | STORED)[^`'\n]" + Quoting.OR_QUOTED + ")*+";
+        String line = "\n  " + Pattern.quote(quotedColumn) + " " + text + " GENERATED ALWAYS AS (" + text + ") STORED";
+        return Pattern.compile(line + Quoting.OR_QUOTED)
+                .matcher(sql)
+                .results()
+                .flatMap(found -> Stream.ofNullable(found.group(1)))
+                .findFirst()
+                .orElse(quotedColumn);
+    }
+
     public List<ForeignKey> foreignKeys() {
         return findForeignKeys().map(this::toForeignKey).toList();
     }

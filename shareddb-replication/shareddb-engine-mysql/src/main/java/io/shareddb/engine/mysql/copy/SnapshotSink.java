@@ -1,6 +1,5 @@
 package io.shareddb.engine.mysql.copy;
 
-import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.snapshot.SnapshotFrame;
 import java.io.IOException;
@@ -19,11 +18,6 @@ public interface SnapshotSink {
 
     /** Reads the rows of one table. Several threads call this method concurrently. */
     void copyRows(BulkConnection connection, TableCopy table) throws IOException;
-
-    /** Reports that some values would change. By default the snapshot fails, because the nodes would differ. */
-    default void reportInexactValues(String problem) {
-        throw new EngineException(problem);
-    }
 
     /** Completes the snapshot. */
     void end() throws IOException;

@@ -23,7 +23,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -47,7 +46,7 @@ public final class DumpWriter implements SnapshotSink {
     private final DoubleConsumer progress;
     private final List<TableChecksum> tables = new ArrayList<>();
     private final List<SchemaObject> objectsAfterRows = new ArrayList<>();
-    private final Set<String> warnings = new HashSet<>();
+
     private OutputStream out = OutputStream.nullOutputStream();
     private ScriptWriter script = new ScriptWriter(out);
     private long estimatedBytes;
@@ -118,14 +117,6 @@ public final class DumpWriter implements SnapshotSink {
                     progress.accept(Math.min(99, 100.0 * writtenBytes / Math.max(1, estimatedBytes)));
                 });
         tables.add(written.withEngineDigest(RowScan.engineDigest(connection, copy)));
-    }
-
-    /** Only warns, because a backup with converted values is better than no backup. */
-    @Override
-    public synchronized void reportInexactValues(String problem) {
-        if (warnings.add(problem)) {
-            log.warn("the backup continues, but it {}", problem);
-        }
     }
 
     @Override

@@ -9,17 +9,14 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.IncompleteSnapshotException;
-import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.engine.mysql.TestConnections;
 import io.shareddb.engine.mysql.TestEngine;
-import io.shareddb.engine.mysql.dump.DumpWriter;
 import io.shareddb.engine.snapshot.SnapshotSource;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.testing.Tags;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -115,7 +112,7 @@ class SnapshotIT {
 
     @Test
     @Tag(Tags.MYSQL)
-    void jsonValuesThatTextCannotExpressStopARowCopyButNotABackup() throws Exception {
+    void jsonValuesThatTextCannotExpressStopARowCopy() throws Exception {
         try (TestEngine engine = TestEngine.started(directory)) {
             engine.administration().openForWrites();
             engine.execute("CREATE DATABASE shop", "CREATE TABLE shop.t (j JSON)");
@@ -125,11 +122,6 @@ class SnapshotIT {
                 ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
                 assertThatThrownBy(() -> source.writeTo(snapshot, progress -> {}))
                         .hasMessageContaining("JSON column `shop`.`t`.`j`");
-                ByteArrayOutputStream backup = new ByteArrayOutputStream();
-                DumpWriter.dump(engine.process(), () -> backup, new TaskContext(directory, phase -> {}), percent -> {});
-                assertThat(backup.toString(StandardCharsets.UTF_8))
-                        .contains("INSERT INTO `t`")
-                        .doesNotContain("[1.50]"); // It would load as 1.5 and fail the verification.
                 engine.execute("UPDATE shop.t SET j = JSON_ARRAY(1.5, '1.50', 1e300, 'é😀', NULL)");
                 source.writeTo(snapshot, progress -> {});
             }

@@ -6,6 +6,7 @@ import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.client.EngineErrors;
+import io.shareddb.engine.mysql.copy.CopyChecks;
 import io.shareddb.engine.mysql.copy.RowReaders;
 import io.shareddb.engine.mysql.copy.SnapshotContent;
 import io.shareddb.engine.mysql.copy.SnapshotSink;
@@ -50,6 +51,9 @@ final class MariaDbSnapshotSource implements SqlSnapshotSource {
      */
     private static final String GLOBAL_READ_LOCK =
             "SET STATEMENT max_statement_time=2, lock_wait_timeout=2 FOR FLUSH TABLES WITH READ LOCK";
+
+    /** Detects an XA transaction that ends while a read starts, without a lock. */
+    private static final String XA_COUNTERS = "SHOW GLOBAL STATUS WHERE variable_name RLIKE '^Com_xa_(p|c|ro)'";
 
     private final EngineAccess access;
 
@@ -120,6 +124,9 @@ final class MariaDbSnapshotSource implements SqlSnapshotSource {
          */
         MariaDbPosition run(boolean following, Runnable blockDdl) throws IOException, SchemaChangedException {
             try {
+                for (TableName table : Catalog.of(admin).tables()) { // Fails before the receiver discards its data.
+                    CopyChecks.checkValues(nonTransactionalReader, table);
+                }
                 List<String> locked = nonTransactionalNames();
                 if (!locked.isEmpty()) { // Before the DDL lock, which would stop a writer that holds these tables.
                     nonTransactionalReader.execute("FLUSH TABLES " + String.join(", ", locked) + " WITH READ LOCK");
@@ -181,14 +188,21 @@ final class MariaDbSnapshotSource implements SqlSnapshotSource {
          * the same last transaction are kept.
          */
         private MariaDbPosition beginConsistentRead(boolean following) throws IOException {
-            boolean locked = following && tryGlobalReadLock();
-            try {
-                readers.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT");
-            } finally {
-                if (locked) {
-                    admin.execute("UNLOCK TABLES");
+            CopyChecks.startBetweenXaTransactions(admin, () -> {
+                List<?> counters = admin.values(XA_COUNTERS);
+                boolean quiet = CopyChecks.preparedXa(admin).isEmpty();
+                boolean locked = following && tryGlobalReadLock();
+                try {
+                    readers.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT");
+                } finally {
+                    if (locked) {
+                        admin.execute("UNLOCK TABLES");
+                    }
                 }
-            }
+                return quiet
+                        && CopyChecks.preparedXa(admin).isEmpty()
+                        && admin.values(XA_COUNTERS).equals(counters);
+            });
             MariaDbPosition position = readers.retainConsistent(SnapshotAttempt::readPosition);
             log.info("starting a copy: position={} readers={}", position.text(), readers.count());
             return position;
@@ -206,6 +220,7 @@ final class MariaDbSnapshotSource implements SqlSnapshotSource {
 
         private void copyRows(BulkConnection reader, TableCopy table) throws IOException {
             reader.execute("SAVEPOINT before_table");
+            CopyChecks.checkValues(reader, table.table());
             target.copyRows(reader, table);
             reader.execute("ROLLBACK TO SAVEPOINT before_table"); // Releases the lock on the table.
         }

@@ -5,12 +5,12 @@ import io.shareddb.engine.mysql.admin.GlobalVariables;
 import io.shareddb.engine.mysql.admin.NamedLock;
 import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.catalog.Catalog.Program;
-import io.shareddb.engine.mysql.catalog.Column;
 import io.shareddb.engine.mysql.catalog.ShowCreateReader;
 import io.shareddb.engine.mysql.catalog.ShowCreateReader.Definition;
 import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.copy.CopyChecks;
 import io.shareddb.engine.mysql.copy.RowReaders;
 import io.shareddb.engine.mysql.copy.SnapshotContent;
 import io.shareddb.engine.mysql.copy.SnapshotSink;
@@ -46,9 +46,6 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
     private static final int LOCK_TIMEOUT_SECONDS = 30;
     private static final Duration APPLIER_LOCK_TIMEOUT = Duration.ofSeconds(LOCK_TIMEOUT_SECONDS);
 
-    /** The words in a column's comment that allow a copy to change the types inside its JSON values. */
-    private static final String JSON_AS_TEXT = "copy as text";
-
     private final EngineAccess access;
 
     MySqlSnapshotSource(EngineAccess access) {
@@ -83,7 +80,7 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
             SESSION_SETUP.forEach(admin::execute);
             admin.execute("SET SESSION lock_wait_timeout=" + LOCK_TIMEOUT_SECONDS);
             for (TableName table : Catalog.of(admin).tables()) { // Fails before the receiver discards its data.
-                checkJson(directReader, table);
+                CopyChecks.checkValues(directReader, table);
             }
             NamedLock.APPLIER.acquire(admin, APPLIER_LOCK_TIMEOUT);
             boolean following = admin.row("SHOW REPLICA STATUS")
@@ -91,14 +88,8 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
                     .isPresent();
             MySqlPosition position;
             SnapshotContent content;
-            if (following) {
-                stopApplier(); // Stop it first: it could otherwise block on the backup lock.
-            }
             try {
-                admin.execute("LOCK INSTANCE FOR BACKUP");
-                if (!following) {
-                    admin.execute("FLUSH TABLES WITH READ LOCK");
-                }
+                CopyChecks.startBetweenXaTransactions(admin, () -> tryBlockCommits(following));
                 readers.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT");
                 position = MySqlPosition.executed(admin);
                 content = new SnapshotContent(admin);
@@ -108,11 +99,7 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
                     copyRows(directReader, table);
                 }
             } finally {
-                if (following) {
-                    resumeApplier();
-                } else {
-                    admin.execute("UNLOCK TABLES");
-                }
+                allowCommits(following);
                 NamedLock.APPLIER.release(admin);
             }
             target.write(MySqlAccounts.dumpAccounts(admin));
@@ -139,35 +126,33 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
             return position;
         }
 
-        private void copyRows(BulkConnection reader, TableCopy table) throws IOException {
-            if (table.columns().types().contains("json")) {
-                checkJson(reader, table.table());
+        private boolean tryBlockCommits(boolean following) {
+            if (following) {
+                stopApplier(); // Stop it first: it could otherwise block on the backup lock.
             }
-            target.copyRows(reader, table);
+            admin.execute("LOCK INSTANCE FOR BACKUP");
+            if (!following) {
+                admin.execute("FLUSH TABLES WITH READ LOCK");
+            }
+            if (CopyChecks.preparedXa(admin).isEmpty()) {
+                return true;
+            }
+            admin.execute("UNLOCK INSTANCE");
+            allowCommits(following);
+            return false;
         }
 
-        /** Reports JSON values that would change when copied as text, which is the only form that MySQL exports. */
-        private void checkJson(BulkConnection reader, TableName table) throws IOException {
-            if (!table.isBaseTable() || !table.storesRows()) {
-                return;
+        private void allowCommits(boolean following) {
+            if (following) {
+                resumeApplier();
+            } else {
+                admin.execute("UNLOCK TABLES");
             }
-            for (Column column : Catalog.of(reader).columns(table.database(), table.name())) {
-                if (!column.dataType().equals("json")
-                        || column.isGenerated()
-                        || column.comment().contains(JSON_AS_TEXT)) {
-                    continue;
-                }
-                String name = Quoting.identifier(column.name());
-                String copied = "CAST(CAST(" + name + " AS CHAR CHARSET utf8mb4) AS JSON)";
-                if (!reader.rows("SELECT 1 FROM " + table.quoted() + " WHERE " + name + " <> " + copied + " OR CAST("
-                                + name + " AS BINARY) <> CAST(" + copied + " AS BINARY) LIMIT 1")
-                        .isEmpty()) {
-                    target.reportInexactValues("cannot copy the JSON column " + table.quoted() + "." + name
-                            + " exactly: it contains a date, time, decimal or binary value that JSON text cannot"
-                            + " express. Store such values as strings, or add '" + JSON_AS_TEXT
-                            + "' to the column's comment to let copies convert them");
-                }
-            }
+        }
+
+        private void copyRows(BulkConnection reader, TableCopy table) throws IOException {
+            CopyChecks.checkValues(reader, table.table());
+            target.copyRows(reader, table);
         }
 
         /**

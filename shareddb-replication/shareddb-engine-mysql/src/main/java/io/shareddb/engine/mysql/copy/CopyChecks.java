@@ -1,0 +1,106 @@
+package io.shareddb.engine.mysql.copy;
+
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.catalog.Catalog;
+import io.shareddb.engine.mysql.catalog.Column;
+import io.shareddb.engine.mysql.catalog.TableDefinition;
+import io.shareddb.engine.mysql.catalog.TableName;
+import io.shareddb.engine.mysql.client.AdminSession;
+import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.sql.Quoting;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+
+/** Refuses a copy of rows that would differ from its source. Stateless. */
+public final class CopyChecks {
+    // With these words in its comment, a column's values may change in a copy.
+    private static final String JSON_AS_TEXT = "copy as text";
+    private static final String RECOMPUTE = "recompute in copies";
+
+    private static final int XA_ATTEMPTS = 40;
+    private static final long XA_PAUSE_NANOS = 50_000_000;
+
+    /** Tries to start a consistent read, and returns false if it may have met a prepared XA transaction. */
+    public interface ReadStart {
+        boolean attempt() throws IOException;
+    }
+
+    private CopyChecks() {}
+
+    /** Starts a read while no XA transaction is prepared. Its rows would be neither in the copy nor after it. */
+    public static void startBetweenXaTransactions(AdminSession admin, ReadStart start) throws IOException {
+        String id = "";
+        for (int i = 0; i < XA_ATTEMPTS; i++) {
+            Optional<String> prepared = preparedXa(admin);
+            if (prepared.isEmpty() && start.attempt()) {
+                return;
+            }
+            id = prepared.orElse(id);
+            LockSupport.parkNanos(XA_PAUSE_NANOS);
+        }
+        throw new EngineException("cannot copy the rows of the prepared XA transaction '" + id
+                + "'. Finish it with XA COMMIT or XA ROLLBACK");
+    }
+
+    /** Returns the printable ID of any prepared XA transaction. */
+    public static Optional<String> preparedXa(AdminSession admin) {
+        return admin.row("XA RECOVER").map(row -> AdminSession.text(row, "data").replaceAll("\\P{Print}", "?"));
+    }
+
+    /**
+     * Fails if a copy would change a value that {@code reader} sees. MySQL exports JSON only as text, and no engine
+     * accepts a value for a generated column.
+     */
+    public static void checkValues(BulkConnection reader, TableName table) throws IOException {
+        if (!table.isBaseTable() || !table.storesRows()) {
+            return;
+        }
+        for (Column column : Catalog.of(reader).columns(table.database(), table.name())) {
+            String name = Quoting.identifier(column.name());
+            if (column.extra().contains("STORED")
+                    && !column.isPeriod()
+                    && !column.comment().contains(RECOMPUTE)) {
+                checkStored(reader, table, name);
+            } else if (column.dataType().equals("json")
+                    && !column.isGenerated()
+                    && !column.comment().contains(JSON_AS_TEXT)) {
+                checkJson(reader, table, name);
+            }
+        }
+    }
+
+    private static void checkJson(BulkConnection reader, TableName table, String name) throws IOException {
+        String copied = "CAST(CAST(" + name + " AS CHAR CHARSET utf8mb4) AS JSON)";
+        String changes = name + " <> " + copied + " OR " + differ(name, copied);
+        String sql = "SELECT 1 FROM " + table.quoted() + " WHERE " + changes + " LIMIT 1";
+        if (!reader.rows(sql).isEmpty()) {
+            throw new EngineException("cannot copy the JSON column " + table.quoted() + "." + name
+                    + " exactly: it contains a date, time, decimal or binary value that JSON text cannot"
+                    + " express. Store such values as strings, or add '" + JSON_AS_TEXT
+                    + "' to the column's comment to let copies convert them");
+        }
+    }
+
+    private static void checkStored(BulkConnection reader, TableName table, String name) throws IOException {
+        String ddl = String.valueOf(
+                reader.rows("SHOW CREATE TABLE " + table.quoted()).get(0).get(1));
+        String computed = new TableDefinition(table.database(), table.name(), ddl).storedExpression(name);
+        // The recursive part converts each result to the column's type, as an INSERT does.
+        String sql = """
+                WITH RECURSIVE shareddb (shareddb_old, shareddb_new, shareddb_step) AS (
+                (SELECT %2$s, %2$s, 0 FROM %1$s LIMIT 1)
+                UNION ALL SELECT %2$s, %3$s, 1 FROM shareddb STRAIGHT_JOIN %1$s WHERE shareddb_step = 0 AND %4$s)
+                SELECT 1 FROM shareddb WHERE %5$s LIMIT 1""".formatted(
+                        table.quoted(), name, computed, differ(name, computed), differ("shareddb_old", "shareddb_new"));
+        if (!reader.rows(sql).isEmpty()) {
+            throw new EngineException("cannot copy the generated column " + table.quoted() + "." + name
+                    + " exactly: its values depend on the session that wrote them, for example on its time zone."
+                    + " Make it an ordinary column, or add '" + RECOMPUTE + "' to its comment");
+        }
+    }
+
+    private static String differ(String left, String right) {
+        return "NOT (CAST(" + left + " AS BINARY) <=> CAST(" + right + " AS BINARY))";
+    }
+}
