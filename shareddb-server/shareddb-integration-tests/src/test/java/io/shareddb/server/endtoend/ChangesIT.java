@@ -110,6 +110,13 @@ class ChangesIT {
             long from = nextSeq();
             String insert = "INSERT INTO shop.kinds (i) VALUES (1)";
             execute("XA START 'a'", insert, "XA END 'a'", "XA COMMIT 'a' ONE PHASE");
+            if (EngineUnderTest.isMySql()) {
+                assertThatThrownBy(() -> execute("XA PREPARE 'b'")).hasMessageContaining("ONE PHASE");
+                assertThat(changes("tables=shop.kinds&from=" + from))
+                        .isNotEmpty()
+                        .noneMatch(record -> record.path("prepared").asBoolean());
+                return;
+            }
             execute("XA START 'b'", insert, "XA END 'b'", "XA PREPARE 'b'", "XA COMMIT 'b'");
             assertThat(changes("tables=shop.kinds&from=" + from))
                     .filteredOn(record -> record.path("type").asText().equals("commit"))

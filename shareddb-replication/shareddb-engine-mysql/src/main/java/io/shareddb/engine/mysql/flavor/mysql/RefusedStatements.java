@@ -19,6 +19,7 @@ final class RefusedStatements {
             .statements("CLONE", "INSTANCE LOCAL", INSTANCE_REASON)
             .statements("ALTER", "INSTANCE", INSTANCE_REASON)
             .statements("IMPORT", "TABLE", "MySQL does not replicate it, so the table would exist on one node only")
+            .statements("XA", "PREPARE", "the next leader would not replicate its commit; use XA COMMIT with ONE PHASE")
             .variableExcept("GTID_NEXT", "AUTOMATIC DEFAULT", GTID_REASON)
             .variableExcept(
                     "SESSION_TRACK_GTIDS",
@@ -32,7 +33,7 @@ final class RefusedStatements {
             .variables("PSEUDO_SLAVE_MODE SKIP_SLAVE_START LOG_SLAVE_UPDATES", REPLICATION_REASON)
             .variables("CLONE_*", INSTANCE_REASON)
             .tables("GTID_EXECUTED SLAVE_MASTER_INFO SLAVE_RELAY_LOG_INFO SLAVE_WORKER_INFO")
-            .hints("rpl_ source_ clone instance import")
+            .hints("rpl_ source_ clone instance import prepare")
             .build();
 
     private RefusedStatements() {}

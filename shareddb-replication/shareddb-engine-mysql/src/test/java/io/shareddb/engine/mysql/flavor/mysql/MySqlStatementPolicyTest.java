@@ -41,6 +41,7 @@ class MySqlStatementPolicyTest {
                 "ALTER INSTANCE DISABLE INNODB REDO_LOG",
                 "INSTALL COMPONENT 'file://x'",
                 "RESTART",
+                "XA PREPARE 'x'",
                 "DELETE FROM mysql.gtid_executed",
                 "ALTER USER shareddb_operator@localhost IDENTIFIED BY 'x'"
             })
