@@ -5,7 +5,9 @@ import io.shareddb.engine.backup.RestoreEngine.RestorePreview;
 import io.shareddb.engine.backup.RestoreEngine.RestoreResult;
 import io.shareddb.engine.backup.RestoreException;
 import io.shareddb.engine.backup.TaskContext;
+import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.copy.CopyChecks;
 import io.shareddb.engine.mysql.dump.Account;
 import io.shareddb.engine.mysql.dump.RowScan;
 import io.shareddb.engine.mysql.dump.Schema;
@@ -60,6 +62,9 @@ final class Restore implements RestoreEngine.Plan {
         return RestoreTransaction.run(target, taskContext, beforeCommit, transaction -> {
             try (BulkConnection sourceRows = RowScan.prepare(BulkConnection.open(source));
                     RowPatch patch = new RowPatch(taskContext, true)) {
+                try (AdminSession admin = AdminSession.open(target.engine().administration())) {
+                    CopyChecks.startBetweenXaTransactions(admin, () -> true); // Its locks would outlast the fence.
+                }
                 RestoreDiff diff = validate(compareSchemas());
                 if (!diff.changesOnlyRows()) {
                     return applySteps(diff, transaction, sourceRows, patch);
