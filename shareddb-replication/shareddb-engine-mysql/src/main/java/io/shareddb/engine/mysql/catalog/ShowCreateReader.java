@@ -2,12 +2,16 @@ package io.shareddb.engine.mysql.catalog;
 
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.client.AdminSession;
+import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.protocol.capability.CharacterSet;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -22,6 +26,8 @@ public final class ShowCreateReader {
     private static final Pattern QUOTED = Pattern.compile("`[^`]*+`|'((?:[^'\\\\]++|''|\\\\.)*+)'", Pattern.DOTALL);
     private static final Pattern ESCAPE = Pattern.compile("['\\\\](.)", Pattern.DOTALL);
     private static final Pattern QUALIFIED_NAME = Pattern.compile("((?:`[^`]*+`)++)\\.((?:`[^`]*+`)++)");
+    private static final Pattern PROGRAM_HEADER =
+            Pattern.compile("(?:(?! DO )[^(`'\"]|\"[^\"]*+\"" + Quoting.OR_QUOTED + ")*+");
     private static final char REPLACEMENT_CHARACTER = 0xfffd;
 
     /**
@@ -51,7 +57,7 @@ public final class ShowCreateReader {
                                 ? read(session, object)
                                 : AdminSession.text(row, "create view");
                     case "TRIGGER" -> AdminSession.text(row, "sql original statement");
-                    default -> AdminSession.text(row, "create " + keyword.toLowerCase(Locale.ROOT));
+                    default -> readProgram(session, object, row, "create " + keyword.toLowerCase(Locale.ROOT));
                 };
         return new Definition(
                 sql,
@@ -59,6 +65,46 @@ public final class ShowCreateReader {
                 AdminSession.text(row, "character_set_client"),
                 AdminSession.text(row, "collation_connection"),
                 AdminSession.text(row, "time_zone"));
+    }
+
+    /** Returns whether a view no longer fits the tables and functions that it uses. */
+    public static boolean isBroken(AdminSession session, TableName view) {
+        try {
+            session.rows("SHOW COLUMNS FROM " + view.quoted());
+            return false;
+        } catch (EngineException e) {
+            return EngineErrors.INVALID_VIEW.contains(EngineErrors.code(e));
+        }
+    }
+
+    /** The engine prints the header of a routine or event in UTF-8, but converts it as if its client had sent it. */
+    private static String readProgram(
+            AdminSession session, String object, Map<String, @Nullable String> row, String column) {
+        String charset = AdminSession.text(row, "character_set_client");
+        String converted = AdminSession.text(row, column);
+        if (charset.matches("|utf8.*")
+                || object.startsWith("PACKAGE")
+                || header(converted).matches("[ -~&&[^?]]*")) {
+            return converted;
+        }
+        try (Statement statement = session.createStatement();
+                ResultSet result = statement.executeQuery("SHOW CREATE " + object)) {
+            byte[] bytes = result.next() ? result.getBytes(column) : new byte[0];
+            String header = header(new String(bytes, StandardCharsets.ISO_8859_1));
+            byte[] body = Arrays.copyOfRange(bytes, header.length(), bytes.length);
+            return decodeUtf8(header) + CharacterSet.named(charset).decode(body);
+        } catch (SQLException e) {
+            throw new EngineException("cannot read the definition of " + object + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static String header(String program) {
+        return PROGRAM_HEADER
+                .matcher(program)
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group();
     }
 
     /** Escapes the names in foreign keys, which could otherwise add any clause or a query to the statement. */
@@ -111,11 +157,7 @@ public final class ShowCreateReader {
             String bytes = new String(result.getBytes(2), StandardCharsets.ISO_8859_1);
             String introducer =
                     object.startsWith("VIEW ") ? introducerOf(result.getString("collation_connection")) : "";
-            return decodeUtf8(QUOTED.matcher(bytes)
-                    .replaceAll(quoted -> isUtf8(quoted.group())
-                            ? Matcher.quoteReplacement(quoted.group())
-                            : (hasIntroducer(bytes, quoted.start()) ? "" : introducer)
-                                    + toHexLiteral(quoted.group(1))));
+            return withHexLiterals(bytes, introducer);
         } catch (SQLException e) {
             throw new EngineException("cannot read the definition of " + object + ": " + e.getMessage(), e);
         }
@@ -148,6 +190,20 @@ public final class ShowCreateReader {
      */
     private static boolean hasIntroducer(String definition, int literalStart) {
         return Character.isLetterOrDigit(definition.charAt(literalStart - 1));
+    }
+
+    /** Reads a table like {@link #read}, on a connection that converts no results. */
+    public static String table(BulkConnection reader, TableName table) throws IOException {
+        List<@Nullable String> row = reader.rows("SHOW CREATE TABLE " + table.quoted(), StandardCharsets.ISO_8859_1)
+                .get(0);
+        return withHexLiterals(String.valueOf(row.get(1)), "");
+    }
+
+    private static String withHexLiterals(String bytes, String introducer) {
+        return decodeUtf8(QUOTED.matcher(bytes)
+                .replaceAll(quoted -> isUtf8(quoted.group())
+                        ? Matcher.quoteReplacement(quoted.group())
+                        : (hasIntroducer(bytes, quoted.start()) ? "" : introducer) + toHexLiteral(quoted.group(1))));
     }
 
     private static String decodeUtf8(String bytes) {

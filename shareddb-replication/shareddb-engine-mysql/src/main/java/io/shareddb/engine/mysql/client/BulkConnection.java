@@ -25,6 +25,7 @@ import java.io.OutputStream;
 import java.io.SequenceInputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -174,7 +175,11 @@ public final class BulkConnection implements AutoCloseable {
 
     /** Executes a query and returns all of its rows as text. Suitable for small results only. */
     public List<List<@Nullable String>> rows(String sql) throws IOException {
-        TextRows rows = new TextRows();
+        return rows(sql, StandardCharsets.UTF_8);
+    }
+
+    public List<List<@Nullable String>> rows(String sql, Charset charset) throws IOException {
+        TextRows rows = new TextRows(charset);
         read(sql, rows);
         return rows.rows;
     }
@@ -344,6 +349,11 @@ public final class BulkConnection implements AutoCloseable {
         private List<@Nullable String> row = new ArrayList<>();
         private StringBuilder value = new StringBuilder();
         private boolean inValue;
+        private final Charset charset;
+
+        TextRows(Charset charset) {
+            this.charset = charset;
+        }
 
         @Override
         public void nullValue() {
@@ -371,7 +381,7 @@ public final class BulkConnection implements AutoCloseable {
 
         private void endValue() {
             if (inValue) {
-                row.add(new String(value.toString().getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8));
+                row.add(new String(value.toString().getBytes(StandardCharsets.ISO_8859_1), charset));
                 value = new StringBuilder();
                 inValue = false;
             }

@@ -51,8 +51,9 @@ public final class EngineErrors {
     /** The engine is shutting down or has too many connections. */
     public static final Set<Integer> ENGINE_UNAVAILABLE = Set.of(1040, 1053, 1077, 1079, 1129, 1927);
 
-    /** A view refers to a missing column, table, database or function. */
-    public static final Set<Integer> INVALID_VIEW = Set.of(1049, 1054, 1146, 1305, 1356);
+    /** A view refers to a missing object, or mixes collations or types illegally. */
+    public static final Set<Integer> INVALID_VIEW =
+            Set.of(1049, 1054, 1146, 1176, 1253, 1267, 1270, 1271, 1305, 1356, 4078, 4079);
 
     /**
      * A grant names an unknown column, table or routine, a default role that was not granted, or a proxy privilege that

@@ -3,6 +3,7 @@ package io.shareddb.engine.mysql.copy;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.catalog.Column;
+import io.shareddb.engine.mysql.catalog.ShowCreateReader;
 import io.shareddb.engine.mysql.catalog.TableDefinition;
 import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.client.AdminSession;
@@ -39,8 +40,7 @@ public final class CopyChecks {
             id = prepared.orElse(id);
             LockSupport.parkNanos(XA_PAUSE_NANOS);
         }
-        throw new EngineException("cannot copy the rows of the prepared XA transaction '" + id
-                + "'. Finish it with XA COMMIT or XA ROLLBACK");
+        throw new EngineException("the XA transaction '" + id + "' is prepared. Run XA COMMIT or XA ROLLBACK first");
     }
 
     /** Returns the printable ID of any prepared XA transaction. */
@@ -83,8 +83,7 @@ public final class CopyChecks {
     }
 
     private static void checkStored(BulkConnection reader, TableName table, String name) throws IOException {
-        String ddl = String.valueOf(
-                reader.rows("SHOW CREATE TABLE " + table.quoted()).get(0).get(1));
+        String ddl = ShowCreateReader.table(reader, table);
         String computed = new TableDefinition(table.database(), table.name(), ddl).storedExpression(name);
         // The recursive part converts each result to the column's type, as an INSERT does.
         String sql = """

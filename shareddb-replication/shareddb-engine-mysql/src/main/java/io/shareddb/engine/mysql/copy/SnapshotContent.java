@@ -25,15 +25,23 @@ public final class SnapshotContent {
     private final AdminSession session;
     private final Catalog<RuntimeException> catalog;
     private final List<String> databases;
-    private final List<TableName> tables;
+    private final List<TableName> tables = new ArrayList<>();
     private final Map<String, TableSize> sizes;
 
     /** Lists the databases, tables, views and sequences. The caller keeps ownership of {@code session}. */
-    public SnapshotContent(AdminSession session) {
+    public SnapshotContent(AdminSession session, SnapshotSink target) {
         this.session = session;
         this.catalog = Catalog.of(session);
         this.databases = catalog.databases();
-        this.tables = catalog.tables();
+        for (TableName table : catalog.tables()) {
+            if (table.isView()
+                    && ShowCreateReader.isBroken(session, table)
+                    && catalog.hasTable(table.database(), table.name())) {
+                target.reportBrokenView(table);
+            } else {
+                tables.add(table);
+            }
+        }
         this.sizes = Content.sizes(session);
     }
 

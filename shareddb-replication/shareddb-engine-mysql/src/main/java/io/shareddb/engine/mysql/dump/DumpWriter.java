@@ -120,6 +120,11 @@ public final class DumpWriter implements SnapshotSink {
     }
 
     @Override
+    public void reportBrokenView(TableName view) {
+        log.warn("the dump has only a placeholder for the broken view {}", view.quoted());
+    }
+
+    @Override
     public synchronized void end() throws IOException {
         for (TableChecksum table :
                 tables) { // Checked only now, because the source restarts if a table changes during the dump.

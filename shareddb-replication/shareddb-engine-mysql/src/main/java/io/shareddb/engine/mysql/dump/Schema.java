@@ -9,7 +9,6 @@ import io.shareddb.engine.mysql.catalog.ShowCreateReader;
 import io.shareddb.engine.mysql.catalog.ShowCreateReader.Definition;
 import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.client.AdminSession;
-import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.copy.SequenceValue;
 import io.shareddb.engine.mysql.copy.TableCopy;
 import io.shareddb.engine.mysql.dump.SchemaObject.Kind;
@@ -198,14 +197,10 @@ public final class Schema {
     }
 
     private static SchemaObject readView(AdminSession session, TableName view) {
-        try {
-            session.rows("SHOW COLUMNS FROM " + view.quoted());
-        } catch (EngineException e) {
-            if (EngineErrors.INVALID_VIEW.contains(EngineErrors.code(e))) {
-                String placeholder = "CREATE SQL SECURITY INVOKER VIEW " + view.quoted() + " AS SELECT 1 AS "
-                        + SchemaObject.INVALID_VIEW;
-                return new SchemaObject(Kind.VIEW, view.database(), view.name(), view.name(), SETTINGS, placeholder);
-            }
+        if (ShowCreateReader.isBroken(session, view)) {
+            String placeholder = "CREATE SQL SECURITY INVOKER VIEW " + view.quoted() + " AS SELECT 1 AS "
+                    + SchemaObject.INVALID_VIEW;
+            return new SchemaObject(Kind.VIEW, view.database(), view.name(), view.name(), SETTINGS, placeholder);
         }
         return readObject(session, Kind.VIEW, view);
     }

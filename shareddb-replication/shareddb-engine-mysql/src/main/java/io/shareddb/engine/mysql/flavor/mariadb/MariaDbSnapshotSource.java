@@ -155,7 +155,7 @@ final class MariaDbSnapshotSource implements SqlSnapshotSource {
                 throw new SchemaChangedException("a non-transactional table was created");
             }
             MariaDbPosition position = beginConsistentRead(following);
-            SnapshotContent content = new SnapshotContent(admin);
+            SnapshotContent content = new SnapshotContent(admin, target);
             List<SnapshotFrame> schema = content.schemaFrames();
             List<SnapshotFrame> views = content.viewFrames();
             List<SnapshotFrame> triggers = content.triggerFrames();

@@ -92,7 +92,7 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
                 CopyChecks.startBetweenXaTransactions(admin, () -> tryBlockCommits(following));
                 readers.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT");
                 position = MySqlPosition.executed(admin);
-                content = new SnapshotContent(admin);
+                content = new SnapshotContent(admin, target);
                 target.begin(content.header(MySqlPosition.FAMILY, position));
                 target.write(content.schemaFrames());
                 for (TableCopy table : content.nonTransactionalTables()) {
