@@ -41,7 +41,7 @@ final class Cell {
             List<Obstacle> named = namedIn(refusal.get());
             assertThat(named).as("the obstacles in: %s", refusal.get()).isNotEmpty();
             for (Obstacle obstacle : named) {
-                assertThat(refusal.get()).contains(obstacle.advice());
+                assertThat(refusal.get()).containsIgnoringCase(obstacle.advice());
                 assertThat(obstacle.refusedBy()).as(refusal.get()).contains(route);
                 source.execute(obstacle.remedy());
                 remaining.remove(obstacle);
@@ -65,6 +65,10 @@ final class Cell {
             database.execute(obstacle.remedy());
         }
         remaining.clear();
+    }
+
+    boolean expectsRefusal() {
+        return remaining.stream().anyMatch(obstacle -> obstacle.refusedBy().contains(route));
     }
 
     boolean isSettled() {

@@ -7,6 +7,7 @@ import io.shareddb.junit.NodeMode;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Poll;
+import io.shareddb.log.io.Folders;
 import io.shareddb.node.config.Setting;
 import io.shareddb.server.endtoend.ApiClient;
 import io.shareddb.server.endtoend.BackupClient;
@@ -26,36 +27,55 @@ final class ClusterRoutes implements AutoCloseable {
     private static final Duration TIMEOUT = BackupClient.TIMEOUT;
 
     private final CopyFamily family;
-    private final TestCluster cluster;
-    private final Database database;
     private final Path target;
+    private TestCluster cluster;
+    private Database database;
+    private boolean canReplay;
 
     ClusterRoutes(CopyFamily family) throws IOException {
         this.family = family;
-        cluster = family.cluster()
-                .mode(NodeMode.PROCESS)
-                .set(Setting.BACKUP_ARCHIVE_DELAY, "1s")
-                .build();
+        target = Files.createTempDirectory("shareddb-target");
+        cluster = builder().build();
         database = family.database(cluster);
-        target = cluster.directory().resolve("target");
+        canReplay = family.routes().contains(Route.RESEED_BY_REPLAY);
+    }
+
+    private TestCluster.Builder builder() {
+        return family.cluster()
+                .mode(NodeMode.PROCESS)
+                .set(Setting.BACKUP_TARGET, target.toString())
+                .set(Setting.BACKUP_ARCHIVE_DELAY, "1s");
     }
 
     void start() throws Exception {
-        Files.createDirectory(target);
-        cluster.nodes().forEach(node -> node.set(Setting.BACKUP_TARGET, target.toString()));
         cluster.startNodes();
         cluster.awaitHealthy();
         awaitArchived(); // The first backup would otherwise compete with that of a cell.
         database.execute(family.awkwardScript());
     }
 
+    /** Continues with a rebuilt cluster. Its log lacks the start of the history, so a reseed needs a copy. */
+    private void dropHistory(Cell cell) throws Exception {
+        Map<String, String> expected = database.read();
+        awaitArchived();
+        cluster.close();
+        cluster = builder().set(Setting.REBUILD_FROM, target.toString()).start();
+        database = family.database(cluster);
+        canReplay = false;
+        awaitArchived();
+        cell.compare(expected, database);
+    }
+
     void run(Cell cell) throws Exception {
+        if (canReplay && (cell.route() == Route.RESEED || cell.route() == Route.RESEED_FROM_LEADER)) {
+            dropHistory(cell);
+        }
         cell.begin(database);
         cluster.awaitHealthy();
         switch (cell.route()) {
             case SWITCHOVER -> compareAsLeader(cell, cluster.follower());
             case FAILOVER -> failOver(cell);
-            case RESEED, RESEED_FROM_LEADER -> reseed(cell);
+            case RESEED_BY_REPLAY, RESEED, RESEED_FROM_LEADER -> reseed(cell);
             case RESTORE, RESTORE_OF_SQL, UPLOAD, ROLLBACK -> restore(cell);
             case REBUILD -> rebuild(cell, cluster.follower());
             case REBUILD_FROM_LEADER -> rebuild(cell, cluster.leader());
@@ -120,7 +140,12 @@ final class ClusterRoutes implements AutoCloseable {
     private void restore(Cell cell) throws Exception {
         Route route = cell.route();
         boolean sql = route != Route.RESTORE && family.routes().contains(Route.RESTORE_OF_SQL);
-        JsonNode backup = backUp(cell, sql ? "{'verify':true,'format':'sql'}" : "{}");
+        String request = sql ? "{'verify':true,'format':'sql'}" : "{}";
+        JsonNode backup = backUp(cell, request);
+        if (cell.expectsRefusal()) { // The backup has accepted an obstacle that its restore refuses.
+            overcome(cell, BackupClient.path(backup) + "/restore", "{}");
+            backup = backUp(cell, request);
+        }
         BackupClient client = client();
         if (route == Route.UPLOAD) {
             backup = client.awaitSuccess(client.upload(client.download(BackupClient.path(backup) + "/file", 0)));
@@ -169,11 +194,16 @@ final class ClusterRoutes implements AutoCloseable {
     }
 
     private JsonNode backUp(Cell cell, String request) throws Exception {
+        return overcome(cell, "/v1/backups", request);
+    }
+
+    /** Repeats an operation until it is not refused, and returns its result. */
+    private JsonNode overcome(Cell cell, String path, String request) throws Exception {
         BackupClient client = client();
         List<JsonNode> attempts = new ArrayList<>();
         cell.overcome(database, () -> {
             cluster.awaitApplied();
-            JsonNode operation = client.awaitCompletion(client.api().send("POST", "/v1/backups", request));
+            JsonNode operation = client.awaitCompletion(client.api().send("POST", path, request));
             attempts.add(operation);
             return operation.path("state").asText().equals("done")
                     ? Optional.empty()
@@ -197,7 +227,8 @@ final class ClusterRoutes implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public void close() throws IOException {
         cluster.close();
+        Folders.delete(target);
     }
 }

@@ -1,6 +1,7 @@
 package io.shareddb.server.copies;
 
 import io.shareddb.testing.Tags;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -71,7 +72,7 @@ abstract class CopyMatrix {
     }
 
     @AfterAll
-    void stopCluster() {
+    void stopCluster() throws IOException {
         if (shared != null) {
             shared.close();
             shared = null;

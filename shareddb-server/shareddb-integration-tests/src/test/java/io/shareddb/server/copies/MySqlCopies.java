@@ -32,14 +32,29 @@ final class MySqlCopies implements CopyFamily {
             Route.REBUILD_FROM_LEADER,
             Route.IMPORT);
 
-    private static final Obstacle PREPARED =
-            new Obstacle("undecided", "XA COMMIT", BY_ROWS, """
+    /** The routes that read rows from the engine on which a client wrote them. */
+    private static final Set<Route> FROM_LEADER =
+            Set.of(Route.RESEED_FROM_LEADER, Route.REBUILD_FROM_LEADER, Route.IMPORT);
+
+    private static final Obstacle PREPARED = new Obstacle(
+            "undecided",
+            "XA COMMIT",
+            EnumSet.complementOf(EnumSet.of(
+                    Route.SWITCHOVER,
+                    Route.FAILOVER,
+                    Route.RESEED_BY_REPLAY,
+                    Route.RESEED,
+                    Route.REBUILD,
+                    Route.UPGRADE)),
+            """
             CREATE TABLE kept.payments (id INT PRIMARY KEY);
             XA START 'undecided';
             INSERT INTO kept.payments VALUES (1);
             XA END 'undecided';
             XA PREPARE 'undecided';
-            """, "XA COMMIT 'undecided'", "DROP TABLE kept.payments");
+            """,
+            "XA COMMIT 'undecided'",
+            "DROP TABLE kept.payments");
 
     private static final Obstacle STORED_IN_ANOTHER_ZONE = new Obstacle(
             "visits", "column", BY_ROWS, """
@@ -60,23 +75,30 @@ final class MySqlCopies implements CopyFamily {
             "DROP TABLE kept.documents");
 
     private static final Obstacle BROKEN_VIEWS =
-            new Obstacle("broken_", "", Set.of(Route.IMPORT), """
+            new Obstacle("broken_", "drop", FROM_LEADER, """
             USE kept;
             CREATE TABLE gone (id INT);
-            CREATE TABLE changed (id INT PRIMARY KEY, gone INT, a CHAR(1), b CHAR(1)) COLLATE latin1_swedish_ci;
+            CREATE TABLE changed (id INT PRIMARY KEY, gone INT);
             CREATE FUNCTION gone(n INT) RETURNS INT DETERMINISTIC RETURN n;
             CREATE VIEW broken_table AS SELECT g.id FROM gone g JOIN changed USING (id);
             CREATE VIEW broken_column AS SELECT gone FROM changed;
             CREATE VIEW broken_function AS SELECT gone(1) AS n;
-            CREATE VIEW broken_collation AS SELECT id FROM changed WHERE a = b;
             CREATE VIEW broken_view AS SELECT id FROM broken_table;
             DROP TABLE gone;
             DROP FUNCTION gone;
-            ALTER TABLE changed DROP gone, MODIFY b CHAR(1) COLLATE latin1_german1_ci;
+            ALTER TABLE changed DROP gone;
             """, """
             USE kept;
-            DROP VIEW broken_table, broken_column, broken_function, broken_collation, broken_view;
+            DROP VIEW broken_table, broken_column, broken_function, broken_view;
             """, "DROP TABLE kept.changed");
+
+    /** MariaDB cannot even show the definition of this view. */
+    private static final Obstacle MIXED_COLLATIONS = new Obstacle(
+            "mixed_and_broken", "drop", FROM_LEADER, """
+            CREATE TABLE kept.pairs (id INT PRIMARY KEY, a CHAR(1), b CHAR(1)) COLLATE latin1_swedish_ci;
+            CREATE VIEW kept.mixed_and_broken AS SELECT id FROM kept.pairs WHERE a = b;
+            ALTER TABLE kept.pairs MODIFY b CHAR(1) COLLATE latin1_german1_ci;
+            """, "DROP VIEW kept.mixed_and_broken", "DROP TABLE kept.pairs");
 
     private static final Obstacle NOT_TRANSACTIONAL = new Obstacle(
             "heirloom",
@@ -137,12 +159,16 @@ final class MySqlCopies implements CopyFamily {
 
     @Override
     public List<Obstacle> obstacles(Route route) {
-        return List.of(
-                STORED_IN_ANOTHER_ZONE,
-                BROKEN_VIEWS,
-                NOT_TRANSACTIONAL,
-                EngineUnderTest.isMySql() ? TYPED_JSON : VERSIONED,
-                PREPARED);
+        List<Obstacle> obstacles = new ArrayList<>(List.of(BROKEN_VIEWS, MIXED_COLLATIONS, NOT_TRANSACTIONAL));
+        // A known limit: the applier of MariaDB 11.4 computes stored columns again, so its followers differ at once.
+        if (EngineUnderTest.isMySql() || FROM_LEADER.contains(route) || route == Route.UPGRADE) {
+            obstacles.add(STORED_IN_ANOTHER_ZONE);
+        }
+        obstacles.add(EngineUnderTest.isMySql() ? TYPED_JSON : VERSIONED);
+        if (!EngineUnderTest.isMySql() || route == Route.IMPORT) { // A MySQL cluster refuses XA PREPARE.
+            obstacles.add(PREPARED);
+        }
+        return obstacles;
     }
 
     @Override

@@ -42,10 +42,11 @@ record MySqlDatabase(IntSupplier clientPort, IntSupplier enginePort) implements 
             Map.entry("triggers", "trigger_schema, trigger_name"),
             Map.entry("events", "event_schema, event_name"));
 
-    /** The catalog's columns that describe one engine: its statistics, its ID and the times of its changes. */
+    /** The catalog's columns that describe one engine: its statistics, its version and the times of its changes. */
     private static final Pattern LOCAL =
             Pattern.compile("(?i)table_rows|(avg_row|(max_)?(data|index))_length|data_free|cardinality"
-                    + "|(create|update|check)_time|created|last_altered|last_executed|originator|version");
+                    + "|(create|update|check)_time|created|last_altered|last_executed|originator"
+                    + "|version|is_system_time_period_.*");
 
     @Override
     public void execute(String script) throws SQLException {
@@ -75,6 +76,7 @@ record MySqlDatabase(IntSupplier clientPort, IntSupplier enginePort) implements 
         Map<String, String> content = new TreeMap<>();
         try (Connection connection = connect(enginePort, "UTF-8");
                 Statement statement = connection.createStatement()) {
+            statement.execute("SET NAMES utf8mb4 COLLATE utf8mb4_general_ci");
             statement.execute("SET time_zone = '+00:00', sql_mode = '', character_set_results = NULL"
                     + " /*!80000 , information_schema_stats_expiry = 0 */");
             for (Map.Entry<String, String> table : CATALOG.entrySet()) {

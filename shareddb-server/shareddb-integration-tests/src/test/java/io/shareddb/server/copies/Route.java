@@ -4,6 +4,8 @@ package io.shareddb.server.copies;
 enum Route {
     SWITCHOVER,
     FAILOVER,
+    /** A reseed that replays the whole history. A family that has this route prefers it while the history is short. */
+    RESEED_BY_REPLAY,
     /** A reseed while all nodes run. It copies files, or uses the engine's own method. */
     RESEED,
     /** A reseed while the leader is the only donor. MariaDB and MySQL then copy rows. */

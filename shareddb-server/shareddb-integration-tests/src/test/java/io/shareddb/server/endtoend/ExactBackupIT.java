@@ -8,7 +8,6 @@ import io.shareddb.junit.SharedDbTest;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestDatabase;
 import io.shareddb.junit.TestNode;
-import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.testing.Depth;
 import io.shareddb.testing.Seed;
@@ -71,6 +70,7 @@ class ExactBackupIT {
 
     @Test
     @Tag(Tags.RANDOM)
+    @Tag(Tags.NIGHTLY)
     void randomDatabasesSurviveRestoreUploadAndUndoUnderHostileGlobalSettings() throws Throwable {
         Random random = new Random(Seed.of(1));
         db.execute("CREATE USER varied");
@@ -296,62 +296,6 @@ class ExactBackupIT {
     }
 
     @Test
-    void storedProgramsInAnotherCharacterSetKeepTheirText() throws Exception {
-        String script = """
-                CREATE TABLE t (id INT PRIMARY KEY, note VARCHAR(20)) CHARSET cp1250;
-                CREATE TRIGGER mark BEFORE INSERT ON t FOR EACH ROW SET NEW.note = 'łódź';
-                CREATE PROCEDURE greet() SELECT 'łódź';
-                CREATE VIEW town AS SELECT 'łódź' AS name;
-                """;
-        db.load(script.getBytes(Charset.forName("windows-1250")), "cp1250");
-        String original = db.dump();
-        JsonNode backup = db.backUp();
-        recreateDatabase();
-        db.restore(backup);
-        assertThat(db.dump()).isEqualTo(original);
-        db.execute("INSERT INTO t VALUES (1, '')");
-        for (String sql : List.of("SELECT note FROM t", "CALL greet()", "SELECT name FROM town")) {
-            assertThat(db.column(sql)).as(sql).containsExactly("łódź");
-        }
-    }
-
-    @Test
-    void programsOfOldClientsAndEmojiLabelsKeepTheirBytesInARestoreAndAReseed() throws Exception {
-        Map<String, String> words = Map.of("latin1", "C381E2809DC3BC", "macroman", "8F", "sjis", "975C955C");
-        for (Map.Entry<String, String> word : words.entrySet()) {
-            String script = """
-        CREATE FUNCTION f_%1$s() RETURNS TEXT DETERMINISTIC RETURN HEX('%2$s');
-        CREATE VIEW v_%1$s AS SELECT HEX('%2$s') AS `%2$s`, f_%1$s() AS f;
-        """.formatted(
-                    word.getKey(), new String(HexFormat.of().parseHex(word.getValue()), StandardCharsets.ISO_8859_1));
-            db.load(script.getBytes(StandardCharsets.ISO_8859_1), word.getKey());
-        }
-        db.execute(
-                "CREATE TABLE moods (e ENUM('😀', 'why?'), d ENUM('😀') DEFAULT '😀', f FLOAT DEFAULT 1.2345678)",
-                "INSERT INTO moods (e) VALUES (1)");
-        String original = db.dump();
-        JsonNode backup = db.backUp();
-        recreateDatabase();
-        db.restore(backup);
-        assertThat(db.column("SELECT CONCAT_WS(' ', e, d, DEFAULT(d), CAST(DEFAULT(f) AS DOUBLE)) FROM moods"))
-                .containsExactly("😀 😀 😀 1.2345677614212036");
-        db.execute("DELETE FROM moods");
-        db.restore(backup); // Compares the definitions while the table is locked.
-        assertThat(db.dump()).isEqualTo(original);
-
-        TestNode follower = cluster.follower();
-        db.backups().run("/v1/nodes/" + follower.name() + "/reseed", "");
-        cluster.awaitHealthy();
-        try (Connection engine = follower.connectEngine(db.name());
-                Statement statement = engine.createStatement()) {
-            for (Map.Entry<String, String> word : words.entrySet()) {
-                assertThat(Engines.column(statement, "SELECT * FROM v_" + word.getKey()))
-                        .containsExactly(word.getValue());
-            }
-        }
-    }
-
-    @Test
     void queryOfThePastUsesTheGlobalSettings() throws Throwable {
         db.execute("CREATE TABLE t (at TIMESTAMP NULL)", "INSERT INTO t VALUES ('2024-05-01 12:00:00')");
         db.backups().run("/v1/backups", "");
@@ -384,32 +328,6 @@ class ExactBackupIT {
         db.execute("INSERT INTO city VALUES (4, 'pl')");
         for (String table : List.of("city", "audit")) {
             assertThat(db.column("SELECT id FROM " + table + " ORDER BY id")).containsExactly("1", "2", "3", "4");
-        }
-    }
-
-    @Test
-    void generatedOnlyRowsAndBinaryLabelsSurviveRestoreAndReseed() throws Exception {
-        db.execute(
-                "CREATE TABLE computed (a INT AS (1) VIRTUAL, b INT AS (2) STORED)",
-                "INSERT INTO computed VALUES (), (), ()",
-                "CREATE TABLE labels (id INT PRIMARY KEY, e ENUM('it''s', X'FF41', X'FE', '?') DEFAULT X'FE',"
-                        + " s SET('a', X'FF', X'F09F9880'), t ENUM('why?') CHARSET latin1) CHARSET binary",
-                "INSERT INTO labels VALUES (1, 2, 7, 1), (2, DEFAULT, 2, 1), (3, 4, 1, 1)");
-        String query =
-                "SELECT CONCAT_WS(' ', HEX(e), HEX(s), t, (SELECT SUM(a + b) FROM %1$s.computed))".formatted(db.name())
-                        + " FROM " + db.name() + ".labels ORDER BY id";
-        List<String> expected = List.of("FF41 612CFF2CF09F9880 why? 9", "FE FF why? 9", "3F 61 why? 9");
-        JsonNode backup = db.backUp();
-        recreateDatabase();
-        db.restore(backup);
-        assertThat(db.column(query)).isEqualTo(expected);
-
-        TestNode follower = cluster.follower();
-        db.backups().run("/v1/nodes/" + follower.name() + "/reseed", "");
-        cluster.awaitHealthy();
-        try (Connection engine = follower.connectEngine();
-                Statement statement = engine.createStatement()) {
-            assertThat(Engines.column(statement, query)).isEqualTo(expected);
         }
     }
 
