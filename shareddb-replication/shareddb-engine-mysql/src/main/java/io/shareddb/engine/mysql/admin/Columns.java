@@ -43,6 +43,9 @@ public record Columns(
             hasPeriodColumns |= column.isPeriod();
             if (column.isPeriod() || !column.isGenerated()) {
                 columns.add(Quoting.identifier(column.name()), column.dataType());
+                if (column.extra().contains("auto_increment")) { // A SET clause that omits it would renumber a 0.
+                    columns.loadExpressions.set(columns.names.size() - 1, LOAD_AS_TEXT);
+                }
             } else {
                 lastGeneratedName = Quoting.identifier(column.name());
             }

@@ -194,9 +194,8 @@ public final class ShowCreateReader {
 
     /** Reads a table like {@link #read}, on a connection that converts no results. */
     public static String table(BulkConnection reader, TableName table) throws IOException {
-        List<@Nullable String> row = reader.rows("SHOW CREATE TABLE " + table.quoted(), StandardCharsets.ISO_8859_1)
-                .get(0);
-        return withHexLiterals(String.valueOf(row.get(1)), "");
+        var rows = reader.rows("SHOW CREATE TABLE " + table.quoted(), StandardCharsets.ISO_8859_1);
+        return withHexLiterals(String.valueOf(rows.get(0).get(1)), "");
     }
 
     private static String withHexLiterals(String bytes, String introducer) {

@@ -34,9 +34,8 @@ public final class SnapshotContent {
         this.catalog = Catalog.of(session);
         this.databases = catalog.databases();
         for (TableName table : catalog.tables()) {
-            if (table.isView()
-                    && ShowCreateReader.isBroken(session, table)
-                    && catalog.hasTable(table.database(), table.name())) {
+            boolean broken = table.isView() && ShowCreateReader.isBroken(session, table);
+            if (broken && catalog.hasTable(table.database(), table.name())) { // DDL may just have dropped it.
                 target.reportBrokenView(table);
             } else {
                 tables.add(table);
