@@ -179,9 +179,11 @@ public final class ScratchEngine implements AutoCloseable {
      */
     void addDefiner(Account account) {
         if (!account.isInternal() && definers.add(account)) {
+            // By default the operator would get the role, and its guard would then replace the account in use.
+            String admin = " /*M! WITH ADMIN 'mariadb.sys'@localhost */";
             execute(
                     account.host().isEmpty()
-                            ? "CREATE ROLE IF NOT EXISTS " + account.quoted()
+                            ? "CREATE ROLE IF NOT EXISTS " + account.quoted() + admin
                             : "CREATE USER IF NOT EXISTS " + account.quoted() + " ACCOUNT LOCK");
             grant(account, "SELECT, SHOW VIEW, EXECUTE, TRIGGER");
             readers.add(account);
