@@ -26,8 +26,8 @@ public final class ShowCreateReader {
     private static final Pattern QUOTED = Pattern.compile("`[^`]*+`|'((?:[^'\\\\]++|''|\\\\.)*+)'", Pattern.DOTALL);
     private static final Pattern ESCAPE = Pattern.compile("['\\\\](.)", Pattern.DOTALL);
     private static final Pattern QUALIFIED_NAME = Pattern.compile("((?:`[^`]*+`)++)\\.((?:`[^`]*+`)++)");
-    private static final Pattern PROGRAM_HEADER =
-            Pattern.compile("(?:(?! DO )[^(`'\"]|\"[^\"]*+\"" + Quoting.OR_QUOTED + ")*+");
+    private static final Pattern EVENT_HEADER =
+            Pattern.compile("(?:(?! DO )[^`'\"]|\"[^\"]*+\"" + Quoting.OR_QUOTED + ")*+");
     private static final char REPLACEMENT_CHARACTER = 0xfffd;
 
     /**
@@ -57,7 +57,8 @@ public final class ShowCreateReader {
                                 ? read(session, object)
                                 : AdminSession.text(row, "create view");
                     case "TRIGGER" -> AdminSession.text(row, "sql original statement");
-                    default -> readProgram(session, object, row, "create " + keyword.toLowerCase(Locale.ROOT));
+                    case "EVENT" -> readEvent(session, object, row);
+                    default -> AdminSession.text(row, "create " + keyword.toLowerCase(Locale.ROOT));
                 };
         return new Definition(
                 sql,
@@ -77,19 +78,16 @@ public final class ShowCreateReader {
         }
     }
 
-    /** The engine prints the header of a routine or event in UTF-8, but converts it as if its client had sent it. */
-    private static String readProgram(
-            AdminSession session, String object, Map<String, @Nullable String> row, String column) {
+    /** The engine prints the header of an event in UTF-8, but converts it as if its client had sent it. */
+    private static String readEvent(AdminSession session, String object, Map<String, @Nullable String> row) {
         String charset = AdminSession.text(row, "character_set_client");
-        String converted = AdminSession.text(row, column);
-        if (charset.matches("|utf8.*")
-                || object.startsWith("PACKAGE")
-                || header(converted).matches("[ -~&&[^?]]*")) {
+        String converted = AdminSession.text(row, "create event");
+        if (charset.startsWith("utf8") || header(converted).matches("[ -~&&[^?]]*")) {
             return converted;
         }
         try (Statement statement = session.createStatement();
                 ResultSet result = statement.executeQuery("SHOW CREATE " + object)) {
-            byte[] bytes = result.next() ? result.getBytes(column) : new byte[0];
+            byte[] bytes = result.next() ? result.getBytes("create event") : new byte[0];
             String header = header(new String(bytes, StandardCharsets.ISO_8859_1));
             byte[] body = Arrays.copyOfRange(bytes, header.length(), bytes.length);
             return decodeUtf8(header) + CharacterSet.named(charset).decode(body);
@@ -98,13 +96,8 @@ public final class ShowCreateReader {
         }
     }
 
-    private static String header(String program) {
-        return PROGRAM_HEADER
-                .matcher(program)
-                .results()
-                .findFirst()
-                .orElseThrow()
-                .group();
+    private static String header(String event) {
+        return EVENT_HEADER.matcher(event).results().findFirst().orElseThrow().group();
     }
 
     /** Escapes the names in foreign keys, which could otherwise add any clause or a query to the statement. */
