@@ -106,7 +106,8 @@ USE shop;
 CREATE FUNCTION f_latin1() RETURNS TEXT DETERMINISTIC RETURN HEX('é€Ã¼');
 CREATE VIEW v_latin1 AS SELECT HEX('é€Ã¼') AS `é`, f_latin1() AS f;
 CREATE EVENT `café` ON SCHEDULE EVERY 1 DAY STARTS '2037-01-01' COMMENT 'thé' DO SET @word = 'café';
-CREATE PROCEDURE `crème`(n INT) SELECT 'brûlée';
+-- A known limit: MySQL writes such a name to its binlog in the wrong character set.
+mariadb: CREATE PROCEDURE `crème`(n INT) SELECT 'brûlée';
 -- client Cp1250
 USE shop;
 CREATE TRIGGER mark BEFORE UPDATE ON texts FOR EACH ROW SET NEW.v = 'łódź';

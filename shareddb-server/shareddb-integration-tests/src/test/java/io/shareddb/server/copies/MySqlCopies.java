@@ -159,7 +159,10 @@ final class MySqlCopies implements CopyFamily {
 
     @Override
     public List<Obstacle> obstacles(Route route) {
-        List<Obstacle> obstacles = new ArrayList<>(List.of(BROKEN_VIEWS, MIXED_COLLATIONS, NOT_TRANSACTIONAL));
+        List<Obstacle> obstacles = new ArrayList<>(List.of(BROKEN_VIEWS, MIXED_COLLATIONS));
+        if (!EngineUnderTest.isMySql() || BY_ROWS.contains(route)) { // It would make MySQL copy rows instead of files.
+            obstacles.add(NOT_TRANSACTIONAL);
+        }
         // A known limit: the applier of MariaDB 11.4 computes stored columns again, so its followers differ at once.
         if (EngineUnderTest.isMySql() || FROM_LEADER.contains(route) || route == Route.UPGRADE) {
             obstacles.add(STORED_IN_ANOTHER_ZONE);
