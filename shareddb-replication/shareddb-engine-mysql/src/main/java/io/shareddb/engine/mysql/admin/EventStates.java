@@ -101,6 +101,7 @@ public final class EventStates {
      */
     public static void alter(EngineAccess engine, AdminSession session, Program event, String state) {
         Definition original = ShowCreateReader.definition(session, event.kind(), event.quoted());
+        session.execute("COMMIT"); // Releases the lock on the event if autocommit is off.
         String name = Quoting.identifier(event.name());
         String sql = "ALTER DEFINER=" + Quoting.account(event.definer()) + " EVENT " + name + " " + state;
         Optional<byte[]> encoded = CharacterSet.named(original.charset()).encode(sql);
