@@ -79,15 +79,16 @@ record MySqlDatabase(IntSupplier clientPort, IntSupplier enginePort) implements 
             statement.execute("SET NAMES utf8mb4 COLLATE utf8mb4_general_ci");
             statement.execute("SET time_zone = '+00:00', sql_mode = '', character_set_results = NULL"
                     + " /*!80000 , information_schema_stats_expiry = 0 */");
-            for (Map.Entry<String, String> table : CATALOG.entrySet()) {
-                readCatalog(statement, table.getKey(), table.getValue(), content);
-            }
             for (String table : column(
                     statement,
                     "SELECT CONCAT(" + quoted("table_schema") + ", '.', " + quoted("table_name")
                             + ", IF(table_type = 'SYSTEM VERSIONED', ' FOR SYSTEM_TIME ALL', ''))"
                             + " FROM information_schema.tables WHERE table_schema" + OWN)) {
                 readValues(statement, table, content);
+            }
+            // MySQL shows the true AUTO_INCREMENT only after it has opened the table.
+            for (Map.Entry<String, String> table : CATALOG.entrySet()) {
+                readCatalog(statement, table.getKey(), table.getValue(), content);
             }
             for (String account : column(
                     statement,
