@@ -102,6 +102,7 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
                 allowCommits(following);
                 NamedLock.APPLIER.release(admin);
             }
+            admin.execute("SET character_set_results=utf8mb4"); // MySQL otherwise labels these results as latin1.
             target.write(MySqlAccounts.dumpAccounts(admin));
             target.copyRows(
                     directReader,
@@ -116,6 +117,7 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
             writeRoutines(content);
             GrantPlaceholders placeholders = GrantPlaceholders.of(admin);
             target.write(placeholders.create());
+            admin.execute("SET character_set_results=utf8mb4");
             target.write(MySqlAccounts.dumpGrants(admin));
             target.write(content.viewFrames());
             target.write(placeholders.drop());
