@@ -48,6 +48,11 @@ record MySqlDatabase(IntSupplier clientPort, IntSupplier enginePort) implements 
                     + "|(create|update|check)_time|created|last_altered|last_executed|originator"
                     + "|version|is_system_time_period_.*");
 
+    /** MySQL derives these entries from the session or the statement that created the object. */
+    private static final Pattern DERIVED_BY_MYSQL =
+            Pattern.compile("columns shop.(v_.* (IS_NULLABLE|COLUMN_DEFAULT)|computed.label GENERATION_EXPRESSION)"
+                    + "|columns shop.zoned.at COLUMN_DEFAULT|tables shop.heirloom AUTO_INCREMENT");
+
     @Override
     public void execute(String script) throws SQLException {
         for (String session : ("UTF-8\n" + script).split("(?m)^-- client ", -1)) {
@@ -103,6 +108,8 @@ record MySqlDatabase(IntSupplier clientPort, IntSupplier enginePort) implements 
             if (isMariaDb(connection)) { // The catalog shows only a converted text.
                 content.put("bytes of events", rows(statement, "SELECT name, body FROM mysql.event"));
                 content.put("bytes of routines", rows(statement, "SELECT name, body FROM mysql.proc WHERE db" + OWN));
+            } else {
+                content.keySet().removeIf(DERIVED_BY_MYSQL.asMatchPredicate());
             }
         }
         return content;
