@@ -215,6 +215,9 @@ final class MySqlCopies implements CopyFamily {
                 cluster().nodes(1).set(Setting.ENGINE_BINARY, path(older)).start()) {
             Database database = database(cluster);
             database.execute(awkwardScript());
+            if (EngineUnderTest.isMySql()) { // Its upgrade parses events without their settings, and fails on these.
+                database.execute("DROP EVENT shop.compares;\nDROP EVENT shop.`予表`");
+            }
             cell.begin(database);
             Map<String, String> expected = database.read();
             cluster.node(0).stop();
