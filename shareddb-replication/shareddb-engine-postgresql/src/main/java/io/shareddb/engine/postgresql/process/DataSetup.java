@@ -52,9 +52,26 @@ public record DataSetup(ServerHome home, ServerSettings settings, Credentials ac
             WHERE rolname IN ('pg_execute_server_program', 'pg_read_server_files', 'pg_write_server_files', '%s')
             """.formatted(PostgresServer.METADATA_ROLE);
 
-    private static final String ORDINARY_ROLES = """
-            SELECT rolname FROM pg_roles WHERE NOT rolsuper AND rolname !~ '^(pg|shareddb)_'
-                AND NOT pg_has_role(oid, ?::name, 'MEMBER') AND NOT pg_has_role(?::name, oid, 'MEMBER')""";
+    /** Generates the grants with which an account manages the other roles. A membership keeps its other options. */
+    private static final String MANAGE_ROLES = """
+            SELECT format('GRANT %I TO %I WITH ADMIN TRUE, INHERIT %s, SET %s', rolname, account,
+                pg_has_role(account, oid, 'USAGE')::text, pg_has_role(account, oid, 'SET')::text)
+            FROM pg_roles, CAST(? AS name) account
+            WHERE NOT rolsuper AND rolname !~ '^(pg|shareddb)_' AND NOT pg_has_role(oid, account, 'MEMBER')""";
+
+    /**
+     * Gives an account the allowed extensions that {@code pg_upgrade} has assigned to the operator, so that it can
+     * update them. Their objects stay with the superuser, as after {@code CREATE EXTENSION}. No statement does this.
+     */
+    private static final String CLAIM_EXTENSIONS = """
+            WITH claimed AS (
+                UPDATE pg_extension SET extowner = (SELECT oid FROM pg_roles WHERE rolname = ?)
+                WHERE extowner = 10 AND pg_get_userbyid(extowner) = current_user AND extname <> 'plpgsql'
+                    AND extname IN (SELECT name FROM pg_available_extension_versions WHERE trusted
+                        UNION SELECT trim(string_to_table(current_setting('shareddb.extensions', true), ',')))
+                RETURNING tableoid AS catalog, oid, extowner)
+            INSERT INTO pg_shdepend SELECT d.oid, catalog, claimed.oid, 0, 'pg_authid'::regclass, extowner, 'o'
+            FROM claimed, pg_database d WHERE datname = current_database() RETURNING objid""";
 
     /** Returns whether a data directory has been set up. */
     public static boolean isDone(Path data) {
@@ -167,8 +184,8 @@ public record DataSetup(ServerHome home, ServerSettings settings, Credentials ac
                 Sql.execute(connection, "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots");
                 // A subscription must not confirm changes to its publisher before a quorum has them.
                 Sql.execute(connection, "UPDATE pg_subscription SET subsynccommit = 'on'");
-                reportClientAddresses(server, connection);
                 createAccount(connection);
+                configureDatabases(server, connection);
                 upgradeRoles(connection);
                 createInternalObjects(connection);
                 if (home.programs().version().major() == 15) {
@@ -187,12 +204,13 @@ public record DataSetup(ServerHome home, ServerSettings settings, Credentials ac
                 data.resolve(MARKER_FILE), "Shared DB manages this directory. Do not start a server on it.\n");
     }
 
-    private static void reportClientAddresses(Postmaster server, Connection connection) throws SQLException {
+    private void configureDatabases(Postmaster server, Connection connection) throws SQLException {
         Sql.execute(connection, "ALTER DATABASE template0 ALLOW_CONNECTIONS true");
         for (String database :
                 Sql.column(connection, "SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2")) {
             try (Connection other = server.connect(database)) {
                 Sql.execute(other, CLIENT_ADDRESS);
+                Sql.column(other, CLAIM_EXTENSIONS, account.user());
             }
         }
         Sql.execute(connection, "ALTER DATABASE template0 ALLOW_CONNECTIONS false");
@@ -233,11 +251,8 @@ public record DataSetup(ServerHome home, ServerSettings settings, Credentials ac
         }
         Accounts.grantNewerPrivileges(connection, account.user());
         // CREATEROLE alone no longer lets an account manage the other roles.
-        for (String role : Sql.column(connection, ORDINARY_ROLES, account.user(), account.user())) {
-            Sql.execute(
-                    connection,
-                    "GRANT " + Sql.quote(role) + " TO " + Sql.quote(account.user())
-                            + " WITH ADMIN TRUE, INHERIT FALSE, SET FALSE");
+        for (String grant : Sql.column(connection, MANAGE_ROLES, account.user())) {
+            Sql.execute(connection, grant);
         }
         Sql.execute(connection, "ALTER ROLE " + PostgresServer.METADATA_ROLE + " NOSUPERUSER");
     }
