@@ -280,8 +280,23 @@ public final class ReplicaSetRole implements Role {
 
     @Override
     public CompletionStage<Void> reseed(String reason) {
-        return CompletableFuture.completedFuture(reason)
-                .thenComposeAsync(cause -> repair.request(cause, inputs.snapshot()), context.executor()::execute);
+        CompletableFuture<Optional<String>> obstacle = new CompletableFuture<>();
+        if (view().readable()) {
+            // An engine that fails to answer may need the reseed all the more.
+            context.runBlocking(
+                    () -> obstacle.complete(process.administer().findSyncObstacle()),
+                    failure -> obstacle.complete(Optional.empty()));
+        } else {
+            obstacle.complete(Optional.empty());
+        }
+        return obstacle.thenComposeAsync(
+                found -> {
+                    if (found.isPresent()) {
+                        throw new OperationException(context.selfId() + " keeps its data: " + found.get());
+                    }
+                    return repair.request(reason, inputs.snapshot());
+                },
+                context.executor()::execute);
     }
 
     @Override

@@ -127,6 +127,11 @@ final class FakeReplicaSetEngine implements ReplicaSetProcess, DataDirectory, Re
     }
 
     @Override
+    public Optional<String> findSyncObstacle() {
+        return Optional.empty();
+    }
+
+    @Override
     public void archiveMarker(TransactionArchive unused) {
         if (memberState() != MemberState.PRIMARY) {
             throw new EngineException("not primary");

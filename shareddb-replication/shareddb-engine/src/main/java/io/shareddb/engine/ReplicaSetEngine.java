@@ -4,6 +4,7 @@ import io.shareddb.log.Members;
 import io.shareddb.log.archive.TransactionArchive;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * An engine with its own replication, elections and majority commit. The cluster decides the members of its replica
@@ -69,4 +70,7 @@ public interface ReplicaSetEngine extends Engine {
      * and follows every write that any primary committed before this call.
      */
     void archiveMarker(TransactionArchive archive);
+
+    /** Describes an object that an empty member could not copy, with the remedy. */
+    Optional<String> findSyncObstacle();
 }

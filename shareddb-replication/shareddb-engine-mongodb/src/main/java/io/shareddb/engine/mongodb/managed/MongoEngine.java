@@ -41,6 +41,15 @@ final class MongoEngine implements ReplicaSetEngine {
     private static final int STEP_DOWN_SECONDS = 10;
     private static final int MIN_CATCH_UP_SECONDS = 3;
 
+    /** A change of uniqueness can make two indexes equivalent. The initial sync then fails to create the second. */
+    private static final String EQUIVALENT_INDEXES = """
+            {aggregate: 1, cursor: {}, readConcern: {level: 'local'}, pipeline: [
+              {$listCatalog: {}}, {$unwind: '$md.indexes'}, {$project: {ns: 1, spec: '$md.indexes.spec'}},
+              {$group: {ns: {$first: '$ns'}, names: {$push: '$spec.name'}, _id: [
+                '$ns', '$spec.key', '$spec.collation', '$spec.partialFilterExpression', '$spec.wildcardProjection',
+                {$not: '$spec.unique'}, {$not: '$spec.sparse'}]}},
+              {$match: {'names.1': {$exists: true}}}, {$project: {_id: 0}}, {$limit: 1}]}""";
+
     private final Mongod server;
     private final String cluster;
     private final Credentials account;
@@ -139,6 +148,17 @@ final class MongoEngine implements ReplicaSetEngine {
     public void archiveMarker(TransactionArchive archive) {
         commit(new Document("appendOplogNote", 1).append("data", new Document("msg", "reseed")), LEADER_READ_TIMEOUT);
         new ArchiveBarrier(server, archive).await();
+    }
+
+    @Override
+    public Optional<String> findSyncObstacle() {
+        return server
+                .admin(BsonDocument.parse(EQUIVALENT_INDEXES), READ_TIMEOUT)
+                .getDocument("cursor")
+                .getArray("firstBatch")
+                .stream()
+                .findFirst()
+                .map(indexes -> "MongoDB cannot copy the equivalent indexes " + indexes + ". Drop all but one of them");
     }
 
     private void commit(Document write, Duration timeout) {
