@@ -96,6 +96,13 @@ final class ClusterRoutes implements AutoCloseable {
                     .filter(other -> !other.equals(node) && !other.isLeader())
                     .forEach(TestNode::stop);
         }
+        cell.overcome(database, () -> tryReseed(cell, node));
+        cluster.startNodes();
+        compareAsLeader(cell, node);
+    }
+
+    private Optional<String> tryReseed(Cell cell, TestNode node) throws Exception {
+        cluster.awaitApplied();
         BackupClient client = client();
         ApiClient.Response started = client.api().send("POST", "/v1/nodes/" + node.name() + "/reseed", "");
         assertThat(started.status()).as(started.text()).isEqualTo(202);
@@ -112,9 +119,7 @@ final class ClusterRoutes implements AutoCloseable {
                             ? Optional.of(refusal)
                             : Optional.empty();
                 }));
-        client.awaitSuccess(started);
-        cluster.startNodes();
-        compareAsLeader(cell, node);
+        return refusalOf(client.awaitCompletion(started));
     }
 
     private void restore(Cell cell) throws Exception {
@@ -175,11 +180,15 @@ final class ClusterRoutes implements AutoCloseable {
             cluster.awaitApplied();
             JsonNode operation = client.awaitCompletion(client.api().send("POST", "/v1/backups", request));
             attempts.add(operation);
-            return operation.path("state").asText().equals("done")
-                    ? Optional.empty()
-                    : Optional.of(operation.at("/problem/detail").asText());
+            return refusalOf(operation);
         });
         return attempts.get(attempts.size() - 1).path("result");
+    }
+
+    private static Optional<String> refusalOf(JsonNode operation) {
+        return operation.path("state").asText().equals("done")
+                ? Optional.empty()
+                : Optional.of(operation.at("/problem/detail").asText());
     }
 
     private void awaitArchived() {

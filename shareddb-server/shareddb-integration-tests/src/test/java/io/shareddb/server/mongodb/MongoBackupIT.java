@@ -34,7 +34,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPInputStream;
-import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
 import org.bson.Document;
 import org.bson.conversions.Bson;
@@ -48,70 +47,6 @@ import org.junit.jupiter.api.Test;
 @SuppressWarnings("NullAway.Init") // Initialized by connect().
 class MongoBackupIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
-
-    private static final String OBJECTS = """
-            {create: 'plain', collation: {locale: 'de', strength: 2}, validator: {n: {$gt: 0}}}
-            {insert: 'plain', documents: [{_id: 'a', n: 1}, {_id: 2.0, n: {$numberDecimal: '2.50'}, 'x.y': {$z: 1}}]}
-            {insert: 'plain', documents: [{_id: 3, n: -0.0}], bypassDocumentValidation: true}
-            {insert: 'plain', documents: [{_id: 4, n: 4, zero: Timestamp(0, 0)}], bypassEmptyTsReplacement: true}
-            {createIndexes: 'plain', indexes: [{name: 'n', key: {n: 1, a: -1}, unique: true}]}
-            {createIndexes: 'plain', indexes: [{name: 'text', key: {s: 'text'}, collation: {locale: 'simple'}}]}
-            {createIndexes: 'plain', indexes: [{name: 'a', key: {a: 1}, hidden: true}]}
-            {collMod: 'plain', index: {name: 'a', prepareUnique: true}}
-            {createIndexes: 'plain', indexes: [{name: 'w', key: {'$**': 1}}, {name: 'g', key: {g: '2dsphere'}}]}
-            {collMod: 'plain', changeStreamPreAndPostImages: {enabled: true}}
-            {createIndexes: 'twins', indexes: [{name: 'a', key: {a: 1}, unique: true}, {name: 'a2', key: {a: 1.0}}]}
-            {createIndexes: 'twins', indexes: [{name: 'b', key: {b: 1}, unique: true}, {name: 'b2', key: {b: 1}}]}
-            {collMod: 'twins', index: {name: 'a2', prepareUnique: true}}
-            {collMod: 'twins', index: {name: 'a2', unique: true}}
-            {collMod: 'twins', index: {name: 'b', forceNonUnique: true}}
-            {createIndexes: 'twins', indexes: [{name: 'a3', key: {a: 1}}, {name: 'old', key: {c: 1}, v: 1}]}
-            {createIndexes: 'twins', indexes: [{name: 'text', key: {s: 'text'}, expireAfterSeconds: 60}]}
-            {create: 'converted', clusteredIndex: {key: {_id: 1}, unique: true}}
-            {insert: 'converted', documents: [{_id: 1}]}
-            {convertToCapped: 'converted', size: 8192}
-            {insert: 'twins', documents: [{a: 1, b: 1}, {a: 2, b: 1}]}
-            {create: 'capped', capped: true, size: 4096, max: 3}
-            {insert: 'capped', documents: [{_id: 9}, {_id: 3}, {_id: 7}, {_id: 1}]}
-            {collMod: 'capped', cappedMax: 2}
-            {create: 'clustered', clusteredIndex: {key: {_id: 1}, unique: true}}
-            {createIndexes: 'clustered', indexes: [{name: 'ttl', key: {at: 1}, expireAfterSeconds: 60}]}
-            {insert: 'clustered', documents: [{_id: 2}, {_id: 1}]}
-            {create: 'series', timeseries: {timeField: 't', metaField: 'm'}, collation: {locale: 'fr'}}
-            {insert: 'series', documents: [{t: {$date: 1700000000000}, m: 1, v: 1}, {t: {$date: -5000}, m: 2, v: 2}]}
-            {createIndexes: 'series', indexes: [{name: 'v', key: {v: 1}}, {name: 'm', key: {m: -1, t: 1}}]}
-            {collMod: 'series', index: {name: 'm_1_t_1', hidden: true}}
-            {create: 'encrypted', encryptedFields: {fields: [{path: 'a', bsonType: 'int', \
-            keyId: {$uuid: '00000000-0000-4000-8000-000000000001'}}]}}
-            {create: 'view', viewOn: 'plain', pipeline: [{$match: {n: 1}}], collation: {locale: 'de', strength: 2}}
-            {insert: 'system.js', documents: [{_id: 'f', value: {$code: 'function() {}'}}]}""";
-
-    private static final String CHANGES = """
-            {update: 'plain', updates: [{q: {_id: 'A'}, u: {$inc: {n: 10}, $push: {list: 1}}}]}
-            {delete: 'plain', deletes: [{q: {_id: 3}, limit: 1}]}
-            {dropIndexes: 'plain', index: 'text'}
-            {collMod: 'plain', index: {name: 'a', hidden: false}, validationLevel: 'moderate'}
-            {insert: 'capped', documents: [{_id: 5}]}
-            {insert: 'series', documents: [{t: {$date: 1700000001000}, m: 1, v: 3}]}
-            {collMod: 'series', timeseries: {granularity: 'hours'}}
-            {insert: 'series', documents: [{t: {$date: 1700000002000}, m: 1, v: 4}]}
-            {dropIndexes: 'series', index: ['v', 'm_1_t_1']}
-            {dropIndexes: 'twins', index: 'a'}
-            {insert: 'encrypted', documents: [{_id: 1, __safeContent__: []}], bypassDocumentValidation: true}
-            {aggregate: 'plain', pipeline: [{$out: 'copy'}], cursor: {}}
-            {convertToCapped: 'copy', size: 8192}
-            {create: 'sorted', collation: {locale: 'sv'}}
-            {aggregate: 'plain', pipeline: [{$out: 'sorted'}], cursor: {}}
-            {collMod: 'clustered', index: {name: 'ttl', expireAfterSeconds: 70}}
-            {collMod: 'series', expireAfterSeconds: 'off'}
-            {collMod: 'view', viewOn: 'plain', pipeline: []}
-            {drop: 'view'}
-            {insert: 'view', documents: [{_id: 'now a collection'}]}
-            {createIndexes: 'view', indexes: [{name: 'u', key: {u: 1}}]}
-            {collMod: 'view', index: {name: 'u', prepareUnique: true}}
-            {collMod: 'view', index: {name: 'u', unique: true}}
-            {drop: 'clustered'}
-            {create: 'clustered', timeseries: {timeField: 't'}, expireAfterSeconds: 60}""";
 
     private TestCluster cluster;
     private BackupClient api;
@@ -134,15 +69,14 @@ class MongoBackupIT {
     }
 
     @Test
-    void restoresEveryKindOfObjectExactly() throws Exception {
-        run(OBJECTS);
-        Map<String, String> backedUp = content(cluster);
+    @Tag(Tags.NIGHTLY)
+    void replayWithoutABackupIncludesARestoreAndItsUndo() throws Exception {
+        run(Mongo.script("mongodb-objects.txt"));
         JsonNode backup = api.run("/v1/backups", "{'verify':false}");
-        run(CHANGES);
+        run(Mongo.script("mongodb-changes.txt"));
         Map<String, String> changed = content(cluster);
 
         JsonNode restored = api.run(BackupClient.path(backup) + "/restore", "{}");
-        assertThat(content(cluster)).isEqualTo(backedUp);
         run("{insert: 'series', documents: [{t: {$date: 1700000003000}, m: 1, v: 5}]}");
         assertThat(database.getCollection("series").distinct("v", Integer.class))
                 .containsExactlyInAnyOrder(1, 2, 5);
@@ -291,6 +225,7 @@ class MongoBackupIT {
     }
 
     @Test
+    @Tag(Tags.NIGHTLY)
     void uploadRestoresAnotherCluster() throws Exception {
         run("{insert: 'c', documents: [{_id: 'original'}]}\n{createUser: 'app', pwd: 'app', roles: ['read']}");
         byte[] file = api.download(BackupClient.path(api.run("/v1/backups", "{'verify':false}")) + "/file", 0);
@@ -471,9 +406,7 @@ class MongoBackupIT {
     }
 
     private void run(String commands) {
-        commands.lines().forEach(command -> assertThat(database.runCommand(BsonDocument.parse(command)))
-                .as(command)
-                .doesNotContainKey("writeErrors"));
+        Mongo.run(database, commands);
     }
 
     /** Returns the hashes, options and indexes of the test's database, which must be equal on all nodes. */

@@ -12,10 +12,7 @@ import io.shareddb.junit.internal.Poll;
 import io.shareddb.node.config.Setting;
 import io.shareddb.testing.ExpectedLog;
 import io.shareddb.testing.Tags;
-import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -24,7 +21,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Stream;
 import org.bson.Document;
 import org.bson.types.ObjectId;
 import org.junit.jupiter.api.Tag;
@@ -49,7 +45,7 @@ class MongoUpgradeIT {
                         .mode(NodeMode.PROCESS)
                         .set(Setting.ENGINE_FAMILY, "mongodb")
                         .set(Setting.LEADER_TIMEOUT, "2s")
-                        .set(Setting.ENGINE_BINARY, path("mongod-7"))
+                        .set(Setting.ENGINE_BINARY, Mongo.path("mongod-7"))
                         .start();
                 MongoClient client = Mongo.connect(cluster)) {
             MongoCollection<Document> rows = client.getDatabase("shop").getCollection("rows");
@@ -105,24 +101,15 @@ class MongoUpgradeIT {
         return longestNanos;
     }
 
-    private static String path(String program) {
-        return Stream.of(System.getenv("PATH").split(File.pathSeparator))
-                .map(directory -> Path.of(directory, program))
-                .filter(Files::isExecutable)
-                .findFirst()
-                .orElseThrow(() -> new AssertionError("this test needs " + program))
-                .toString();
-    }
-
     private static void restart(TestCluster cluster, TestNode node, String program) throws IOException {
         node.stop();
-        node.set(Setting.ENGINE_BINARY, path(program)).start();
+        node.set(Setting.ENGINE_BINARY, Mongo.path(program)).start();
         cluster.awaitReady();
     }
 
     private static void expectRefusal(TestNode node, String program, String text) throws IOException {
         node.stop();
-        node.set(Setting.ENGINE_BINARY, path(program)).start();
+        node.set(Setting.ENGINE_BINARY, Mongo.path(program)).start();
         Poll.until(() -> node + " reports: " + text + ", not: " + node.reason(), ReplicaSet.TIMEOUT, () -> node.reason()
                 .contains(text));
     }

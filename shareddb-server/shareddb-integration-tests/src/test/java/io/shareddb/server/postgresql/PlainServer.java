@@ -16,9 +16,10 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 
 /** A PostgreSQL server that runs without an operator. Its superuser is {@code dba}. */
-final class PlainServer implements AutoCloseable {
+public final class PlainServer implements AutoCloseable {
     private final Postmaster postmaster;
 
     /** Starts a server on {@code directory/data}, and first initializes that directory if it is missing. */
@@ -28,6 +29,11 @@ final class PlainServer implements AutoCloseable {
 
     /** Starts a server that also accepts logins with SCRAM on {@code address}, unless that is empty. */
     PlainServer(int major, Path directory, String address, int port) throws IOException {
+        this(major, directory, address, port, UnaryOperator.identity());
+    }
+
+    public PlainServer(int major, Path directory, String address, int port, UnaryOperator<ServerSettings> adjust)
+            throws IOException {
         ServerHome home = new ServerHome(programs(major), directory);
         if (!Files.exists(home.data())) {
             Programs.claim(Files.createDirectories(home.data()));
@@ -42,7 +48,7 @@ final class PlainServer implements AutoCloseable {
         postmaster = new Postmaster(
                 home,
                 home.data(),
-                new ServerSettings(Map.of(
+                adjust.apply(new ServerSettings(Map.of(
                                 "port",
                                 Integer.toString(port),
                                 "listen_addresses",
@@ -52,7 +58,7 @@ final class PlainServer implements AutoCloseable {
                                 "max_prepared_transactions",
                                 "150",
                                 "wal_keep_size",
-                                "1GB"))
+                                "1GB")))
                         .withoutSubscriptions());
         postmaster.await(postmaster::isReady);
     }
@@ -60,6 +66,11 @@ final class PlainServer implements AutoCloseable {
     static Programs programs(int major) {
         return new Programs(
                 PostgresPrograms.find(major, "postgres").resolveSibling(""), EngineVersion.parse(major + ".0"));
+    }
+
+    /** Returns the directory of the socket, which needs no password. */
+    public Path sockets() {
+        return postmaster.socket().resolveSibling("");
     }
 
     Connection connect(String user) throws SQLException {

@@ -9,12 +9,14 @@ import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestDatabase;
 import io.shareddb.node.config.Setting;
 import io.shareddb.server.endtoend.Launcher;
+import io.shareddb.testing.Tags;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -71,6 +73,7 @@ class PostgresBackupIT {
     }
 
     @Test
+    @Tag(Tags.NIGHTLY)
     void downloadedBackupStartsOnAPlainServerAndRestoresAnotherCluster() throws Exception {
         cluster.leader().execute("COMMENT ON DATABASE postgres IS 'backed up'");
         String comment = "SELECT shobj_description(oid, 'pg_database') FROM pg_database WHERE datname = 'postgres'";
