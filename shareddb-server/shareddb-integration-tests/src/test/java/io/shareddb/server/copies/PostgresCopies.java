@@ -75,7 +75,7 @@ final class PostgresCopies implements CopyFamily {
 
     @Override
     public Set<Route> routes() {
-        return EnumSet.complementOf(EnumSet.of(Route.RESTORE_OF_SQL));
+        return EnumSet.complementOf(EnumSet.of(Route.RESEED_BY_REPLAY, Route.RESTORE_OF_SQL));
     }
 
     @Override
