@@ -11,9 +11,12 @@ import java.util.Optional;
  * for successive rows. Not thread-safe.
  */
 public final class Row implements RowSink, AutoCloseable {
-    /** The session settings under which an engine returns and stores the bytes of values unchanged. */
-    public static final String SETTINGS = "SET NAMES binary, time_zone='+00:00', foreign_key_checks=0,"
-            + " sql_mode='NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES'"
+    /**
+     * The session settings under which an engine returns and stores the bytes of values unchanged. The connection's
+     * character set is not binary, because MySQL uses it to read a table's partition bounds, also for later sessions.
+     */
+    public static final String SETTINGS = "SET NAMES binary, character_set_connection=utf8mb4, time_zone='+00:00',"
+            + " foreign_key_checks=0, sql_mode='NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES'"
             + " /*M!101100 , check_constraint_checks=0, system_versioning_insert_history=1 */";
 
     private static final String SPECIAL_CHARACTERS = "\0\n\r\032'\\";
@@ -36,8 +39,8 @@ public final class Row implements RowSink, AutoCloseable {
     private enum LiteralFormat {
         NUMBER("", ""),
         KEYWORD("", ""),
-        STRING("'", "'"),
-        JSON("CONVERT('", "' USING utf8mb4)");
+        STRING("_binary'", "'"),
+        JSON("CONVERT(_binary'", "' USING utf8mb4)");
 
         private final String prefix;
         private final String suffix;
