@@ -7,9 +7,11 @@ import io.shareddb.engine.Credentials;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.InternalSessions;
+import io.shareddb.protocol.binlog.EventHeader;
 import io.shareddb.protocol.capability.Capabilities;
 import io.shareddb.protocol.capability.Capability;
 import io.shareddb.protocol.capability.StatusFlag;
+import io.shareddb.protocol.command.ComBinlogDump;
 import io.shareddb.protocol.handshake.ClientLogin;
 import io.shareddb.protocol.handshake.ClientLoginConfig;
 import io.shareddb.protocol.handshake.ClientSession;
@@ -17,17 +19,19 @@ import io.shareddb.protocol.packet.EofPacket;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.LocalFileRequest;
 import io.shareddb.protocol.packet.OkPacket;
+import io.shareddb.protocol.wire.PayloadDecoder;
+import io.shareddb.protocol.wire.PayloadEncoder;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.SequenceInputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -57,16 +61,30 @@ public final class BulkConnection implements AutoCloseable {
             .without(Capability.DEPRECATE_EOF, Capability.SESSION_TRACK, Capability.MULTI_STATEMENTS);
 
     private final Socket socket;
-    private final InputStream in;
-    private final OutputStream out;
+    private final @Nullable ChannelStreams encrypted; // Null without TLS.
     private final PayloadInput payloads;
-    private Capabilities capabilities = Capabilities.NONE;
+    private final Capabilities capabilities;
 
-    private BulkConnection(Socket socket) throws IOException {
+    /** Runs the login handler, which is written for an event loop, on an embedded channel. */
+    private BulkConnection(Socket socket, ClientLoginConfig config) throws IOException {
+        EmbeddedChannel channel = new EmbeddedChannel();
+        ChannelStreams streams = new ChannelStreams(socket, channel);
+        CompletableFuture<ClientSession> session =
+                ClientLogin.addTo(channel.pipeline(), config).session().toCompletableFuture();
+        while (!session.isDone()) {
+            streams.exchange();
+        }
+        try {
+            capabilities = session.join().capabilities();
+        } catch (CompletionException e) {
+            Throwable cause = e.getCause() == null ? e : e.getCause();
+            throw new EngineException("cannot log in to the engine: " + cause.getMessage(), cause);
+        }
+        channel.pipeline().remove(PayloadDecoder.class);
+        channel.pipeline().remove(PayloadEncoder.class);
         this.socket = socket;
-        this.in = socket.getInputStream();
-        this.out = socket.getOutputStream();
-        this.payloads = new PayloadInput(in);
+        this.encrypted = capabilities.has(Capability.SSL) ? streams : null;
+        this.payloads = new PayloadInput(encrypted == null ? socket.getInputStream() : encrypted);
     }
 
     /**
@@ -81,17 +99,22 @@ public final class BulkConnection implements AutoCloseable {
     /** Connects to the given server with the given account, and applies {@link InternalSessions#SETUP}. */
     public static BulkConnection open(InetSocketAddress server, Credentials account, Map<String, String> attributes)
             throws IOException {
+        return open(
+                server, ClientLoginConfig.of(account.user(), account.password()).withAttributes(attributes));
+    }
+
+    /** Connects with the account and the TLS settings of {@code login}. */
+    public static BulkConnection open(InetSocketAddress server, ClientLoginConfig login) throws IOException {
         Socket socket = new Socket();
         try {
             socket.setTcpNoDelay(true);
             socket.setKeepAlive(true);
             socket.connect(server, CONNECT_TIMEOUT_MILLIS);
             socket.setSoTimeout(CONNECT_TIMEOUT_MILLIS);
-            BulkConnection connection = new BulkConnection(socket);
-            connection.login(ClientLoginConfig.of(account.user(), account.password())
-                    .withAttributes(attributes)
-                    .withCapabilities(REQUESTED_CAPABILITIES)
-                    .withRequestPublicKey(true)); // Same as for JDBC connections.
+            BulkConnection connection = new BulkConnection(
+                    socket,
+                    login.withCapabilities(REQUESTED_CAPABILITIES)
+                            .withRequestPublicKey(true)); // Same as for JDBC connections.
             connection.execute(InternalSessions.SETUP);
             socket.setSoTimeout(READ_TIMEOUT_MILLIS);
             return connection;
@@ -104,35 +127,46 @@ public final class BulkConnection implements AutoCloseable {
     /** Logs in and out. Without {@code COM_QUIT}, the engine would log an aborted connection. */
     public static void checkLogin(EngineAccess access) throws IOException {
         try (BulkConnection connection = open(access)) {
-            connection.out.write(new byte[] {1, 0, 0, 0, 1});
+            connection.write(new byte[] {1, 0, 0, 0, 1}, HEADER_BYTES + 1);
         }
     }
 
-    /** Runs the login handler, which is written for an event loop, on an embedded channel. */
-    private void login(ClientLoginConfig config) throws IOException {
-        EmbeddedChannel channel = new EmbeddedChannel();
-        try {
-            CompletableFuture<ClientSession> session =
-                    ClientLogin.addTo(channel.pipeline(), config).session().toCompletableFuture();
-            byte[] buffer = new byte[4096];
-            while (!session.isDone()) {
-                for (ByteBuf part = channel.readOutbound(); part != null; part = channel.readOutbound()) {
-                    part.readBytes(out, part.readableBytes());
-                    part.release();
-                }
-                int length = in.read(buffer);
-                if (length < 0) {
-                    throw new EOFException("the engine closed the connection during the login");
-                }
-                channel.writeInbound(Unpooled.wrappedBuffer(buffer, 0, length));
-            }
-            capabilities = session.join().capabilities();
-        } catch (CompletionException e) {
-            Throwable cause = e.getCause() == null ? e : e.getCause();
-            throw new EngineException("cannot log in to the engine: " + cause.getMessage(), cause);
-        } finally {
-            channel.finishAndReleaseAll();
+    private void write(byte[] bytes, int length) throws IOException {
+        if (encrypted == null) {
+            socket.getOutputStream().write(bytes, 0, length);
+        } else {
+            encrypted.write(bytes, length);
         }
+    }
+
+    public void setReadTimeout(Duration timeout) throws IOException {
+        socket.setSoTimeout(Math.toIntExact(timeout.toMillis()));
+    }
+
+    /** Requests the binlog. Afterwards, the connection supports only {@link #readEvent}. */
+    public void requestBinlog(ComBinlogDump request) throws IOException {
+        ByteBuf packet = Unpooled.buffer().writeInt(0);
+        request.write(packet);
+        write(packet.setMediumLE(0, packet.readableBytes() - HEADER_BYTES).array(), packet.readableBytes());
+    }
+
+    /** Returns the next binlog event in a heap buffer, which needs no release. */
+    public ByteBuf readEvent(int maxBytes) throws IOException {
+        payloads.next();
+        if (payloads.peekFirstByte() == ErrPacket.HEADER) {
+            throw readError("the request for its binlog");
+        } else if (payloads.read() != OkPacket.HEADER) {
+            throw new EOFException("the engine ended the binlog stream");
+        }
+        ByteBuf event = Unpooled.buffer(EventHeader.BYTES);
+        payloads.copy(EventHeader.BYTES, event::writeBytes);
+        long length = EventHeader.length(event);
+        if (length > maxBytes) {
+            throw new EngineException("a binlog event has " + length + " bytes (expected: at most " + maxBytes + ")");
+        }
+        payloads.copy(length - EventHeader.BYTES, event.capacity((int) length)::writeBytes);
+        payloads.finishRow();
+        return event;
     }
 
     /**
@@ -269,11 +303,11 @@ public final class BulkConnection implements AutoCloseable {
         byte[] header = new byte[4];
         for (int length = source.read(chunk); ; length = source.read(chunk)) {
             writeHeader(header, Math.max(0, length), ++sequence);
-            out.write(header);
+            write(header, HEADER_BYTES);
             if (length < 0) {
                 break; // An empty packet marks the end of the file.
             }
-            out.write(chunk, 0, length);
+            write(chunk, length);
         }
         payloads.next();
         return readOk(sql);
@@ -286,7 +320,8 @@ public final class BulkConnection implements AutoCloseable {
         target[3] = (byte) sequence;
     }
 
-    private void send(String sql) throws IOException {
+    /** Sends a statement without waiting for its result. */
+    public void send(String sql) throws IOException {
         byte[] text = sql.getBytes(StandardCharsets.UTF_8);
         send(new ByteArrayInputStream(text), text.length);
     }
@@ -304,7 +339,7 @@ public final class BulkConnection implements AutoCloseable {
                 if (payload.readNBytes(chunk, offset, part) < part) {
                     throw new EOFException("the statement has fewer than " + length + " bytes");
                 }
-                out.write(chunk, 0, offset + part);
+                write(chunk, offset + part);
                 packetRemaining -= part;
             }
         }
@@ -400,7 +435,7 @@ public final class BulkConnection implements AutoCloseable {
     }
 
     /** Receives the values of rows in the order in which the engine sends them. Called on one thread. */
-    public interface RowSink {
+    public interface RowSink extends ByteSink {
         /** A sink that discards all rows. */
         RowSink DISCARD = new RowSink() {
             @Override
@@ -422,10 +457,13 @@ public final class BulkConnection implements AutoCloseable {
         /** Starts a value of {@code length} bytes, which are then passed to {@link #bytes}. */
         void beginValue(long length) throws IOException;
 
-        /** Receives the next bytes of the value. {@code buffer} is valid only during the call. */
-        void bytes(byte[] buffer, int offset, int length) throws IOException;
-
         /** Ends the row after its last value. */
         void endRow() throws IOException;
+    }
+
+    /** Receives a value or an event in parts. */
+    public interface ByteSink {
+        /** Receives the next bytes. {@code buffer} is valid only during the call. */
+        void bytes(byte[] buffer, int offset, int length) throws IOException;
     }
 }

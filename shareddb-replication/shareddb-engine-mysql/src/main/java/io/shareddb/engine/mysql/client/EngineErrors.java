@@ -29,6 +29,9 @@ public final class EngineErrors {
     public static final int BINLOG_READ_FAILED = 1236;
     public static final int OPTION_PREVENTS_STATEMENT = 1290;
     public static final int QUERY_INTERRUPTED = 1317;
+    public static final int TABLE_DEFINITION_CHANGED = 1412;
+    public static final int UNKNOWN_DEFINER = 1449;
+    public static final int MISSING_BINLOG_FORMAT = 1609;
     public static final int READ_ONLY_TRANSACTION = 1792;
     public static final int POSITION_OLDER_THAN_BINLOG = 1947; // MariaDB only
     public static final int STATEMENT_TIMEOUT = 1969; // MariaDB only

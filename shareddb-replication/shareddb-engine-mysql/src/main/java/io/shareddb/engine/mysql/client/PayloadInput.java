@@ -1,6 +1,6 @@
 package io.shareddb.engine.mysql.client;
 
-import io.shareddb.engine.mysql.client.BulkConnection.RowSink;
+import io.shareddb.engine.mysql.client.BulkConnection.ByteSink;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -85,7 +85,7 @@ final class PayloadInput {
     }
 
     /** Passes the next {@code length} bytes of the payload to {@code sink}. */
-    void copy(long length, RowSink sink) throws IOException {
+    void copy(long length, ByteSink sink) throws IOException {
         long remaining = length;
         while (remaining > 0) {
             ensurePacket();
