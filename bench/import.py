@@ -2,7 +2,7 @@
 """Imports a plain MariaDB under sysbench's writes, kills the cluster's leader meanwhile, and measures the pause.
 
 The pause lasts from the end of the writes until "shareddb import finish" has exited. The engine's own dump program
-then compares both sides. The client programs on the PATH must match the source's version.
+then compares both sides.
 """
 import argparse
 import os
@@ -27,7 +27,8 @@ def main():
     parser.add_argument("--rate", type=int, default=100, help="transactions per second (default: 100)")
     options = parser.parse_args()
     with Testbed() as testbed:
-        source = Engine(testbed, options.source, options=["--innodb-buffer-pool-size=512M"])
+        source = Engine(testbed, options.source,
+                        options=["--innodb-buffer-pool-size=512M", "--default-time-zone=+00:00"])
         cluster = Cluster(testbed, environment={"LEADER_TIMEOUT": "3s"})
         sysbench = ["sysbench", "oltp_write_only", f"--tables={TABLES}", "--threads=2", f"--mysql-host={HOST}",
                     f"--table-size={options.megabytes * ROWS_PER_MEGABYTE // TABLES}", f"--mysql-port={source.port}",

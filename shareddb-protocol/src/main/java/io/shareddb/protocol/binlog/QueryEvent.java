@@ -23,8 +23,19 @@ public record QueryEvent(long threadId, int error, String database, Bytes text) 
     public static final long NO_BACKSLASH_ESCAPES = 1 << 20;
 
     private static final int STATUS_OFFSET = EventHeader.BYTES + 13;
-    private static final int SQL_MODE = 1;
-    private static final int CHARSET = 4;
+
+    // The codes of status variables. Codes from 128 up are specific to MariaDB.
+    public static final int FLAGS = 0;
+    public static final int SQL_MODE = 1;
+    public static final int AUTO_INCREMENT = 3;
+    public static final int CHARSET = 4;
+    public static final int TIME_ZONE = 5;
+    public static final int LOCALE = 7;
+    public static final int MICROSECONDS = 13;
+    public static final int EXPLICIT_DEFAULTS = 16;
+    public static final int UTF8MB4_COLLATION = 18;
+    public static final int MARIADB_MICROSECONDS = 128;
+    public static final int ALTER_PHASE = 130;
 
     /** Parses {@code event}. The buffer is not released and its reader index does not change. */
     public static QueryEvent read(ByteBuf event, Checksum checksum) {
@@ -90,18 +101,26 @@ public record QueryEvent(long threadId, int error, String database, Bytes text) 
         return offset >= 0 && (event.getLongLE(offset) & flag) != 0;
     }
 
-    /** Returns the index of a status variable's value, or -1. Only the variables up to the character set are known. */
-    private static int findStatus(ByteBuf event, int wanted) {
+    /** Returns the index of a status variable's value, or -1. The search ends at an unknown variable. */
+    public static int findStatus(ByteBuf event, int wanted) {
         int position = event.readerIndex() + STATUS_OFFSET;
         int end = Math.min(position + event.getUnsignedShortLE(position - 2), event.writerIndex() - 1);
         while (position < end) {
             int code = event.getUnsignedByte(position++);
+            int first = event.getUnsignedByte(position);
             int bytes =
                     switch (code) {
-                        case 0, 3 -> 4; // the flags, and the auto-increment settings
-                        case SQL_MODE -> 8;
+                        case EXPLICIT_DEFAULTS, ALTER_PHASE -> 1;
+                        case LOCALE, UTF8MB4_COLLATION, 8 -> 2; // 8: the database's collation
+                        case MICROSECONDS, MARIADB_MICROSECONDS -> 3;
+                        case FLAGS, AUTO_INCREMENT -> 4;
                         case CHARSET -> 6;
-                        case 6 -> 1 + event.getUnsignedByte(position); // the catalog
+                        case SQL_MODE, 9, 17, 129 -> 8; // the updated tables, and each product's XID
+                        case TIME_ZONE, 6 -> 1 + first; // 6: the catalog
+                        case 11 ->
+                            2 + first + event.getUnsignedByte(Math.min(end, position + 1 + first)); // the invoker
+                        case 12 -> skipNames(event, position + 1, first == 254 ? 0 : first) - position; // the databases
+                        case 131 -> 1 + 4 * first; // the default collations
                         default -> end;
                     };
             if (code == wanted && position + bytes <= end) {
@@ -110,5 +129,10 @@ public record QueryEvent(long threadId, int error, String database, Bytes text) 
             position += bytes;
         }
         return -1;
+    }
+
+    private static int skipNames(ByteBuf event, int position, int count) {
+        int end = event.indexOf(position, event.writerIndex(), (byte) 0);
+        return count == 0 || end < 0 ? position : skipNames(event, end + 1, count - 1);
     }
 }

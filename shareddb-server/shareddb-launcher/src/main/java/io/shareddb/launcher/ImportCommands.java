@@ -5,17 +5,20 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.spi.EngineProvider;
 import io.shareddb.engine.spi.LiveImport;
 import io.shareddb.launcher.admin.CommandGroup;
+import io.shareddb.launcher.client.TrustedCertificates;
 import io.shareddb.launcher.terminal.CommandException;
 import io.shareddb.launcher.terminal.ExitCodes;
 import io.shareddb.launcher.terminal.ExitCodes.Help;
 import io.shareddb.launcher.terminal.Terminal;
-import java.net.InetSocketAddress;
+import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -44,16 +47,22 @@ final class ImportCommands {
                 names = "--source-ca",
                 paramLabel = "FILE",
                 description = "A PEM file with which to verify the source's certificate."
-                        + " Default: TLS if the source offers it, without verification.")
-        private Optional<Path> authority = Optional.empty();
+                        + " Default: TLS if a source on another machine offers it, without verification.")
+        private Optional<Path> sourceAuthority = Optional.empty();
 
         @Option(
                 names = "--target",
                 paramLabel = "USER@HOST[:PORT]",
                 defaultValue = "root@127.0.0.1:3307",
-                description = "A node of the cluster, which is reached without TLS."
-                        + " TARGET_PASSWORD holds the password. Default: ${DEFAULT-VALUE}")
+                description = "A node of the cluster. TARGET_PASSWORD holds the password. Default: ${DEFAULT-VALUE}")
         private String target = "";
+
+        @Option(
+                names = "--target-ca",
+                paramLabel = "FILE",
+                description = "A PEM file with which to verify the node's certificate."
+                        + " Default: TLS if a node on another machine offers it, without verification.")
+        private Optional<Path> targetAuthority = Optional.empty();
 
         @Option(
                 names = "--dir",
@@ -69,11 +78,8 @@ final class ImportCommands {
                         "Whether the cluster has a schema change that the import has reported as unknown or refused.")
         private Map<String, Boolean> ddlApplied = new HashMap<>();
 
-        @Option(
-                names = "--allow-rounding",
-                description =
-                        "Accept that the copy rounds FLOAT values, and simplifies dates and decimals within JSON.")
-        private boolean allowRounding;
+        @Option(names = "--skip-user", paramLabel = "NAME", description = "Do not copy the accounts with this name.")
+        private Set<String> skippedUsers = new HashSet<>();
 
         @Spec
         private CommandSpec spec;
@@ -85,26 +91,20 @@ final class ImportCommands {
             LoggingSetup.suppressDebugMessages();
             URI from = parse("--source", source);
             URI to = parse("--target", target);
-            // The engine's programs would otherwise outlive a signal that reaches only this process.
-            Runtime.getRuntime()
-                    .addShutdownHook(
-                            new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroy)));
             try {
                 run(EngineProvider.find("mysql")
                         .liveImport(new LiveImport.Options(
-                                address(from, 3306),
-                                account(from, "SOURCE_PASSWORD"),
-                                authority,
-                                address(to, 3307),
-                                account(to, "TARGET_PASSWORD"),
+                                endpoint(from, 3306, "SOURCE_PASSWORD", sourceAuthority),
+                                endpoint(to, 3307, "TARGET_PASSWORD", targetAuthority),
                                 directory.toAbsolutePath(),
-                                allowRounding,
+                                skippedUsers,
                                 ddlApplied,
                                 Terminal.of(spec)::printTimestamped))
                         .orElseThrow());
                 return ExitCodes.OK;
-            } catch (EngineException e) {
-                throw new CommandException(ExitCodes.FAILED, String.valueOf(e.getMessage()));
+            } catch (EngineException | IOException e) {
+                throw new CommandException(
+                        ExitCodes.FAILED, e instanceof IOException ? e.toString() : String.valueOf(e.getMessage()));
             }
         }
 
@@ -123,17 +123,20 @@ final class ImportCommands {
                     ExitCodes.USAGE, option + ": invalid (expected: USER@HOST[:PORT], without a password)");
         }
 
-        private static InetSocketAddress address(URI uri, int defaultPort) {
-            return InetSocketAddress.createUnresolved(uri.getHost(), uri.getPort() < 0 ? defaultPort : uri.getPort());
-        }
-
-        private static Credentials account(URI uri, String variable) {
+        private static LiveImport.Endpoint endpoint(URI uri, int defaultPort, String variable, Optional<Path> pem)
+                throws IOException {
             String password = System.getenv(variable);
             if (password == null) {
                 throw new CommandException(
                         ExitCodes.USAGE, variable + ": not set (expected: the password of " + uri.getUserInfo() + ")");
             }
-            return new Credentials(uri.getUserInfo(), password);
+            return new LiveImport.Endpoint(
+                    uri.getHost(),
+                    uri.getPort() < 0 ? defaultPort : uri.getPort(),
+                    new Credentials(uri.getUserInfo(), password),
+                    pem.isEmpty()
+                            ? Optional.empty()
+                            : Optional.of(new LiveImport.Authority(pem.get(), TrustedCertificates.read(pem.get()))));
         }
     }
 
@@ -142,7 +145,7 @@ final class ImportCommands {
             description = {
                 "Check and copy the source, and then follow its binlog.",
                 "The command shows the lag until 'import finish' takes over. It resumes after a failure, and when you"
-                        + " run it again. It needs the dump and binlog programs of the source's engine."
+                        + " run it again."
             },
             exitCodeList = {Help.OK, Help.FAILED, Help.USAGE})
     static final class Start extends Base {

@@ -12,7 +12,9 @@ import io.shareddb.engine.mysql.external.ExternalEngineConfig.OperatorPasswordFi
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.mysql.flavor.mariadb.MariaDbExternalDialect;
+import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFlavor;
 import io.shareddb.engine.mysql.flavor.mysql.MySqlExternalDialect;
+import io.shareddb.engine.mysql.flavor.mysql.OracleMySqlFlavor;
 import io.shareddb.engine.mysql.history.BinlogDecoder;
 import io.shareddb.engine.mysql.history.TransactionUndo;
 import io.shareddb.engine.mysql.managed.EngineBinaries;
@@ -73,7 +75,8 @@ public final class MySqlProvider implements EngineProvider {
 
     @Override
     public Optional<LiveImport> liveImport(LiveImport.Options options) {
-        return Optional.of(new MySqlImport(options));
+        return Optional.of(
+                new MySqlImport(options, new MariaDbFlavor().statements(), new OracleMySqlFlavor().statements()));
     }
 
     @Override

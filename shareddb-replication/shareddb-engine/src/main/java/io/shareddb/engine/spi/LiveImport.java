@@ -1,11 +1,12 @@
 package io.shareddb.engine.spi;
 
 import io.shareddb.engine.Credentials;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLContext;
 
 /**
  * Moves all databases of a running server into a cluster, as a client of both. The progress is stored in the cluster,
@@ -16,23 +17,24 @@ public interface LiveImport {
     /**
      * The parameters of an import.
      *
-     * @param sourceAuthority a PEM file with which to verify the source; without it, TLS is used if the source offers
-     * it
      * @param directory holds the copy while it is loaded
-     * @param allowRounding whether {@code FLOAT} values may lose digits, and values within JSON their types
+     * @param skippedUsers the user names whose accounts are not copied
      * @param ddlApplied whether the cluster has each schema change that was reported as unknown or refused, by position
      * @param progress receives lines for the administrator
      */
     record Options(
-            InetSocketAddress source,
-            Credentials sourceAccount,
-            Optional<Path> sourceAuthority,
-            InetSocketAddress target,
-            Credentials targetAccount,
+            Endpoint source,
+            Endpoint target,
             Path directory,
-            boolean allowRounding,
+            Set<String> skippedUsers,
             Map<String, Boolean> ddlApplied,
             Consumer<String> progress) {}
+
+    /** A server. With an {@code authority}, it must offer TLS and have a certificate from that authority. */
+    record Endpoint(String host, int port, Credentials account, Optional<Authority> authority) {}
+
+    /** A PEM file, and a context that trusts only its certificates. */
+    record Authority(Path file, SSLContext context) {}
 
     /** Checks and copies the source, and then applies its changes until another process takes the import over. */
     void start() throws InterruptedException;

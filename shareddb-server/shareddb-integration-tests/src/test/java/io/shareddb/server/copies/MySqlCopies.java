@@ -191,7 +191,11 @@ final class MySqlCopies implements CopyFamily {
                         template,
                         directory.resolve("source"),
                         FreePorts.allocate(1),
-                        List.of("--log-bin=binlog", "--binlog-format=ROW", "--event-scheduler=ON"));
+                        List.of(
+                                "--log-bin=binlog",
+                                "--binlog-format=ROW",
+                                "--event-scheduler=ON",
+                                "--default-time-zone=+00:00"));
                 TestCluster cluster = cluster().nodes(1).start()) {
             server.start();
             Database source = new MySqlDatabase(server::port, server::port);
@@ -199,7 +203,7 @@ final class MySqlCopies implements CopyFamily {
             cell.begin(source);
             try (ImportCommands commands = new ImportCommands(
                     directory, server.port(), cluster.leader().clientPort())) {
-                cell.overcome(source, () -> commands.runUntil("start", "Lag: 0"));
+                cell.overcome(source, () -> commands.runUntil("start", "The copy is complete"));
                 cell.settle(source);
                 assertThat(commands.runUntil("finish", "Stop the application")).isEmpty();
                 source.execute("SET GLOBAL read_only = 1, event_scheduler = OFF");

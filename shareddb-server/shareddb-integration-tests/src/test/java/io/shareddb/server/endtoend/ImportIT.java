@@ -3,6 +3,7 @@ package io.shareddb.server.endtoend;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.shareddb.engine.mysql.managed.EngineBinaries;
 import io.shareddb.junit.NodeMode;
 import io.shareddb.junit.TestCluster;
@@ -17,16 +18,24 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,9 +47,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ImportIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    private final List<Process> commands = new ArrayList<>();
+    private static final List<String> OPTIONS = List.of(
+            "--log-bin=binlog", "--binlog-format=ROW", "--default-time-zone=+00:00", "--loose-auto-generate-certs=ON");
+    private static final String CREATE_IMPORTER =
+            "CREATE USER importer IDENTIFIED BY '" + TestCluster.DEFAULT_PASSWORD + "'";
+    private static final String GRANT_IMPORTER = "GRANT SELECT, SHOW VIEW, TRIGGER, EVENT, EXECUTE, PROCESS,"
+            + " LOCK TABLES, REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO importer";
 
-    private String programs = "";
+    private final List<Process> commands = new ArrayList<>();
 
     @TempDir
     private Path directory;
@@ -55,17 +69,13 @@ class ImportIT {
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void importSurvivesCrashesOfBothSidesAndFindsADifference(String program) throws Exception {
         EngineBinaries binaries = EngineBinaries.find(program);
-        programs = binaries.base().resolve("bin").toString();
+
         String engine = binaries.product() == EngineBinaries.Product.MYSQL
                 ? binaries.server().toString()
                 : "";
         Path template = ExternalServer.createTemplate(binaries, directory.resolve("template"));
         try (ExternalServer source = new ExternalServer(
-                        binaries,
-                        template,
-                        directory.resolve("source"),
-                        FreePorts.allocate(1),
-                        List.of("--log-bin=binlog", "--binlog-format=ROW"));
+                        binaries, template, directory.resolve("source"), FreePorts.allocate(1), OPTIONS);
                 TestCluster cluster = TestCluster.builder()
                         .mode(NodeMode.PROCESS)
                         .set(Setting.ENGINE_BINARY, engine)
@@ -73,6 +83,8 @@ class ImportIT {
             source.start();
             execute(
                     source,
+                    CREATE_IMPORTER,
+                    GRANT_IMPORTER,
                     "CREATE DATABASE shop",
                     "USE shop",
                     "CREATE TABLE orders (id INT AUTO_INCREMENT PRIMARY KEY, item VARCHAR(20),"
@@ -89,16 +101,29 @@ class ImportIT {
                     "SET sql_mode=ANSI_QUOTES",
                     "CREATE PROCEDURE dumped() SELECT 1 AS \"a\\\" -- \";; CREATE DATABASE gained;; DO 1\n, 2",
                     "INSERT INTO orders VALUES (NULL, 'th\u00e9', x'00ff27', 1.2345678)",
+                    "CREATE USER leaving",
+                    "CREATE USER named@'app.example.org'",
+                    "CREATE PROCEDURE unlogged() SET sql_log_bin=0",
+                    "SET GLOBAL div_precision_increment=6",
                     "ALTER TABLE journal ENGINE=MyISAM");
             TestNode entry = cluster.follower();
-            assertThat(awaitExit(start("start", source, entry), 1)).contains("shop.journal must be an InnoDB table");
-            execute(source, "ALTER TABLE shop.journal ENGINE=InnoDB");
-            assertThat(awaitExit(start("start", source, entry), 1)).contains("would round");
-            execute(source, "UPDATE shop.orders SET weight = 1.5");
-
+            long zones = count(entry, "mysql.time_zone_name");
+            assertThat(awaitExit(start("start", source, entry), 1))
+                    .contains(
+                            "shop.journal must be an InnoDB table",
+                            "`named`@",
+                            "shop.unlogged",
+                            "div_precision_increment")
+                    .doesNotContain("Dumping");
+            execute(
+                    source,
+                    "ALTER TABLE shop.journal ENGINE=InnoDB",
+                    "DROP USER named@'app.example.org'",
+                    "DROP PROCEDURE shop.unlogged",
+                    "SET GLOBAL div_precision_increment=DEFAULT");
             entry.execute("CREATE USER app ACCOUNT LOCK", "GRANT INSERT ON *.* TO app");
             Path following = start("start", source, entry);
-            awaitOutput(following, "Lag: 0");
+            awaitOutput(following, "The copy is complete");
             TestNode leader = cluster.leader();
             leader.kill();
             execute(
@@ -106,6 +131,8 @@ class ImportIT {
                     "USE shop",
                     "INSERT INTO orders (item) VALUES ('during the failover')",
                     "FLUSH BINARY LOGS",
+                    "DROP USER leaving",
+                    "TRUNCATE mysql.time_zone_name",
                     "CREATE USER app IDENTIFIED BY 'secret'",
                     "CREATE USER 'jos\u00e9' IDENTIFIED BY 'secret'",
                     "CREATE USER Root IDENTIFIED BY 'other'",
@@ -120,9 +147,7 @@ class ImportIT {
             execute(
                     source,
                     "USE shop",
-                    engine.isEmpty() ? "SET GLOBAL log_bin_compress=1, log_bin_compress_min_len=10" : "DO 0",
                     "CREATE PROCEDURE logged() DO '/*!*/;\nCREATE DATABASE gained\n/*!*/;\n# at 4\nFLUSH '",
-                    engine.isEmpty() ? "SET GLOBAL log_bin_compress=0" : "DO 0",
                     "CREATE EVENT e ON SCHEDULE EVERY 1 DAY DISABLE"
                             + " DO DO '/*!*/;\nCREATE DATABASE gained/*!*/;\nFLUSH '",
                     "ALTER /* not skipped? */ EVENT e COMMENT ';;'",
@@ -151,16 +176,22 @@ class ImportIT {
             Poll.until(
                     () -> "the import has all rows: " + read(following),
                     TIMEOUT,
-                    () -> count(entry, "big") == 3 || !commands.get(2).isAlive());
-            assertThat(count(entry, "big")).as(read(following)).isEqualTo(3);
+                    () -> count(entry, "shop.big") == 3 || !commands.get(1).isAlive());
+            assertThat(count(entry, "shop.big")).as(read(following)).isEqualTo(3);
 
             execute(source, "SET GLOBAL event_scheduler=OFF");
             assertThat(awaitExit(start("finish", source, entry), 1)).contains("would start to run");
             execute(source, "SET GLOBAL event_scheduler=ON");
-            entry.execute("UPDATE shop.orders SET item = 'wrong' WHERE item = 'large'");
-            assertThat(awaitExit(start("finish", source, entry), 1)).contains("the data differs", "`shop`.`orders`");
+            // Both weights print alike.
+            entry.execute(
+                    "UPDATE shop.orders SET weight = 1.23457 WHERE id = 1",
+                    "ALTER PROCEDURE shop.logged SQL SECURITY INVOKER");
+            assertThat(awaitExit(start("finish", source, entry), 1))
+                    .contains("the data differs", "`shop`.`orders`", "procedure shop.logged");
             awaitOutput(following, "Another command has taken the import over");
-            entry.execute("UPDATE shop.orders SET item = 'large' WHERE item = 'wrong'");
+            entry.execute(
+                    "UPDATE shop.orders SET weight = 1.2345678 WHERE id = 1",
+                    "ALTER PROCEDURE shop.logged SQL SECURITY DEFINER");
             execute(source, "SET GLOBAL read_only=1");
             assertThat(awaitExit(start("finish", source, entry), 1)).contains("already read-only");
             execute(source, "SET GLOBAL read_only=0");
@@ -188,7 +219,8 @@ class ImportIT {
                 assertThat(Engines.column(app.createStatement(), "SHOW GRANTS"))
                         .noneMatch(grant -> grant.contains("INSERT"));
                 for (String query : List.of(
-                        "SELECT CONCAT_WS('/', id, item, HEX(photo), weight, UNIX_TIMESTAMP(at)) FROM shop.orders",
+                        "SELECT CONCAT_WS('/', id, item, HEX(photo), weight + 0e0, UNIX_TIMESTAMP(at))"
+                                + " FROM shop.orders",
                         "SELECT * FROM shop.journal",
                         "SELECT HEX(id) FROM shop.customers",
                         "SELECT index_name FROM information_schema.statistics WHERE table_name = 'orders' ORDER BY 1",
@@ -201,7 +233,8 @@ class ImportIT {
                 }
             }
             entry.execute("CREATE DATABASE gained", "CALL shop.dumped()", "CALL shop.logged()");
-            entry.execute("DROP EVENT shop.daily");
+            entry.execute("DROP EVENT shop.daily", "CREATE USER leaving");
+            assertThat(count(entry, "mysql.time_zone_name")).isEqualTo(zones);
             String url = "jdbc:mysql://127.0.0.1:" + entry.clientPort();
             DriverManager.getConnection(url, "jos\u00e9", "secret").close();
             try (Connection owner = DriverManager.getConnection(url, "owner", "secret")) {
@@ -213,8 +246,89 @@ class ImportIT {
         }
     }
 
+    @Test
+    @Tag(Tags.NIGHTLY)
+    void busyMySqlMovesOverTlsAndNoAccountGainsARight() throws Exception {
+        EngineBinaries binaries = EngineBinaries.find("mysqld");
+        Path template = ExternalServer.createTemplate(binaries, directory.resolve("template"));
+        try (ExternalServer source = new ExternalServer(
+                        binaries, template, directory.resolve("source"), FreePorts.allocate(1), OPTIONS);
+                TestCluster cluster = TestCluster.builder()
+                        .nodes(1)
+                        .set(Setting.ENGINE_BINARY, binaries.server().toString())
+                        .start()) {
+            source.start();
+            execute(
+                    source,
+                    CREATE_IMPORTER + " REQUIRE SSL",
+                    GRANT_IMPORTER,
+                    "CREATE DATABASE shop",
+                    "CREATE TABLE shop.orders (id SERIAL)",
+                    "SET GLOBAL partial_revokes=ON",
+                    "CREATE USER analyst",
+                    "GRANT SELECT ON *.* TO analyst",
+                    "REVOKE SELECT ON shop.* FROM analyst",
+                    "SET GLOBAL binlog_group_commit_sync_delay=50000"); // Commits then overlap.
+            TestNode node = cluster.leader();
+            String authority = directory.resolve("source/data/ca.pem").toString(); // It certifies no host name.
+            assertThat(awaitExit(start("start", source, node, "--source-ca", authority), 1))
+                    .contains("subject alternative name");
+            assertThat(awaitExit(start("start", source, node, "--target-ca", authority), 1))
+                    .contains("certification path");
+            assertThat(awaitExit(start("start", source, node), 1)).contains("partial_revokes is 'ON'");
+            node.execute("SET GLOBAL partial_revokes=ON");
+
+            AtomicBoolean stopped = new AtomicBoolean();
+            List<FutureTask<Long>> writers = Stream.generate(() -> new FutureTask<>(() -> insertUntil(stopped, source)))
+                    .limit(4)
+                    .toList();
+            writers.forEach(writer -> new Thread(writer).start());
+            String trust = "--target-ca=" + saveCertificate(node);
+            awaitOutput(start("start", source, node, trust), "The copy is complete");
+            Path finishing = start("finish", source, node, trust);
+            awaitOutput(finishing, "Stop the application");
+            stopped.set(true);
+            long written = 0;
+            for (FutureTask<Long> writer : writers) {
+                written += writer.get();
+            }
+            execute(source, "SET GLOBAL read_only=1");
+            awaitExit(finishing, 0);
+
+            assertThat(count(node, "shop.orders")).isEqualTo(written);
+            try (Connection original = source.connect();
+                    Connection copy = node.connect("shop")) {
+                assertThat(Engines.column(copy.createStatement(), "SHOW GRANTS FOR analyst"))
+                        .isEqualTo(Engines.column(original.createStatement(), "SHOW GRANTS FOR analyst"));
+            }
+        }
+    }
+
+    /** Returns the number of inserted rows, and fails if a lock blocks an insert for a second. */
+    private static long insertUntil(AtomicBoolean stopped, ExternalServer source) throws SQLException {
+        try (Connection connection = source.connect();
+                Statement statement = connection.createStatement()) {
+            statement.execute("SET lock_wait_timeout=1");
+            long rows = 0;
+            while (!stopped.get()) {
+                rows += statement.executeUpdate("INSERT INTO shop.orders VALUES ()");
+            }
+            return rows;
+        }
+    }
+
+    private Path saveCertificate(TestNode node) throws IOException, GeneralSecurityException {
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(null, InsecureTrustManagerFactory.INSTANCE.getTrustManagers(), null);
+        try (SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket("127.0.0.1", node.adminPort())) {
+            return Files.write(
+                    directory.resolve("node.crt"),
+                    socket.getSession().getPeerCertificates()[0].getEncoded());
+        }
+    }
+
     private static long count(TestNode node, String table) {
-        try (Connection connection = node.connect("shop")) {
+        try (Connection connection = node.connect("mysql")) {
             return Engines.column(connection.createStatement(), "SELECT 1 FROM " + table)
                     .size();
         } catch (SQLException e) {
@@ -231,26 +345,27 @@ class ImportIT {
     }
 
     /** Starts a command, and returns the file of its output. */
-    private Path start(String command, ExternalServer source, TestNode node) throws IOException {
+    private Path start(String command, ExternalServer source, TestNode node, String... options) throws IOException {
         Path output = directory.resolve(String.valueOf(commands.size()));
         commands.add(Launcher.start(
                 output,
                 Map.of(
-                        "PATH",
-                        programs + ":" + System.getenv("PATH"),
                         "SOURCE_PASSWORD",
                         TestCluster.DEFAULT_PASSWORD,
                         "TARGET_PASSWORD",
                         TestCluster.DEFAULT_PASSWORD),
-                List.of(
-                        "import",
-                        command,
-                        "--source",
-                        "root@127.0.0.1:" + source.port(),
-                        "--target",
-                        "root@127.0.0.1:" + node.clientPort(),
-                        "--dir",
-                        directory.resolve("work").toString())));
+                Stream.concat(
+                                Stream.of(
+                                        "import",
+                                        command,
+                                        "--source",
+                                        "importer@127.0.0.1:" + source.port(),
+                                        "--target",
+                                        "root@127.0.0.1:" + node.clientPort(),
+                                        "--dir",
+                                        directory.resolve("work").toString()),
+                                Stream.of(options))
+                        .toList()));
         return output;
     }
 

@@ -163,6 +163,14 @@ public final class Catalog<E extends Exception> {
                 .toList();
     }
 
+    /** Returns the next {@code AUTO_INCREMENT} value of each table that has one, by quoted name. */
+    public Map<String, BigDecimal> counters() throws E {
+        return query("SELECT table_schema, table_name, auto_increment" + allTables()).stream()
+                .filter(row -> !row.text(2).isEmpty())
+                .collect(Collectors.toMap(
+                        row -> Quoting.qualified(row.text(0), row.text(1)), row -> new BigDecimal(row.text(2))));
+    }
+
     private String allTables() {
         return " FROM information_schema.tables WHERE table_schema NOT IN " + hiddenDatabases
                 + " AND table_type<>'TEMPORARY' ORDER BY table_schema, table_name";

@@ -7,9 +7,11 @@ import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.sql.Quoting;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Reads definitions as text that is only hashed or compared. Nodes of different versions compare these hashes, so the
@@ -88,7 +90,64 @@ public final class DefinitionTexts {
                     + " FROM information_schema.triggers WHERE trigger_schema NOT IN " + SYSTEM_DATABASES
                     + " ORDER BY 1, 2");
 
+    /** Queries for the properties that all series print alike. A row starts with a database, a kind and a name. */
+    private static final List<String> PORTABLE_QUERIES = List.of(
+            "schema_name, 'database', '', default_collation_name FROM information_schema.schemata",
+            "table_schema, 'table', table_name, table_type, engine, table_collation, IF(engine IS NULL, '',"
+                    + " table_comment) FROM information_schema.tables",
+            "table_schema, 'column', CONCAT(table_name, '.', column_name), ordinal_position, column_type, is_nullable,"
+                    + " collation_name, extra, column_comment, " + expression("generation_expression")
+                    + ", CASE WHEN extra LIKE 'DEFAULT%' THEN " + expression("column_default")
+                    // MySQL shows this default in the time zone of its author.
+                    + " WHEN data_type = 'timestamp' THEN RIGHT(column_default, 2) ELSE column_default END"
+                    + " FROM information_schema.columns WHERE (table_schema, table_name) NOT IN"
+                    + " (SELECT table_schema, table_name FROM information_schema.tables"
+                    + " WHERE table_type <> 'BASE TABLE')",
+            "table_schema, 'partition', CONCAT(table_name, '.', partition_name), partition_method,"
+                    + " partition_description FROM information_schema.partitions WHERE partition_name IS NOT NULL",
+            "constraint_schema, 'check', constraint_name, " + expression("check_clause")
+                    + " FROM information_schema.check_constraints",
+            "constraint_schema, 'foreign keys of', table_name, referenced_table_name, REPLACE(CONCAT(update_rule,"
+                    + " delete_rule), 'NO ACTION', 'RESTRICT') FROM information_schema.referential_constraints",
+            "table_schema, 'view', table_name, definer, security_type, check_option, collation_connection,"
+                    + " SHA2(view_definition, 224) FROM information_schema.views",
+            "routine_schema, LOWER(routine_type), routine_name, definer, security_type, sql_mode,"
+                    + " collation_connection, " + body("routine_definition") + " FROM information_schema.routines",
+            "specific_schema, 'parameters of', specific_name, ordinal_position, parameter_mode, data_type,"
+                    + " collation_name FROM information_schema.parameters",
+            "trigger_schema, 'trigger', trigger_name, event_object_table, event_manipulation, action_timing,"
+                    + " action_order, definer, sql_mode, collation_connection, " + body("action_statement")
+                    + " FROM information_schema.triggers",
+            "event_schema, 'event', event_name, definer, sql_mode, time_zone, execute_at, interval_value, starts,"
+                    + " ends, interval_field, " + body("event_definition") + " FROM information_schema.events");
+
     private DefinitionTexts() {}
+
+    /** Omits the parts of an expression that MySQL shows in the character set of its author. */
+    private static String expression(String column) {
+        return "REGEXP_REPLACE(" + column + ", '_[a-z0-9]+(?=.?'')|[^ -~]', '')";
+    }
+
+    /** Hashes the body of a program, unless it may have statements that a node rewrites for its followers. */
+    private static String body(String column) {
+        return "IF(UPPER(" + column + ") RLIKE '(CREATE|ALTER|RENAME|GRANT|REVOKE|PREPARE|EXECUTE)[^A-Z_]', 'DDL',"
+                + " SHA2(" + column + ", 224))";
+    }
+
+    /** Describes the objects outside the {@code hidden} databases by label, for a comparison between two series. */
+    public static Map<String, String> portable(Catalog.TextQueries server, List<String> hidden) throws IOException {
+        Map<String, String> texts = new TreeMap<>();
+        for (String query : PORTABLE_QUERIES) {
+            server.rows("SELECT " + query).stream()
+                    .filter(row -> !hidden.contains(row.get(0)))
+                    .sorted(Comparator.comparing(Object::toString))
+                    .forEach(row -> texts.merge(
+                            row.get(1) + " " + row.get(0) + "." + row.get(2),
+                            row.subList(3, row.size()).toString(),
+                            String::concat));
+        }
+        return texts;
+    }
 
     /** Returns the definitions of all client objects except tables, keyed by labels such as {@code view shop.sums}. */
     public static Map<String, String> allExceptTables(AdminSession session) {

@@ -16,8 +16,8 @@ import java.util.concurrent.locks.LockSupport;
 /** Refuses a copy of rows that would differ from its source. Stateless. */
 public final class CopyChecks {
     // With these words in its comment, a column's values may change in a copy.
-    private static final String JSON_AS_TEXT = "copy as text";
-    private static final String RECOMPUTE = "recompute in copies";
+    public static final String JSON_AS_TEXT = "copy as text";
+    public static final String RECOMPUTE = "recompute in copies";
 
     private static final int XA_ATTEMPTS = 40;
     private static final long XA_PAUSE_NANOS = 50_000_000;

@@ -49,7 +49,7 @@ public final class ScriptWriter implements StatementBatch.Target {
         write(delimiter);
     }
 
-    void writeStatement(String sql) throws IOException {
+    public void writeStatement(String sql) throws IOException {
         write(sql + delimiter);
     }
 

@@ -1,94 +1,201 @@
 package io.shareddb.engine.mysql.migration;
 
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.dump.Account;
+import io.shareddb.engine.mysql.dump.Schema;
+import io.shareddb.engine.mysql.dump.SchemaObject;
+import io.shareddb.engine.mysql.sql.Quoting;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
-/** Copies the accounts and roles of the source, with their passwords and privileges. Stateless. */
+/** Keeps the cluster's accounts and roles equal to those of the source, as both engines print them. Not thread-safe. */
 final class AccountCopy {
-    /** The accounts of the engine, of its packages and of hosting providers. */
+    /** The users of the engine, of its packages and of hosting providers. */
     private static final Pattern SYSTEM =
-            Pattern.compile("'(|mysql|mysql[.].*|mariadb[.]sys|debian-sys-maint|healthcheck|root|shareddb_.*"
-                    + "|rds(admin|proxyadmin|repladmin.*|_.*_role)|azure_superuser|cloudsql.*)'(@.*)?");
+            Pattern.compile("|mysql|mysql[.].*|mariadb[.]sys|debian-sys-maint|healthcheck|root|shareddb_.*"
+                    + "|rds(admin|proxyadmin|repladmin.*|_.*_role)|azure_superuser|cloudsql.*");
 
-    private static final String PUBLIC = "'PUBLIC'";
+    private static final Account PUBLIC = new Account("PUBLIC", "");
     private static final Pattern DEFAULT_ROLES = Pattern.compile(" DEFAULT ROLE ((?:`[^`]*`|[@,])++)");
+    private static final Pattern COLUMNS = Pattern.compile("(?:`[^`]*+`)++(?:, (?:`[^`]*+`)++)*+");
 
-    private AccountCopy() {}
+    private final Source source;
+    private final Target target;
+    private final List<Account> all;
+    private final List<Account> accounts;
+    private final Map<Account, String> problems = new LinkedHashMap<>();
 
-    /** Copies what it can, and reports each account that is left out or incomplete. */
-    static void run(Source source, Target target, Consumer<String> progress) throws IOException {
-        String query = source.isMariaDb()
-                ? "SELECT CONCAT(QUOTE(user), IF(is_role = 'Y', '', CONCAT('@', QUOTE(host))))"
-                : "SELECT CONCAT(QUOTE(user), '@', QUOTE(host))";
-        try {
-            if (!source.isMariaDb()) {
-                source.rows("SET print_identified_with_as_hex=ON");
-                source.column(query + " FROM mysql.user WHERE user_attributes LIKE '%additional_password%'")
-                        .forEach(account ->
-                                progress.accept("Warning: the account " + account + " loses its secondary password."));
+    AccountCopy(Source source, Target target, Set<String> skippedUsers) throws IOException {
+        this.source = source;
+        this.target = target;
+        String own = target.value("SELECT CURRENT_USER()");
+        all = list(source, "mysql.user");
+        accounts = all.stream()
+                .filter(account -> !own.equals(account.user() + "@" + account.host()))
+                .filter(account -> !SYSTEM.matcher(account.user()).matches() && !skippedUsers.contains(account.user()))
+                .toList();
+    }
+
+    private static List<Account> list(Server server, String table) throws IOException {
+        return server.rows("SELECT user, host FROM " + table).stream()
+                .map(row -> new Account(String.valueOf(row.get(0)), String.valueOf(row.get(1))))
+                .toList();
+    }
+
+    List<String> skipped() {
+        return all.stream()
+                .filter(account -> !accounts.contains(account))
+                .map(Account::quoted)
+                .toList();
+    }
+
+    /** Describes the accounts that could not log in to a cluster, and the definers that it would lack or add. */
+    List<String> findObstacles(Schema schema) throws IOException {
+        flag("plugin NOT IN ('', 'mysql_native_password', 'caching_sha2_password')", "has an unsupported plugin");
+        flag("ssl_type = 'X509' OR x509_issuer <> '' OR x509_subject <> ''", "requires a client certificate");
+        flag("host <> 'localhost' AND host NOT LIKE '%:%' AND host RLIKE '[a-z]'", "has a host name, not an address");
+        if (!source.isMariaDb()) {
+            flag("user_attributes -> '$.additional_password' IS NOT NULL", "has a secondary password");
+        }
+        List<String> found = new ArrayList<>(describeProblems());
+        List<Account> future = new ArrayList<>(list(target, "mysql.user WHERE x509_subject = ''"));
+        future.addAll(accounts);
+        for (SchemaObject object : schema.objects()) {
+            Account.definerOf(object.sql())
+                    .filter(definer -> exists(definer, all) != exists(definer, future))
+                    .ifPresent(definer ->
+                            found.add("only one server would have " + definer.quoted() + ", the definer of the "
+                                    + object.label() + "; create that account, or change the definer"));
+        }
+        return found;
+    }
+
+    private static boolean exists(Account definer, List<Account> accounts) {
+        return accounts.contains(definer) || accounts.contains(new Account(definer.user(), "%"));
+    }
+
+    private void flag(String condition, String problem) throws IOException {
+        for (Account account : list(source, "mysql.user WHERE " + condition)) {
+            if (accounts.contains(account)
+                    && !describe(source, account).toString().contains(" ACCOUNT LOCK")) {
+                problems.put(account, problem);
             }
-            String own = target.value("SELECT CONCAT(QUOTE(SUBSTRING_INDEX(CURRENT_USER(), '@', 1)), '@',"
-                    + " QUOTE(SUBSTRING_INDEX(CURRENT_USER(), '@', -1)))");
-            List<String> skipped = new ArrayList<>();
-            Map<String, List<String>> grants = new LinkedHashMap<>();
-            // A role must exist before its grants, and before its members' defaults.
-            for (String account : source.column(query + " FROM mysql.user")) {
-                if (account.equals(own) || SYSTEM.matcher(account).matches()) {
-                    skipped.add(account);
-                } else {
-                    grants.put(account, create(source, target, account, progress));
-                }
-            }
-            for (Map.Entry<String, List<String>> account : grants.entrySet()) {
-                for (String statement : account.getValue()) {
-                    apply(target, statement, account.getKey(), progress);
-                }
-            }
-            progress.accept("The import leaves out these system accounts: " + String.join(", ", skipped) + ".");
-        } catch (EngineException e) {
-            progress.accept("Warning: create the accounts yourself, because they cannot be copied: " + e.getMessage());
         }
     }
 
-    /** Creates an account with its password, and returns the statements that complete it. */
-    private static List<String> create(Source source, Target target, String account, Consumer<String> warnings)
-            throws IOException {
-        List<String> rest = new ArrayList<>(source.column("SHOW GRANTS FOR " + account));
-        String definition = "ROLE " + account;
-        if (account.contains("'@'")) {
-            Matcher roles = DEFAULT_ROLES.matcher(source.value("SHOW CREATE USER " + account));
-            if (roles.find()) {
-                rest.add("SET DEFAULT ROLE " + roles.group(1) + " TO " + account);
-            }
-            definition = roles.replaceFirst("").substring("CREATE ".length());
-            rest.add("ALTER " + definition); // A grant renews an expired password.
-        }
-        if (account.equals(PUBLIC)) {
-            return rest;
-        }
-        // An earlier import may have left the account with other privileges.
-        String kind = definition.substring(0, definition.indexOf(' '));
-        boolean created = apply(target, "DROP " + kind + " IF EXISTS " + account, account, warnings)
-                && apply(target, "CREATE " + definition, account, warnings);
-        return created ? rest : List.of(); // A grant would create a missing account without a password.
+    private List<String> describeProblems() {
+        return problems.entrySet().stream()
+                .map(problem -> "the account " + problem.getKey().quoted() + " " + problem.getValue()
+                        + "; change it, or pass --skip-user " + problem.getKey().user())
+                .toList();
     }
 
-    private static boolean apply(Target target, String statement, String account, Consumer<String> warnings)
-            throws IOException {
+    /** Replaces each account that differs. Drops and describes those that the cluster cannot reproduce. */
+    List<String> copy() throws IOException {
+        for (Account account : list(target, Target.ACCOUNTS)) {
+            if (!accounts.contains(account)) {
+                drop(account);
+                target.execute("DELETE FROM " + Target.ACCOUNTS + " WHERE (user, host) = " + literal(account));
+            }
+        }
+        Map<Account, List<String>> wanted = new LinkedHashMap<>();
+        for (Account account : accounts) { // A role must exist before its grants, and before its members' defaults.
+            List<String> statements = describe(source, account);
+            wanted.put(account, statements);
+            if (!statements.isEmpty() && !account.equals(PUBLIC) && !statements.equals(describe(target, account))) {
+                target.execute("REPLACE INTO " + Target.ACCOUNTS + " VALUES " + literal(account));
+                drop(account);
+                apply(account, DEFAULT_ROLES.matcher(statements.get(0)).replaceFirst(""));
+            }
+        }
+        for (Map.Entry<Account, List<String>> entry : wanted.entrySet()) {
+            if (!entry.getValue().isEmpty() && !entry.getValue().equals(describe(target, entry.getKey()))) {
+                grant(entry.getKey(), entry.getValue());
+            }
+        }
+        for (Map.Entry<Account, List<String>> entry : wanted.entrySet()) {
+            Set<String> actual = rights(describe(target, entry.getKey()));
+            if (!actual.equals(rights(entry.getValue()))) {
+                problems.putIfAbsent(entry.getKey(), "would have other rights: " + actual);
+            }
+        }
+        for (Account account : problems.keySet()) {
+            drop(account);
+        }
+        target.execute("COMMIT");
+        return describeProblems();
+    }
+
+    private static String literal(Account account) {
+        return "(" + Quoting.string(account.user()) + ", " + Quoting.string(account.host()) + ")";
+    }
+
+    private boolean isRole(Account account) {
+        return source.isMariaDb() && account.host().isEmpty();
+    }
+
+    /** Returns the statement that creates an account and then its grants, or nothing if it does not exist. */
+    private List<String> describe(Server server, Account account) throws IOException {
         try {
-            target.execute(Account.checkHash(statement));
-            return true;
+            String name = account.quoted();
+            List<String> statements = new ArrayList<>(
+                    isRole(account) ? List.of("CREATE ROLE " + name) : server.column("SHOW CREATE USER " + name));
+            statements.addAll(server.column("SHOW GRANTS FOR " + name));
+            return statements;
         } catch (EngineException e) {
-            warnings.accept("Warning: check the account " + account + ": " + e.getMessage());
-            return false;
+            if (EngineErrors.UNKNOWN_ACCOUNT.contains(EngineErrors.code(e))) {
+                return List.of();
+            }
+            throw e;
+        }
+    }
+
+    /** Returns the grants without password hashes. Engines print grants and their columns in any order. */
+    private static Set<String> rights(List<String> statements) {
+        return statements.stream()
+                .skip(1)
+                .map(grant -> grant.replaceAll("(PASSWORD|USING) '[*]\\w+'", "$1"))
+                .map(grant -> COLUMNS.matcher(grant)
+                        .replaceAll(names -> Matcher.quoteReplacement(String.join(
+                                ", ", new TreeSet<>(List.of(names.group().split(", ")))))))
+                .collect(Collectors.toSet());
+    }
+
+    private void grant(Account account, List<String> statements) throws IOException {
+        for (String statement : statements.subList(1, statements.size())) {
+            apply(account, statement);
+        }
+        Matcher roles = DEFAULT_ROLES.matcher(statements.get(0));
+        if (roles.find()) {
+            apply(account, "ALTER USER " + account.quoted() + roles.group());
+        } else if (source.isMariaDb() && !isRole(account)) { // A grant renews an expired password.
+            apply(account, statements.get(0).replaceFirst("CREATE", "ALTER"));
+        }
+    }
+
+    private void drop(Account account) throws IOException {
+        if (!account.equals(PUBLIC)) {
+            target.execute((isRole(account) ? "DROP ROLE" : "DROP USER") + " IF EXISTS " + account.quoted());
+        }
+    }
+
+    private void apply(Account account, String statement) throws IOException {
+        try {
+            if (!problems.containsKey(account)) { // A grant would create a missing account without a password.
+                target.define(Account.checkHash(statement).getBytes(StandardCharsets.UTF_8));
+            }
+        } catch (EngineException e) {
+            problems.put(account, "cannot be copied: " + e.getMessage());
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.shareddb.engine.mysql.migration;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.dump.Spool;
 import io.shareddb.engine.mysql.flavor.StatementPolicy;
@@ -7,41 +9,48 @@ import io.shareddb.engine.mysql.sql.HiddenSql;
 import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.mysql.sql.SqlTokens;
 import io.shareddb.engine.spi.LiveImport;
+import io.shareddb.protocol.binlog.Checksum;
+import io.shareddb.protocol.binlog.EventHeader;
+import io.shareddb.protocol.binlog.EventType;
+import io.shareddb.protocol.binlog.FormatDescriptionEvent;
+import io.shareddb.protocol.binlog.QueryEvent;
+import io.shareddb.protocol.binlog.RotateEvent;
+import io.shareddb.protocol.binlog.row.RowsEvent;
+import io.shareddb.protocol.command.ComBinlogDump;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
-import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the source's binlog to the cluster, many transactions at a time. Row events go to the engine's own applier in
  * {@code BINLOG} statements, so they fire no triggers. Accounts and scheduled events are skipped, because the import
- * copies them at its end. An instance is unusable after a failure. Not thread-safe.
+ * copies their current state. An instance is unusable after a failure. Not thread-safe.
  */
-final class BinlogApplier implements BinlogScript.Listener, AutoCloseable {
+final class BinlogApplier implements AutoCloseable {
     private static final int MAX_BATCH_BYTES = 512 << 10;
     private static final Duration COMMIT_INTERVAL = Duration.ofMillis(200);
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(5);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
-    private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration HEARTBEAT = Duration.ofMillis(50);
+    private static final int MAX_EVENT_BYTES =
+            190 << 20; // In Base64, such an event fills the cluster's largest packet.
+    private static final int MAX_STATEMENT_BYTES = 8 << 20;
+    private static final int BASE64_BYTES = 3 << 14;
+    private static final int FLAGS_OFFSET = EventHeader.BYTES + 6; // in table maps and rows events
+    private static final int STATEMENT_END = 1;
+    private static final int GTID_FLAGS_OFFSET = EventHeader.BYTES + 12;
+    private static final int STANDALONE = 1;
+    private static final int IGNORABLE = 0x80;
 
-    /** The events that belong to no transaction. */
-    private static final Pattern STANDALONE =
-            Pattern.compile("Start: |Rotate |Stop|Gtid list|Binlog checkpoint|Previous-GTIDs");
-
-    private static final Pattern SETTING =
-            Pattern.compile("(?s)(?:/\\*M?!\\d+ )?(?:SET (?:@@(?i:session)\\.)?(\\w+) ?=|(use) `|/\\*!\\\\C ).*");
-    private static final Pattern SOURCE_SETTING =
-            Pattern.compile("(?i)gtid_.*|server_id|pseudo_.*|skip_.*|original_.*|immediate_.*|C");
-    private static final Pattern VARIABLE = Pattern.compile("@@\\w+\\.\\w+");
     private static final Pattern SAVEPOINT = Pattern.compile("(?i)SAVEPOINT |ROLLBACK TO ");
     // These patterns match the result of SqlTokens.codeOf.
     private static final String TOKEN = "(?:`[^`]*+`|\"[^\"]*+\"|\\S)*+ ";
@@ -53,31 +62,32 @@ final class BinlogApplier implements BinlogScript.Listener, AutoCloseable {
     private static final Pattern DDL =
             Pattern.compile(PREFIX + "(?:CREATE(?!(?: OR REPLACE)? TEMPORARY)|ALTER|DROP|RENAME|TRUNCATE) ");
 
-    /** The statements with which a program ends an incomplete transaction before it exits. */
-    private static final Pattern FAREWELL = Pattern.compile("ROLLBACK /\\* ?added by ");
+    /** Finds the database that qualifies the first object of a schema change. */
+    private static final Pattern QUALIFIER =
+            Pattern.compile(PREFIX + "(?:" + TOKEN + "){0,16}?(?:TRUNCATE(?! TABLE )|TABLES?|VIEW|SEQUENCE"
+                    + "|PROCEDURE|FUNCTION|TRIGGER|ON) (?:IF (?:NOT )?EXISTS )?+(" + TOKEN + ")(\\. )?");
 
     private final Source source;
     private final Target target;
     private final Consumer<String> progress;
-    private final Process program;
-    private final BinlogScript script;
-    private final Map<String, String> context = new LinkedHashMap<>(); // The settings of the next schema change.
+    private final Source binlog;
     private final Runnable onSchemaChange;
     private final Spool rows;
-    private final StringBuilder held = new StringBuilder(); // The rows of a small transaction, which may roll back.
+    private final List<ByteBuf> tableMaps = new ArrayList<>(); // The tables of the current statement.
+    private final Spool held; // The rows of a small transaction, which may roll back.
     private final String savepoint = "`" + UUID.randomUUID() + "`"; // Unknown to the source's clients.
     private boolean hasSavepoint; // Whether the open transaction's rows go to the cluster instead.
-    private String useDatabase = "USE information_schema";
+    private @Nullable Checksum checksum; // Null before the first format description.
+    private long statements;
     private long rowEvents;
     private Target.State committed;
     private Target.State reached; // The end of the last whole transaction that has been read.
     private Position eventEnd;
     private boolean inTransaction;
-    private boolean expectsFormat;
+    private boolean mapsSent;
     private boolean mapsSystemTable;
     private long commitNanos = System.nanoTime();
     private long reportNanos = System.nanoTime() - REPORT_INTERVAL.toNanos();
-    private long outputNanos = System.nanoTime();
 
     /** A condition that is checked between two transactions. */
     interface Goal {
@@ -94,28 +104,32 @@ final class BinlogApplier implements BinlogScript.Listener, AutoCloseable {
         this.committed = state;
         this.reached = state;
         this.eventEnd = state.position();
-        this.program = source.readBinlog(state.position());
-        this.script = new BinlogScript(program.getInputStream(), state.position(), this);
+        this.held = new Spool(options.directory());
+        source.bytesAfter(eventEnd);
+        if (source.isMariaDb()) {
+            String collations = source.variables().getOrDefault("character_set_collations", "");
+            target.execute(
+                    "SET sql_mode='' /*M!110201 , character_set_collations=" + Quoting.string(collations) + " */");
+        }
+        this.binlog = new Source(options);
+        binlog.execute("SET @master_binlog_checksum='NONE', @source_binlog_checksum='NONE', @mariadb_slave_capability=4"
+                + ", @master_heartbeat_period=" + HEARTBEAT.toNanos() + ", @source_heartbeat_period="
+                + HEARTBEAT.toNanos());
+        int serverId = ThreadLocalRandom.current().nextInt(1 << 30, Integer.MAX_VALUE);
+        binlog.connection.requestBinlog(new ComBinlogDump(eventEnd.offset(), 0, serverId, eventEnd.file()));
     }
 
     /** Applies and commits changes until {@code goal} holds, and reports the lag meanwhile. */
-    void applyUntil(Goal goal) throws IOException, InterruptedException {
-        while (!isBetweenStatements() || !goal.isReached(reached.position())) {
-            boolean alive = program.isAlive();
-            boolean busy = script.advance();
+    void applyUntil(Goal goal) throws IOException {
+        while (inTransaction || !goal.isReached(reached.position())) {
+            onEvent(Server.call(() -> binlog.connection.readEvent(MAX_EVENT_BYTES)));
             long nowNanos = System.nanoTime();
-            outputNanos = busy ? nowNanos : outputNanos;
-            if (isBetweenStatements() && nowNanos - commitNanos > COMMIT_INTERVAL.toNanos()) {
+
+            if (!inTransaction && nowNanos - commitNanos > COMMIT_INTERVAL.toNanos()) {
                 commit();
             }
             if (nowNanos - reportNanos > REPORT_INTERVAL.toNanos()) {
                 report(nowNanos);
-            }
-            if (!busy && !alive) {
-                source.bytesAfter(reached.position());
-                throw source.failureOf("binlog");
-            } else if (!busy) {
-                Thread.sleep(POLL_INTERVAL.toMillis());
             }
         }
         commit();
@@ -126,8 +140,9 @@ final class BinlogApplier implements BinlogScript.Listener, AutoCloseable {
         return rowEvents;
     }
 
-    private boolean isBetweenStatements() {
-        return !inTransaction && !script.isInEventData();
+    /** Returns how many schema changes and account changes have been read. */
+    long statements() {
+        return statements;
     }
 
     private void report(long nowNanos) throws IOException {
@@ -135,12 +150,7 @@ final class BinlogApplier implements BinlogScript.Listener, AutoCloseable {
         long lag = source.bytesAfter(reached.position());
         progress.accept(String.format(
                 Locale.ROOT, "Following the source at %s. Lag: %,d bytes of binlog.", reached.position(), lag));
-        if (lag == 0) {
-            outputNanos = nowNanos;
-        } else if (nowNanos - outputNanos > SILENCE_TIMEOUT.toNanos()) {
-            throw new IOException("the source has stopped sending its binlog");
-        }
-        if (isBetweenStatements() && reached.equals(committed) && target.read().isEmpty()) {
+        if (!inTransaction && reached.equals(committed) && target.read().isEmpty()) {
             throw new Target.TakenOverException();
         }
     }
@@ -155,7 +165,11 @@ final class BinlogApplier implements BinlogScript.Listener, AutoCloseable {
     }
 
     /** Sends the format description, which MySQL accepts only outside a transaction. */
-    private void sendFormat() throws IOException {
+    private void sendFormat(ByteBuf event) throws IOException {
+        commit();
+        checksum = FormatDescriptionEvent.read(event).checksum();
+        FormatDescriptionEvent.detach(event);
+        encode(event, batch());
         rows.write("'");
         target.execute(rows);
         rows.clear();
@@ -173,9 +187,23 @@ final class BinlogApplier implements BinlogScript.Listener, AutoCloseable {
         }
     }
 
-    private void addRows(CharSequence lines) throws IOException {
-        if (!lines.isEmpty()) {
-            rows.write((rows.size() == 0 ? StatementPolicy.IMPORTED_ROWS : "") + lines);
+    private Spool batch() throws IOException {
+        rows.write(rows.size() == 0 ? StatementPolicy.IMPORTED_ROWS : "");
+        return rows;
+    }
+
+    private static void encode(ByteBuf event, Spool out) throws IOException {
+        for (int i = 0; i < event.writerIndex(); i += BASE64_BYTES) {
+            out.write(Base64.getEncoder()
+                    .encode(ByteBufUtil.getBytes(event, i, Math.min(BASE64_BYTES, event.writerIndex() - i))));
+        }
+        out.write('\n');
+    }
+
+    private void releaseHeld() throws IOException {
+        if (held.size() > 0) {
+            held.writeTo(batch());
+            held.clear();
         }
     }
 
@@ -186,19 +214,18 @@ final class BinlogApplier implements BinlogScript.Listener, AutoCloseable {
             target.begin();
             target.execute("SAVEPOINT " + savepoint);
             hasSavepoint = true;
-            addRows(held);
-            held.setLength(0);
+            releaseHeld();
         }
     }
 
     private void endTransaction(boolean commits) throws IOException {
         if (commits) {
-            addRows(held);
+            releaseHeld();
         } else if (hasSavepoint) {
             rows.clear();
             target.execute("ROLLBACK TO " + savepoint);
         }
-        held.setLength(0);
+        held.clear();
         hasSavepoint = false;
         inTransaction = false;
         reached = reached.at(eventEnd, Target.Ddl.NOT_SENT);
@@ -207,90 +234,126 @@ final class BinlogApplier implements BinlogScript.Listener, AutoCloseable {
         }
     }
 
-    @Override
-    public void onEvent(String description, Position end) throws IOException {
-        eventEnd = end;
-        expectsFormat = description.startsWith("Start: ");
-        if (expectsFormat) {
-            commit();
+    private void onEvent(ByteBuf event) throws IOException {
+        int type = EventHeader.type(event);
+        if (type == EventType.FORMAT_DESCRIPTION) {
+            sendFormat(event);
         }
-        mapsSystemTable |= description.startsWith("Table_map: `mysql`.");
-        if (!inTransaction && STANDALONE.matcher(description).lookingAt()) {
-            reached = reached.at(end, reached.ddl());
+        Checksum algorithm = checksum;
+        if (algorithm == null || type == EventType.HEARTBEAT || type == EventType.HEARTBEAT_V2) {
+            return;
+        }
+        require(algorithm.verify(event), "a wrong checksum");
+        eventEnd = new Position(eventEnd.file(), Math.max(eventEnd.offset(), EventHeader.nextPosition(event)));
+        switch (type) {
+            case EventType.ROTATE -> {
+                RotateEvent next = RotateEvent.read(event, algorithm);
+                eventEnd = new Position(next.file(), next.position());
+                reached = reached.at(eventEnd, reached.ddl());
+            }
+            case EventType.FORMAT_DESCRIPTION,
+                    EventType.STOP,
+                    EventType.PREVIOUS_GTIDS,
+                    EventType.MARIADB_GTID_LIST,
+                    EventType.BINLOG_CHECKPOINT -> reached = reached.at(eventEnd, reached.ddl());
+            case EventType.MARIADB_GTID -> inTransaction = (event.getByte(GTID_FLAGS_OFFSET) & STANDALONE) == 0;
+            case EventType.GTID, EventType.GTID_TAGGED, EventType.ANONYMOUS_GTID, EventType.INTVAR, EventType.RAND -> {}
+            case EventType.XID -> endTransaction(true);
+            case EventType.QUERY -> onQuery(event, algorithm);
+            case EventType.TABLE_MAP -> {
+                String database = event.toString(
+                        FLAGS_OFFSET + 3, event.getUnsignedByte(FLAGS_OFFSET + 2), StandardCharsets.UTF_8);
+                boolean system = Server.SYSTEM_DATABASES.contains(database);
+                require(
+                        tableMaps.isEmpty() || system == mapsSystemTable,
+                        "one change of system tables and other tables");
+                mapsSystemTable = system;
+                tableMaps.add(event);
+            }
+            default -> {
+                if (RowsEvent.kind(type) != null || type == EventType.PARTIAL_UPDATE_ROWS) {
+                    onRows(event, algorithm);
+                } else {
+                    require((EventHeader.flags(event) & IGNORABLE) != 0, "an event of the type " + type);
+                }
+            }
         }
     }
 
-    @Override
-    public void onStatement(String sql, boolean logged) throws IOException {
-        Matcher setting = SETTING.matcher(sql);
-        if (!logged && FAREWELL.matcher(sql).lookingAt()) {
-            throw new IOException("the source has ended the binlog stream");
-        } else if (!logged && setting.matches()) {
-            String name = Stream.of(setting.group(1), setting.group(2))
-                    .filter(Objects::nonNull)
-                    .findFirst()
-                    .orElse("C");
-            if (name.equals("use")) {
-                useDatabase = sql;
-            } else if (!SOURCE_SETTING.matcher(name).matches()) {
-                // The program prints only the variables that have changed, so later statements override earlier ones.
-                String key = name
-                        + VARIABLE.matcher(sql)
-                                .results()
-                                .map(MatchResult::group)
-                                .toList();
-                context.remove(key);
-                context.put(key, sql.replaceFirst("@@session.autocommit=\\w+", "@@session.autocommit=1"));
+    private void require(boolean condition, String found) {
+        if (!condition) {
+            throw new EngineException("the binlog near " + eventEnd + " has " + found + ". Use binlog_format=ROW in all"
+                    + " sessions, avoid XA, binlog compression and binlog_alter_two_phase, and start over");
+        }
+    }
+
+    /** Adds rows to the batch. A statement that fills the batch ends there, and continues as another statement. */
+    private void onRows(ByteBuf event, Checksum algorithm) throws IOException {
+        boolean last = (event.getByte(FLAGS_OFFSET) & STATEMENT_END) != 0;
+        if (!mapsSystemTable) {
+            rowEvents++;
+            Spool out = hasSavepoint ? batch() : held;
+            boolean full = out.size() + event.readableBytes() > MAX_BATCH_BYTES;
+            if (full) {
+                algorithm.recompute(event.setByte(FLAGS_OFFSET, event.getByte(FLAGS_OFFSET) | STATEMENT_END));
             }
-        } else if (sql.equals("BEGIN") || sql.startsWith("BEGIN /*") || sql.equals("START TRANSACTION")) {
+            for (ByteBuf map : mapsSent ? List.<ByteBuf>of() : tableMaps) {
+                encode(map, out);
+            }
+            encode(event, out);
+            mapsSent = !full && !last;
+            if (full) {
+                setSavepoint();
+                sendRows();
+            }
+        }
+        if (last) {
+            tableMaps.clear();
+        }
+    }
+
+    private void onQuery(ByteBuf event, Checksum algorithm) throws IOException {
+        require(event.readableBytes() < MAX_STATEMENT_BYTES, "a statement of more than 8 MB");
+        QueryEvent query = QueryEvent.read(event, algorithm);
+        String sql = query.text().toString(StandardCharsets.ISO_8859_1);
+        if (sql.equals("BEGIN")) {
             inTransaction = true;
-        } else if (sql.equals("COMMIT") || (inTransaction && sql.equals("ROLLBACK"))) {
+        } else if (sql.equals("COMMIT") || sql.equals("ROLLBACK")) {
             endTransaction(sql.equals("COMMIT"));
         } else if (SAVEPOINT.matcher(sql).lookingAt()) {
             setSavepoint();
             sendRows();
-            target.execute(withBackticks(sql).getBytes(StandardCharsets.ISO_8859_1));
-        } else if (!expectsFormat) { // The first event of a file has a ROLLBACK.
-            onQuery(sql);
-        }
-    }
-
-    @Override
-    public void onEventData(String base64, boolean last) throws IOException {
-        if (!mapsSystemTable && inTransaction && !hasSavepoint) {
-            if (held.append(base64).append('\n').length() > MAX_BATCH_BYTES) {
-                setSavepoint();
+            target.define(withBackticks(sql).getBytes(StandardCharsets.ISO_8859_1));
+        } else {
+            String code = SqlTokens.codeOf(sql);
+            if (!SKIPPED.matcher(code).lookingAt()) {
+                require(
+                        DDL.matcher(code).lookingAt() && QueryEvent.findStatus(event, QueryEvent.ALTER_PHASE) < 0,
+                        "a statement instead of rows: " + abbreviate(sql));
+                if (inTransaction) { // The engine has written this part of CREATE TABLE … SELECT.
+                    QueryEvent.markAsEngineText(event);
+                    sql = sql.replaceFirst(" START TRANSACTION$", "");
+                }
+                onSchemaChange.run(); // The comparison also checks the following decision.
+                if (!Server.SYSTEM_DATABASES.contains(databaseOf(code, query.database()))) {
+                    applyDdl(sql, query.database(), LoggedSettings.of(event, source.isMariaDb()));
+                }
             }
-        } else if (!mapsSystemTable) {
-            addRows(base64 + "\n");
-        }
-        rowEvents += last && inTransaction && !mapsSystemTable ? 1 : 0;
-        if (last && expectsFormat) {
-            sendFormat();
-        } else if (last && rows.size() > MAX_BATCH_BYTES) {
-            sendRows();
-        }
-        mapsSystemTable &= !last;
-    }
-
-    private void onQuery(String sql) throws IOException {
-        String code = SqlTokens.codeOf(sql);
-        if (!SKIPPED.matcher(code).lookingAt()) {
-            if (!DDL.matcher(code).lookingAt()) {
-                throw new EngineException(
-                        "the binlog before " + eventEnd + " has a statement instead of rows: " + abbreviate(sql)
-                                + ". Use binlog_format=ROW in all sessions,"
-                                + " avoid XA and binlog_alter_two_phase, and start over");
-            }
-            applyDdl(inTransaction ? sql.replaceFirst(" START TRANSACTION$", "") : sql);
-        }
-        if (!inTransaction) {
-            reached = reached.at(eventEnd, Target.Ddl.NOT_SENT);
+            statements++;
+            reached = inTransaction ? reached : reached.at(eventEnd, Target.Ddl.NOT_SENT);
         }
     }
 
-    private void applyDdl(String sql) throws IOException {
-        onSchemaChange.run();
+    /** Returns the database of a schema change's first object. */
+    private static String databaseOf(String code, String defaultDatabase) {
+        Matcher name = QUALIFIER.matcher(code);
+        return name.lookingAt() && name.group(2) != null
+                ? Quoting.unquote(name.group(1).strip().replace('"', '`'))
+                : defaultDatabase;
+    }
+
+    private void applyDdl(String sql, String database, String settings) throws IOException {
+
         // The statement of a lost connection may still be running. Its session holds this lock until it ends.
         while (!target.value("SELECT GET_LOCK('shareddb_import', 5)").equals("1")) {
             progress.accept("Waiting for an earlier schema change to end.");
@@ -310,18 +373,15 @@ final class BinlogApplier implements BinlogScript.Listener, AutoCloseable {
                             "the source may have read this statement differently: " + abbreviate(sql));
                 }
                 target.execute("SET autocommit=1"); // EXCHANGE PARTITION would otherwise wait for its own lock.
-                useDatabase();
-                for (String setting : context.values()) {
-                    target.execute(setting.getBytes(StandardCharsets.ISO_8859_1));
-                }
-                target.execute(sql.getBytes(StandardCharsets.ISO_8859_1));
+                useDatabase(database);
+                target.execute(settings);
+                target.define(sql.getBytes(StandardCharsets.ISO_8859_1));
             } catch (EngineException refusal) {
                 target.resetSettings();
                 target.commit(reached.at(reached.position(), Target.Ddl.REFUSED));
                 throw new EngineException(
-                        refusal.getMessage()
-                                + ". Give the cluster this change in another way,"
-                                + " unless the dump had it, and pass --ddl-applied " + reached.position() + "=true",
+                        refusal.getMessage() + ". Give the cluster this change in another way, and pass --ddl-applied "
+                                + reached.position() + "=true",
                         refusal);
             }
             target.resetSettings();
@@ -332,10 +392,10 @@ final class BinlogApplier implements BinlogScript.Listener, AutoCloseable {
     }
 
     /** Selects the default database, whose name is in UTF-8 whatever the source's session has used. */
-    private void useDatabase() throws IOException {
+    private void useDatabase(String database) throws IOException {
         try {
-            target.execute(useDatabase.getBytes(StandardCharsets.ISO_8859_1));
-        } catch (EngineException e) { // The database has been dropped.
+            target.execute("USE " + Quoting.identifier(database));
+        } catch (EngineException e) { // The session had no database, or it has been dropped.
             target.execute("USE information_schema");
         }
     }
@@ -356,7 +416,8 @@ final class BinlogApplier implements BinlogScript.Listener, AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        program.destroyForcibly();
+        binlog.close();
+        held.close();
         rows.close();
     }
 }

@@ -1,15 +1,17 @@
 package io.shareddb.engine.mysql.migration;
 
+import io.shareddb.engine.mysql.admin.Columns;
 import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.catalog.Column;
+import io.shareddb.engine.mysql.catalog.DefinitionTexts;
 import io.shareddb.engine.mysql.catalog.TableName;
+import io.shareddb.engine.mysql.copy.CopyChecks;
 import io.shareddb.engine.mysql.sql.Quoting;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -17,33 +19,26 @@ import java.util.stream.Stream;
 final class Contents {
     private Contents() {}
 
-    /** Returns the row count, a checksum and the shape of each table, and "present" for each other object, by name. */
-    static Map<String, String> read(Server server) throws IOException {
+    /** Describes each object by its label, and with {@code withRows} the rows of every table. */
+    static Map<String, String> read(Server server, boolean withRows) throws IOException {
         Catalog<IOException> catalog = server.catalog();
-        Map<String, String> contents = new TreeMap<>();
-        Stream.concat(catalog.routines().stream(), catalog.triggers().stream())
-                .filter(program -> !Server.SYSTEM_DATABASES.contains(program.database()))
-                .forEach(program -> contents.put(program.kind() + " " + program.quoted(), "present"));
-        for (TableName table : catalog.tables()) {
-            contents.put(
-                    table.quoted(),
-                    table.isBaseTable() ? checksum(server, table) + ", " + shape(catalog, table) : "present");
+        Map<String, String> contents = DefinitionTexts.portable(server, Server.SYSTEM_DATABASES);
+        for (TableName table :
+                catalog.tables().stream().filter(TableName::isBaseTable).toList()) {
+            contents.put("indexes of " + table.quoted(), describe(catalog.indexes(table.database(), table.name())));
+            if (withRows) {
+                contents.put("rows of " + table.quoted(), server.scan(table, () -> checksum(server, table)));
+            }
         }
         return contents;
     }
 
-    /** Describes the parts of a definition that all series print alike. */
-    private static String shape(Catalog<IOException> catalog, TableName table) throws IOException {
-        List<Catalog.Index> indexes = catalog.indexes(table.database(), table.name());
-        return Stream.concat(
-                        catalog.columns(table.database(), table.name()).stream()
-                                .map(column -> column.name() + " " + column.dataType()
-                                        + (column.nullable() ? "" : " not null")),
-                        indexes.stream()
-                                .filter(index -> indexes.stream().noneMatch(other -> covers(other, index)))
-                                .map(index -> (index.unique() ? "unique " : "index ") + index.columns())
-                                .distinct()
-                                .sorted())
+    private static String describe(List<Catalog.Index> indexes) {
+        return indexes.stream()
+                .filter(index -> indexes.stream().noneMatch(other -> covers(other, index)))
+                .map(index -> (index.unique() ? "unique " : "index ") + index.columns())
+                .distinct()
+                .sorted()
                 .collect(Collectors.joining(", "));
     }
 
@@ -56,20 +51,23 @@ final class Contents {
 
     private static String checksum(Server server, TableName table) throws IOException {
         String values = server.catalog().columns(table.database(), table.name()).stream()
-                .filter(column -> !column.isGenerated())
+                .filter(column -> !column.isGenerated() || column.extra().contains("STORED"))
+                .filter(column -> !column.isGenerated() || !column.comment().contains(CopyChecks.RECOMPUTE))
                 .map(Contents::textOf)
                 .collect(Collectors.joining(", "));
         return server.value("SELECT CONCAT(COUNT(*), ' rows with the checksum ', COALESCE(SUM(CAST(CONV("
-                + "LEFT(SHA2(CONCAT_WS(',', " + values + "), 256), 15), 16, 10) AS UNSIGNED)), 0)) FROM "
+                + "LEFT(SHA2(CONCAT_WS(',', " + (values.isEmpty() ? "0" : values)
+                + "), 256), 15), 16, 10) AS UNSIGNED)), 0)) FROM "
                 + table.quoted());
     }
 
     /** Returns an expression that is short, and that keeps NULL and the boundaries between columns distinct. */
     private static String textOf(Column column) {
-        String name = Quoting.identifier(column.name());
-        // A dump carries only the text of a JSON value.
-        String bytes = "CAST(" + (column.dataType().equals("json") ? "CAST(CONCAT(" + name + ") AS JSON)" : name)
-                + " AS BINARY)";
+        Columns raw = new Columns.Builder()
+                .add(Quoting.identifier(column.name()), column.dataType())
+                .build();
+        Columns compared = column.comment().contains(CopyChecks.JSON_AS_TEXT) ? raw.withJsonAsLoaded() : raw;
+        String bytes = "CAST(" + compared.selectExpressions().get(0) + " AS BINARY)";
         boolean large = column.dataType().matches(".*(text|blob|json|geom|string|polygon).*");
         return "COALESCE(" + (large ? "SHA2(" + bytes + ", 256)" : "HEX(" + bytes + ")") + ", 'NULL')";
     }
@@ -79,8 +77,9 @@ final class Contents {
         return Stream.concat(source.keySet().stream(), target.keySet().stream())
                 .distinct()
                 .filter(name -> !Objects.equals(source.get(name), target.get(name)))
-                .map(name -> name + " (source: " + source.getOrDefault(name, "absent") + "; cluster: "
-                        + target.getOrDefault(name, "absent") + ")")
+                .map(name -> "the data differs: " + name + " (source: " + source.getOrDefault(name, "absent")
+                        + "; cluster: " + target.getOrDefault(name, "absent")
+                        + "); recreate the object on the source, or start over")
                 .toList();
     }
 }

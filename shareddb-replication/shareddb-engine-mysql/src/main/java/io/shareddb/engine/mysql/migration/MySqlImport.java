@@ -2,10 +2,14 @@ package io.shareddb.engine.mysql.migration;
 
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.managed.EngineFiles;
+import io.shareddb.engine.mysql.dump.Schema;
 import io.shareddb.engine.mysql.dump.SchemaObject.Kind;
+import io.shareddb.engine.mysql.dump.ScriptWriter;
 import io.shareddb.engine.mysql.dump.Spool;
 import io.shareddb.engine.mysql.dump.SqlScript;
+import io.shareddb.engine.mysql.flavor.StatementPolicy;
 import io.shareddb.engine.mysql.migration.Target.State;
+import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.spi.LiveImport;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.DurableFiles;
@@ -13,13 +17,14 @@ import io.shareddb.log.io.FailureText;
 import io.shareddb.log.io.Folders;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.EnumSet;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -28,20 +33,21 @@ import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Imports a running MariaDB or MySQL with that engine's own dump and binlog programs. */
+/** Imports a running MariaDB or MySQL as a client: it copies a snapshot, and then follows the binlog. */
 public final class MySqlImport implements LiveImport {
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(5);
     private static final Duration SOURCE_POLL_INTERVAL = Duration.ofMillis(100);
     private static final Duration SILENCE = Duration.ofSeconds(1);
-    private static final int HEAD_BYTES = 8 << 10;
-    private static final Pattern DUMP_POSITION = Pattern.compile("_LOG_FILE='([^']+)', \\w+_LOG_POS=(\\d+)");
-    private static final Pattern SESSION_STATEMENT = Pattern.compile("(?is)(/\\*M?!\\d+ +)?(SET|USE)[ `].*");
+    private static final int MAX_COMPARISONS = 5;
+    private static final int COMMIT_BYTES = 1 << 20;
+    private static final Pattern SESSION_STATEMENT = Pattern.compile("(?s)(SET|USE)[ `].*");
 
     private final Options options;
+    private final StatementPolicy mariaDbPolicy;
+    private final StatementPolicy mySqlPolicy;
     private final Consumer<String> progress;
     private final String owner = UUID.randomUUID().toString();
     private boolean owns;
@@ -53,7 +59,9 @@ public final class MySqlImport implements LiveImport {
         void run(Source source, Target target, Optional<State> state) throws IOException, InterruptedException;
     }
 
-    public MySqlImport(Options options) {
+    public MySqlImport(Options options, StatementPolicy mariaDbPolicy, StatementPolicy mySqlPolicy) {
+        this.mariaDbPolicy = mariaDbPolicy;
+        this.mySqlPolicy = mySqlPolicy;
         this.options = options;
         this.progress = options.progress();
     }
@@ -67,7 +75,15 @@ public final class MySqlImport implements LiveImport {
                         : copy(source, target, stored);
                 try (Target session = new Target(options, owner); // The dump has changed the first session's settings.
                         BinlogApplier applier = new BinlogApplier(source, session, state, options, () -> {})) {
-                    applier.applyUntil(position -> false);
+                    compare(source, session, applier, false);
+                    progress.accept("The copy is complete. Run 'shareddb import finish' when the lag is small.");
+                    while (true) { // A right that the source revokes must not last in the cluster.
+                        long seen = applier.statements();
+                        applier.applyUntil(position -> applier.statements() != seen);
+                        applyFor(applier, SILENCE);
+                        applyAll(source, applier);
+                        accounts(source, session).copy().forEach(problem -> progress.accept("Warning: " + problem));
+                    }
                 }
             });
         } catch (Target.TakenOverException e) {
@@ -115,46 +131,77 @@ public final class MySqlImport implements LiveImport {
         owns = true;
     }
 
+    /** Returns the source's accounts, unless another command has taken over. */
+    private AccountCopy accounts(Source source, Target target) throws IOException {
+        target.read();
+        return new AccountCopy(source, target, options.skippedUsers());
+    }
+
     private State copy(Source source, Target target, Optional<State> stored) throws IOException, InterruptedException {
-        List<String> problems = stored.isEmpty() ? source.findProblems(target) : List.of();
-        if (!problems.isEmpty()) {
-            throw new EngineException("cannot import the source:\n- " + String.join("\n- ", problems));
-        }
         Path dump = options.directory().resolve("dump.sql");
         State state;
-        if (stored.isPresent()
-                && Files.exists(dump)
-                && positionOf(dump).equals(stored.get().position())) {
+        if (stored.isPresent() && Files.exists(dump) && isAt(dump, stored.get().position())) {
             state = stored.get();
         } else {
-            String identity = source.identity();
             Path partial = options.directory().resolve("dump.partial");
-            progress.accept("Dumping the source to " + partial + ".");
-            Files.deleteIfExists(partial); // The dump program of a killed command may still write to it.
-            source.dump(partial, "--add-drop-database", source.isMariaDb() ? "--master-data=2" : "--source-data=2");
-
-            source.appendDefinitions(partial, EnumSet.range(Kind.FUNCTION, Kind.TRIGGER));
+            Files.deleteIfExists(partial); // An earlier command may still write to it.
+            state = new State(
+                    source.identity(), dump(source, target, stored.isPresent(), partial), 0, Target.Ddl.NOT_SENT);
             DurableFiles.move(partial, dump);
-            state = new State(identity, positionOf(dump), 0, Target.Ddl.NOT_SENT);
             target.create(state);
         }
         load(dump, target, state);
-        target.resetSettings();
         State copied = state.withLoaded(State.COPIED);
         target.commit(copied);
         Files.delete(dump);
-        progress.accept("The copy is complete. Run 'shareddb import finish' when the lag is small.");
         return copied;
     }
 
-    private static Position positionOf(Path dump) throws IOException {
+    private static byte[] header(Position position) {
+        return ("-- " + position + "\n").getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static boolean isAt(Path dump, Position position) throws IOException {
         try (InputStream in = Files.newInputStream(dump)) {
-            Matcher position =
-                    DUMP_POSITION.matcher(new String(in.readNBytes(HEAD_BYTES), StandardCharsets.ISO_8859_1));
-            if (!position.find()) {
-                throw new EngineException(dump + " has no binlog position");
+            return Arrays.equals(header(position), in.readNBytes(header(position).length));
+        }
+    }
+
+    /** Checks the source and writes a snapshot to {@code file}, which {@code replaces} an incomplete copy. */
+    private Position dump(Source source, Target target, boolean replaces, Path file)
+            throws IOException, InterruptedException {
+        Obstacles obstacles = new Obstacles(source, target);
+        obstacles.requireAccess();
+        obstacles.checkServers(progress);
+        List<String> existing = target.catalog().databases();
+        existing.forEach(name -> obstacles.addIf(!replaces, "the cluster already has the database " + name, "drop it"));
+        Schema earlier = source.schema(table -> true);
+        try (Snapshot snapshot = new Snapshot(options);
+                OutputStream out = Files.newOutputStream(file)) {
+            Position position = snapshot.begin(source);
+            Schema schema = source.schema(table -> true);
+            if (schema.objects().size() != earlier.objects().size()
+                    || !schema.objects().stream().allMatch(object -> earlier.find(object)
+                            .filter(object::hasSameDdl)
+                            .isPresent())) {
+                throw new IOException("the source's schema has changed");
             }
-            return new Position(position.group(1), Long.parseLong(position.group(2)));
+            obstacles.checkDefinitions(schema, source.isMariaDb() ? mariaDbPolicy : mySqlPolicy);
+            obstacles.checkValues(schema, snapshot);
+            obstacles
+                    .add(source.findDormantEvents())
+                    .add(accounts(source, target).findObstacles(schema))
+                    .report();
+
+            progress.accept("Dumping the source to " + file + ".");
+            out.write(header(position));
+            ScriptWriter script = new ScriptWriter(out);
+            script.writeStatement("SET foreign_key_checks=0");
+            for (String database : existing) {
+                script.writeStatement("DROP DATABASE IF EXISTS " + Quoting.identifier(database));
+            }
+            snapshot.write(schema, script, Long.parseLong(target.value("SELECT @@max_allowed_packet")));
+            return position;
         }
     }
 
@@ -167,15 +214,19 @@ public final class MySqlImport implements LiveImport {
                 Spool statement = new Spool(options.directory())) {
             SqlScript script = new SqlScript(Channels.newInputStream(file));
             long reportNanos = System.nanoTime();
-            for (long number = 1; script.next(statement, target); number++) {
+            long uncommittedBytes = 0;
+            for (long number = 1; script.next(statement); number++) {
                 String head = statement.head(64);
-                if (SESSION_STATEMENT.matcher(head).matches()) {
-                    target.execute(statement);
-                } else if (number > state.loaded() && head.startsWith("INSERT ")) {
+                boolean inserts = head.startsWith("INSERT ");
+                if (uncommittedBytes > (inserts ? COMMIT_BYTES : 0)) { // A dump never ends with rows.
+                    target.commit(state.withLoaded(number - 1));
+                    uncommittedBytes = 0;
+                }
+                if (number > state.loaded() && inserts) {
                     target.begin();
-                    target.execute(statement);
-                    target.commit(state.withLoaded(number));
-                } else if (number > state.loaded()) {
+                    uncommittedBytes += statement.size();
+                }
+                if (number > state.loaded() || SESSION_STATEMENT.matcher(head).matches()) {
                     target.execute(statement);
                 }
                 if (System.nanoTime() - reportNanos > REPORT_INTERVAL.toNanos()) {
@@ -204,7 +255,7 @@ public final class MySqlImport implements LiveImport {
                 try (BinlogApplier applier = new BinlogApplier(source, target, state, options, () -> schemaChanges++)) {
                     do { // A schema change could have computed other values here than on the source.
                         if (comparedChanges != schemaChanges) {
-                            compare(applier);
+                            compare(source, target, applier, true);
                         }
                         if (!writesStopped) {
                             awaitReadOnly(source, applier);
@@ -213,11 +264,15 @@ public final class MySqlImport implements LiveImport {
                     } while (comparedChanges != schemaChanges);
                 }
                 target.dropPlaceholders();
-                AccountCopy.run(source, target, progress);
-                Path events = options.directory().resolve("events.sql");
-                Files.deleteIfExists(events);
-                source.appendDefinitions(events, EnumSet.of(Kind.EVENT));
-                load(events, target, state.withLoaded(0));
+                AccountCopy accounts = accounts(source, target);
+                Schema programs = source.schema(table -> false);
+                new Obstacles(source, target)
+                        .add(accounts.findObstacles(programs))
+                        .report();
+                new Obstacles(source, target).add(accounts.copy()).report();
+                progress.accept("The import leaves out these accounts: " + String.join(", ", accounts.skipped()) + ".");
+                target.raiseCounters(source.catalog().counters());
+                target.replaceEvents(programs.objects(Kind.EVENT));
                 source.enabledEvents()
                         .forEach(event -> progress.accept("The cluster now runs the event " + event + "."));
                 target.dropState();
@@ -240,39 +295,70 @@ public final class MySqlImport implements LiveImport {
         }
     }
 
-    /** Compares two snapshots of the same position, while the import goes on. */
-    private void compare(BinlogApplier applier) throws IOException, InterruptedException {
-        try (Source source = new Source(options);
-                Target target = new Target(options, owner)) {
-            Position snapshot = source.beginSnapshot();
-            applier.applyUntil(position -> position.hasReached(snapshot));
-            target.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT");
+    /** Rehearses the last steps, and compares both sides until no schema change explains a difference. */
+    private void compare(Source source, Target target, BinlogApplier applier, boolean withRows)
+            throws IOException, InterruptedException {
+        for (int attempt = 1; ; attempt++) {
+            applyAll(source, applier);
+            long statements = applier.statements();
+            Obstacles obstacles = new Obstacles(source, target);
+            obstacles.requireAccess();
+            obstacles.checkServers(note -> {});
+            Schema schema = source.schema(table -> false);
+            obstacles.checkDefinitions(schema, source.isMariaDb() ? mariaDbPolicy : mySqlPolicy);
+            AccountCopy accounts = accounts(source, target);
+            obstacles.add(accounts.findObstacles(schema)).report();
+            obstacles.add(accounts.copy());
+            target.replaceEvents(schema.objects(Kind.EVENT).stream()
+                    .map(event -> event.withState(false))
+                    .toList());
             long changes = schemaChanges;
-            progress.accept("Comparing the data at " + snapshot + ". The source may keep writing.");
-            FutureTask<Map<String, String>> expected = new FutureTask<>(() -> Contents.read(source));
-            FutureTask<Map<String, String>> actual = new FutureTask<>(() -> Contents.read(target));
-            DaemonThreads.start("compare-source", expected);
-            DaemonThreads.start("compare-cluster", () -> {
-                actual.run();
-                target.abort(); // The snapshot's locks would block the next schema change.
-            });
-            applier.applyUntil(position -> expected.isDone() && actual.isDone());
-            List<String> differences = Contents.differences(expected.get(), actual.get());
-            if (!differences.isEmpty()) {
-                throw new EngineException("the data differs. Repeat the command if the schema has just changed, and"
-                        + " otherwise start over:\n- " + String.join("\n- ", differences));
+            if (obstacles.add(findDifferences(source, applier, withRows)).isEmpty()) {
+                comparedChanges = changes;
+                progress.accept("All " + (withRows ? "rows, " : "") + "definitions and grants are equal.");
+                return;
             }
-            comparedChanges = changes;
-            progress.accept("All " + expected.get().size() + " tables and other objects are equal.");
+            applyAll(source, applier);
+            if (applier.statements() == statements || attempt == MAX_COMPARISONS) {
+                obstacles.report();
+            }
+        }
+    }
+
+    /** Compares two snapshots of the same position, while the import goes on. */
+    private List<String> findDifferences(Source source, BinlogApplier applier, boolean withRows)
+            throws IOException, InterruptedException {
+        try (Snapshot snapshot = new Snapshot(options);
+                Target target = new Target(options, owner)) {
+            if (withRows) {
+                Position start = snapshot.begin(source);
+                applier.applyUntil(position -> position.hasReached(start));
+                target.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT");
+                progress.accept("Comparing the data at " + start + ". The source may keep writing.");
+            }
+            FutureTask<Map<String, String>> expected = readInBackground(snapshot, withRows);
+            FutureTask<Map<String, String>> actual = readInBackground(target, withRows);
+            applier.applyUntil(position -> expected.isDone() && actual.isDone());
+            return Contents.differences(expected.get(), actual.get());
         } catch (ExecutionException e) {
             if (e.getCause() instanceof IOException lost) {
                 throw lost;
             }
-            throw new EngineException("cannot compare the data: " + FailureText.of(e), e);
+            return List.of("cannot compare the data: " + FailureText.of(e));
         }
     }
 
-    private void awaitReadOnly(Source source, BinlogApplier applier) throws IOException, InterruptedException {
+    private static FutureTask<Map<String, String>> readInBackground(Server server, boolean withRows) {
+        FutureTask<Map<String, String>> task = new FutureTask<>(() -> {
+            try (server) { // The session's locks would block the next schema change.
+                return Contents.read(server, withRows);
+            }
+        });
+        DaemonThreads.start("import-compare", task);
+        return task;
+    }
+
+    private void awaitReadOnly(Source source, BinlogApplier applier) throws IOException {
         if (!askedToStop) {
             askedToStop = true;
             progress.accept("Stop the application now, and then run SET GLOBAL read_only=1"
@@ -284,7 +370,7 @@ public final class MySqlImport implements LiveImport {
     }
 
     /** Applies the last changes. Privileged accounts can write to a read-only source, so it must also be silent. */
-    private void awaitSilence(Source source, BinlogApplier applier) throws IOException, InterruptedException {
+    private void awaitSilence(Source source, BinlogApplier applier) throws IOException {
         applyAll(source, applier);
         while (true) {
             long rowEvents = applier.rowEvents();
@@ -298,12 +384,12 @@ public final class MySqlImport implements LiveImport {
         }
     }
 
-    private static void applyAll(Source source, BinlogApplier applier) throws IOException, InterruptedException {
+    private static void applyAll(Source source, BinlogApplier applier) throws IOException {
         Position end = source.end();
         applier.applyUntil(position -> position.hasReached(end));
     }
 
-    private static void applyFor(BinlogApplier applier, Duration time) throws IOException, InterruptedException {
+    private static void applyFor(BinlogApplier applier, Duration time) throws IOException {
         long startNanos = System.nanoTime();
         applier.applyUntil(position -> System.nanoTime() - startNanos > time.toNanos());
     }

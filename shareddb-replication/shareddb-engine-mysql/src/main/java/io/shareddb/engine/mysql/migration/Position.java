@@ -2,14 +2,12 @@ package io.shareddb.engine.mysql.migration;
 
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** A position in the source's binlog. Immutable. */
 record Position(String file, long offset) implements Comparable<Position> {
     private static final Comparator<Position> ORDER =
             Comparator.comparingLong(Position::number).thenComparingLong(Position::offset);
-    private static final int FIRST_OFFSET = 4;
 
     static Position of(List<@Nullable String> row) {
         return new Position(String.valueOf(row.get(0)), Long.parseLong(String.valueOf(row.get(1))));
@@ -17,12 +15,6 @@ record Position(String file, long offset) implements Comparable<Position> {
 
     long number() {
         return Long.parseLong(file.substring(file.lastIndexOf('.') + 1));
-    }
-
-    Position nextFile() {
-        return new Position(
-                file.substring(0, file.lastIndexOf('.')) + String.format(Locale.ROOT, ".%06d", number() + 1),
-                FIRST_OFFSET);
     }
 
     boolean hasReached(Position other) {

@@ -1,17 +1,17 @@
 package io.shareddb.engine.mysql.migration;
 
 import io.shareddb.engine.EngineException;
-import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.client.EngineErrors;
+import io.shareddb.engine.mysql.dump.ProgramCharsets;
+import io.shareddb.engine.mysql.dump.SchemaObject;
 import io.shareddb.engine.mysql.dump.Spool;
 import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.spi.LiveImport;
-import io.shareddb.protocol.packet.SqlException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.net.InetSocketAddress;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
-import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,19 +25,17 @@ import org.jspecify.annotations.Nullable;
  * A session on the cluster, and the row in which an import keeps its progress. That row changes in the same transaction
  * as the data, so no change is lost or repeated. Not thread-safe.
  */
-final class Target implements Server, AutoCloseable {
+final class Target extends Server {
+    /** Lists the copied accounts, so that the cluster can drop those that the source drops. */
+    static final String ACCOUNTS = "shareddb_import.accounts";
+
     private static final String TABLE = "shareddb_import.state";
     /** The certificate subject that marks a placeholder, even after the import has been started over. */
     private static final String PLACEHOLDER = "'shareddb_import'";
 
     private static final Pattern MISSING_DEFINER = Pattern.compile("'(.*)'@'(.+)'");
-    private static final int NO_SUCH_DEFINER = 1449;
-    private static final int MAX_NAME_BYTES = 200;
 
-    /**
-     * The errors of a failover or a conflict, and that of a session which has moved and lost the format of its events.
-     */
-    private static final Set<Integer> RETRIED = Set.of(1040, 1047, 1053, 1205, 1213, 1290, 1412, 1609, 1927, 2013);
+    private static final int MAX_NAME_BYTES = 200;
 
     /** The outcome of the first schema change after the stored position. Such a change commits by itself. */
     enum Ddl {
@@ -71,16 +69,13 @@ final class Target implements Server, AutoCloseable {
         private static final long serialVersionUID = 1;
     }
 
-    private final BulkConnection connection;
     private final String owner;
     private boolean inTransaction;
 
     /** Connects to the cluster. {@code owner} identifies this process. */
     Target(LiveImport.Options options, String owner) throws IOException {
+        super(options.target());
         this.owner = owner;
-        InetSocketAddress address = new InetSocketAddress(
-                options.target().getHostString(), options.target().getPort());
-        this.connection = call(() -> BulkConnection.open(address, options.targetAccount(), Map.of()));
         resetSettings();
     }
 
@@ -89,39 +84,8 @@ final class Target implements Server, AutoCloseable {
         execute("SET timestamp=DEFAULT, time_zone='+00:00', sql_mode='', NAMES utf8mb4, autocommit=0");
     }
 
-    private interface Call<T> {
-        T run() throws IOException;
-    }
-
-    private static <T> T call(Call<T> call) throws IOException {
-        try {
-            return call.run();
-        } catch (EngineException e) {
-            int code = e.getCause() instanceof SqlException refusal
-                    ? refusal.error().number()
-                    : EngineErrors.code(e);
-            boolean lost = e.getCause() instanceof SQLException failure
-                    && String.valueOf(failure.getSQLState()).startsWith("08");
-            if (lost
-                    || (RETRIED.contains(code)
-                            && !String.valueOf(e.getMessage()).contains("Shared DB refuses"))) {
-                throw new IOException("the cluster reports: " + e.getMessage(), e);
-            }
-            throw e;
-        }
-    }
-
-    @Override
-    public List<List<@Nullable String>> rows(String sql) throws IOException {
-        return call(() -> connection.rows(sql));
-    }
-
-    void execute(String sql) throws IOException {
-        execute(sql.getBytes(StandardCharsets.UTF_8));
-    }
-
     /** Executes a statement. An error names it only up to any credentials. */
-    void execute(byte[] sql) throws IOException {
+    void define(byte[] sql) throws IOException {
         String name = new String(sql, 0, Math.min(sql.length, MAX_NAME_BYTES), StandardCharsets.UTF_8)
                 .replaceFirst("(?s) IDENTIFIED .*", "");
         withDefiners(() -> connection.execute(new ByteArrayInputStream(sql), sql.length, name));
@@ -136,12 +100,12 @@ final class Target implements Server, AutoCloseable {
         Set<String> created = new HashSet<>();
         while (true) {
             try {
-                call(statement);
+                callOrRefuse(statement);
                 return;
             } catch (EngineException e) {
                 Matcher missing = MISSING_DEFINER.matcher(String.valueOf(e.getCause()));
                 if (inTransaction
-                        || EngineErrors.code(e) != NO_SUCH_DEFINER
+                        || EngineErrors.code(e) != EngineErrors.UNKNOWN_DEFINER
                         || !missing.find()
                         || !created.add(missing.group())) {
                     throw e;
@@ -149,6 +113,26 @@ final class Target implements Server, AutoCloseable {
                 String account = Quoting.identifier(missing.group(1)) + "@" + Quoting.identifier(missing.group(2));
                 execute("CREATE USER IF NOT EXISTS " + account + " REQUIRE SUBJECT " + PLACEHOLDER + " ACCOUNT LOCK");
                 execute("GRANT SELECT, EXECUTE ON *.* TO " + account);
+            }
+        }
+    }
+
+    /** A node has one error for a refusal and for a missing leader. A refusal recurs after another write succeeds. */
+    private void callOrRefuse(Call<?> statement) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                call(statement);
+                return;
+            } catch (IOException e) {
+                if (inTransaction
+                        || !(e.getCause() instanceof EngineException error)
+                        || EngineErrors.code(error) != EngineErrors.OPTION_PREVENTS_STATEMENT) {
+                    throw e;
+                } else if (attempt > 1) {
+                    throw error;
+                }
+                execute("UPDATE " + TABLE + " SET id = 1");
+                execute("COMMIT");
             }
         }
     }
@@ -207,6 +191,8 @@ final class Target implements Server, AutoCloseable {
         execute("CREATE TABLE IF NOT EXISTS " + TABLE
                 + " (id INT PRIMARY KEY, file TEXT, file_offset BIGINT, source TEXT,"
                 + " loaded BIGINT, ddl TEXT, owner TEXT) ENGINE=InnoDB");
+        execute("CREATE TABLE IF NOT EXISTS " + ACCOUNTS
+                + " (user VARBINARY(512), host VARBINARY(255), PRIMARY KEY (user, host)) ENGINE=InnoDB");
         commit(state);
     }
 
@@ -229,17 +215,30 @@ final class Target implements Server, AutoCloseable {
         inTransaction = false;
     }
 
+    void replaceEvents(List<SchemaObject> events) throws IOException {
+        for (Catalog.Program event : events()) {
+            execute("DROP EVENT IF EXISTS " + event.quoted());
+        }
+        for (SchemaObject event : events) {
+            callOrRefuse(() -> {
+                ProgramCharsets.execute(connection, event.database(), event.settings(), event.sql());
+                return event;
+            });
+        }
+        resetSettings();
+    }
+
+    /** Skips the {@code AUTO_INCREMENT} values that the source has spent without storing a row. */
+    void raiseCounters(Map<String, BigDecimal> counters) throws IOException {
+        for (Map.Entry<String, BigDecimal> own : catalog().counters().entrySet()) {
+            BigDecimal next = counters.getOrDefault(own.getKey(), BigDecimal.ZERO);
+            if (next.compareTo(own.getValue()) > 0) {
+                execute("ALTER TABLE " + own.getKey() + " AUTO_INCREMENT=" + next);
+            }
+        }
+    }
+
     void dropState() throws IOException {
         execute("DROP DATABASE IF EXISTS shareddb_import");
-    }
-
-    /** Ends the session. May be called from any thread. */
-    void abort() {
-        connection.abort();
-    }
-
-    @Override
-    public void close() throws IOException {
-        connection.close();
     }
 }
