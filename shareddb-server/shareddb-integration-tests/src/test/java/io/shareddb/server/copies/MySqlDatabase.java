@@ -48,6 +48,10 @@ record MySqlDatabase(IntSupplier clientPort, IntSupplier enginePort) implements 
                     + "|(create|update|check)_time|created|last_altered|last_executed|originator"
                     + "|version|is_system_time_period_.*");
 
+    /** MySQL's catalog keeps these texts as the creating session saw them. The engine itself does not use them. */
+    private static final Pattern AS_FIRST_WRITTEN = Pattern.compile("columns shop.(computed.label GENERATION_EXPRESSION"
+            + "|zoned.at COLUMN_DEFAULT|v_.* (COLUMN_DEFAULT|IS_NULLABLE))|tables shop.heirloom AUTO_INCREMENT");
+
     @Override
     public void execute(String script) throws SQLException {
         for (String session : ("UTF-8\n" + script).split("(?m)^-- client ", -1)) {
@@ -97,6 +101,18 @@ record MySqlDatabase(IntSupplier clientPort, IntSupplier enginePort) implements 
                 content.put("grants of " + account, rows(statement, "SHOW GRANTS FOR " + account));
                 if (account.contains("@")) {
                     content.put("account " + account, rows(statement, "SHOW CREATE USER " + account));
+                }
+            }
+            if (!isMariaDb(connection)) {
+                content.keySet().removeIf(AS_FIRST_WRITTEN.asMatchPredicate());
+                for (String table : column(
+                        statement,
+                        "SELECT table_name FROM information_schema.tables"
+                                + " WHERE table_schema = 'shop' AND table_name IN ('computed', 'zoned')")) {
+                    content.put(
+                            "definition of " + table,
+                            rows(statement, "SHOW CREATE TABLE shop." + table)
+                                    .replaceAll(" CHARACTER SET \\w+(?= COLLATE)", ""));
                 }
             }
             content.put("prepared transactions", rows(statement, "XA RECOVER"));
