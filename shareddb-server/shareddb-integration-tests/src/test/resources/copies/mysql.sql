@@ -74,10 +74,9 @@ ALTER TABLE parent ADD CONSTRAINT to_child FOREIGN KEY (favourite) REFERENCES ch
 SET foreign_key_checks = 0;
 INSERT INTO parent VALUES (1, 1);
 INSERT INTO child VALUES (1, 1), (2, 404);
--- A known limit: a restore on MySQL fails if such a value is not ASCII.
 CREATE TABLE parts (id INT, region VARCHAR(10), PRIMARY KEY (id, region))
-    PARTITION BY LIST COLUMNS (region) (PARTITION n VALUES IN ('north'), PARTITION s VALUES IN ('south' /*M! , 'süd' */));
-INSERT INTO parts VALUES (1, 'north'), (2, 'south') /*M! , (3, 'süd') */;
+    PARTITION BY LIST COLUMNS (region) (PARTITION n VALUES IN ('north'), PARTITION s VALUES IN ('süd'));
+INSERT INTO parts VALUES (1, 'north'), (2, 'süd');
 mariadb: CREATE SEQUENCE tickets START WITH 1000 INCREMENT BY 5 CACHE 10;
 mariadb: CREATE TABLE ticketed (id BIGINT PRIMARY KEY DEFAULT (NEXTVAL(tickets)));
 mariadb: INSERT INTO ticketed VALUES (), ();
