@@ -48,10 +48,9 @@ record MySqlDatabase(IntSupplier clientPort, IntSupplier enginePort) implements 
                     + "|(create|update|check)_time|created|last_altered|last_executed|originator"
                     + "|version|is_system_time_period_.*");
 
-    /** MySQL derives these entries from the session or the statement that created the object. */
-    private static final Pattern DERIVED_BY_MYSQL =
-            Pattern.compile("columns shop.(v_.* (IS_NULLABLE|COLUMN_DEFAULT)|computed.label GENERATION_EXPRESSION)"
-                    + "|columns shop.zoned.at COLUMN_DEFAULT|tables shop.heirloom AUTO_INCREMENT");
+    /** MySQL's catalog keeps these texts as the creating session saw them. The engine itself does not use them. */
+    private static final Pattern AS_FIRST_WRITTEN = Pattern.compile("columns shop.(computed.label GENERATION_EXPRESSION"
+            + "|zoned.at COLUMN_DEFAULT|v_.* (COLUMN_DEFAULT|IS_NULLABLE))|tables shop.heirloom AUTO_INCREMENT");
 
     @Override
     public void execute(String script) throws SQLException {
@@ -104,12 +103,22 @@ record MySqlDatabase(IntSupplier clientPort, IntSupplier enginePort) implements 
                     content.put("account " + account, rows(statement, "SHOW CREATE USER " + account));
                 }
             }
+            if (!isMariaDb(connection)) {
+                content.keySet().removeIf(AS_FIRST_WRITTEN.asMatchPredicate());
+                for (String table : column(
+                        statement,
+                        "SELECT table_name FROM information_schema.tables"
+                                + " WHERE table_schema = 'shop' AND table_name IN ('computed', 'zoned')")) {
+                    content.put(
+                            "definition of " + table,
+                            rows(statement, "SHOW CREATE TABLE shop." + table)
+                                    .replaceAll(" CHARACTER SET \\w+(?= COLLATE)", ""));
+                }
+            }
             content.put("prepared transactions", rows(statement, "XA RECOVER"));
             if (isMariaDb(connection)) { // The catalog shows only a converted text.
                 content.put("bytes of events", rows(statement, "SELECT name, body FROM mysql.event"));
                 content.put("bytes of routines", rows(statement, "SELECT name, body FROM mysql.proc WHERE db" + OWN));
-            } else {
-                content.keySet().removeIf(DERIVED_BY_MYSQL.asMatchPredicate());
             }
         }
         return content;
