@@ -12,6 +12,7 @@ import io.shareddb.api.admin.operation.OperationRegistry;
 import io.shareddb.api.admin.remote.NodeRequests;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.sql.SqlConnections;
 import io.shareddb.log.archive.LogArchive;
@@ -201,6 +202,11 @@ public final class BackupFeature implements AutoCloseable {
         @Override
         public LogMark.Relation relationTo(LogMark mark) throws InterruptedException {
             return resolver.relationTo(mark);
+        }
+
+        @Override
+        public Optional<EngineKind> engineKind() {
+            return host.engineKind();
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.shareddb.api.admin.backup;
 import io.shareddb.api.admin.backup.store.BackupCodec;
 import io.shareddb.api.admin.backup.store.ObjectStore;
 import io.shareddb.cluster.member.Membership;
+import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.backup.BackupEngine;
 import io.shareddb.engine.backup.RestoreEngine;
@@ -49,6 +50,11 @@ public interface BackupHost {
      * because a promotion must not wait for a backup.
      */
     EngineProcess engine();
+
+    /** Returns the product and version of the node's engine, if they are known. */
+    default Optional<EngineKind> engineKind() {
+        return Optional.empty();
+    }
 
     BackupEngine backupEngine();
 

@@ -207,7 +207,7 @@ public final class Backups {
      */
     public StoredBackup verify(StoredBackup stored, BackupJob job) throws IOException, InterruptedException {
         Backup backup = load(stored, job);
-        if (archive.isEmpty()) {
+        if (archive.isEmpty() || predatesEncryption(backup)) {
             return record(backup, stored);
         }
         TargetStore target = archive.get().target();
@@ -231,7 +231,7 @@ public final class Backups {
         if (problem.isPresent()) {
             String reason = backup.id() + " is intact, but " + problem.get();
             catalog.update(
-                    backup.with(new Backup.Verification("ok", now().toString(), reason), backup.tables()),
+                    backup.with(new Backup.Verification("none", now().toString(), reason), backup.tables()),
                     checked.stores());
             throw new IOException(reason);
         }
@@ -263,6 +263,11 @@ public final class Backups {
                     stored.stores());
             throw e;
         }
+    }
+
+    /** Returns true for a plain file, which must not reach an encrypted target. */
+    private boolean predatesEncryption(Backup backup) {
+        return !backup.file().endsWith(host.settings().codec().suffix());
     }
 
     private StoredBackup record(Backup verified, StoredBackup stored) throws IOException {
@@ -311,6 +316,7 @@ public final class Backups {
         for (Backup backup : directory.list()) {
             // A job can start or finish its own upload between these checks, so the journal is checked twice.
             if (backup.node().equals(directory.name())
+                    && !predatesEncryption(backup)
                     && Files.exists(directory.uploadJournal(backup))
                     && !uploading.contains(backup.id())
                     && Files.exists(directory.uploadJournal(backup))) {

@@ -110,10 +110,13 @@ record NodeBackups(ManagementApi.Node node, AdminClient connections) implements 
     }
 
     @Override
+    public Optional<EngineKind> engineKind() {
+        return Optional.ofNullable(node.service().status().engine()).map(engine -> engine.kind());
+    }
+
+    @Override
     public BackupEngine.ScratchProgram scratchProgram() {
-        EngineKind requiredKind = Optional.ofNullable(node.service().status().engine())
-                .orElseThrow(this::notReady)
-                .kind();
+        EngineKind requiredKind = engineKind().orElseThrow(this::notReady);
         try {
             return backupEngine().scratchProgram(requiredKind);
         } catch (EngineException e) {

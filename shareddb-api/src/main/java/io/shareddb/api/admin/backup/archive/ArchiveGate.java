@@ -26,6 +26,9 @@ final class ArchiveGate {
     /** The number of missed heartbeats after which the previous writer counts as lost. */
     private static final int SILENT_HEARTBEATS = 3;
 
+    /** One write may be the last round of this cluster's previous leader. */
+    private static final int WRITES_OF_A_RIVAL = 2;
+
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
     private static final int ATTEMPTS = 20;
 
@@ -39,7 +42,7 @@ final class ArchiveGate {
     /** The reason for a refusal. Each text follows the name of the target. */
     enum Reason {
         EMPTY("has no archive yet; the leader starts it, and all nodes must see the same target"),
-        VANISHED("has lost its archive; mount it again, or restart the leader to start a new archive there"),
+        VANISHED("has lost its archive; mount it again, or restart all nodes to start a new archive there"),
         OTHER_CLUSTER("holds the archive of another cluster, %s; give this cluster its own BACKUP_TARGET, or rebuild"
                 + " that cluster with REBUILD_FROM"),
         OTHER_HISTORY("has transactions that this cluster lacks, as after a return to old disks; rebuild from it, or"
@@ -68,7 +71,7 @@ final class ArchiveGate {
     }
 
     /** The observation of another writer's head. The two times are from {@link ArchiveHost#nanoTime}. */
-    private record Watch(long completeMillis, long unchangedSince, long polledAt, boolean seenWriting) {}
+    private record Watch(long writtenMillis, long unchangedSince, long polledAt, int writes) {}
 
     ArchiveGate(ArchiveStore store, ArchiveHost host, Duration delay) {
         this.store = store;
@@ -124,14 +127,18 @@ final class ArchiveGate {
     Permit openOrStart() throws IOException, InterruptedException {
         try {
             Permit permit = open();
-            watch = Optional.empty();
+            endWatch();
             return permit;
         } catch (RefusedException refusal) {
             switch (refusal.reason) {
                 case EMPTY -> {}
                 case UNPROVEN -> requireSilence(refusal);
                 case OTHER_CLUSTER -> requireSuccession(refusal);
-                case VANISHED, OTHER_HISTORY -> throw refusal;
+                case VANISHED -> throw refusal;
+                case OTHER_HISTORY -> { // The loss of the evidence to retention must not turn into a permission.
+                    watch = Optional.of(new Watch(0, 0, 0, WRITES_OF_A_RIVAL));
+                    throw refusal;
+                }
             }
             String key = ArchiveStore.folder(refusal.generation + 1) + ArchiveStore.OWNER;
             Owner owner = new Owner(
@@ -147,6 +154,11 @@ final class ArchiveGate {
             }
             return open(); // Another cluster may have been faster.
         }
+    }
+
+    /** Forgets the observation of another writer. Only the archiver's thread calls this method. */
+    void endWatch() {
+        watch = Optional.empty();
     }
 
     /** Accepts a cluster that has replaced the newest generation's cluster, and has never had a generation. */
@@ -169,19 +181,22 @@ final class ArchiveGate {
     /** Keeps a copy of a running cluster, such as one for a drill, from taking that cluster's archive. */
     private void requireSilence(RefusedException refusal) throws IOException {
         Optional<Head> head = store.findHead(refusal.generation); // A running cluster would replace a damaged head.
-        long complete = head.map(Head::completeMillis).orElse(0L);
+        long written = head.map(Head::writtenMillis).orElse(0L);
         long now = host.nanoTime();
-        Watch before = watch.orElseGet(() -> new Watch(complete, now, now, false));
+        Watch before = watch.orElseGet(() -> new Watch(written, now, now, 0));
         // While this node could not read the target, the other writer may have been unable to write to it.
-        boolean silent = complete == before.completeMillis()
+        boolean silent = written == before.writtenMillis()
                 && now - before.polledAt() < delay.plusSeconds(1).toNanos();
         Watch current = new Watch(
-                complete,
+                written,
                 silent ? before.unchangedSince() : now,
                 now,
-                before.seenWriting() || complete > before.completeMillis());
+                before.writes() + (written == before.writtenMillis() ? 0 : 1));
         watch = Optional.of(current);
-        if (current.seenWriting() && refusal.reason == Reason.OTHER_CLUSTER) {
+        if (current.writes() >= WRITES_OF_A_RIVAL && refusal.reason == Reason.UNPROVEN) {
+            throw new RefusedException(Reason.OTHER_HISTORY, objects.name(), refusal.generation, "");
+        }
+        if (current.writes() > 0 && refusal.reason == Reason.OTHER_CLUSTER) {
             throw new IOException("the cluster from which this one was rebuilt has written to " + objects.name()
                     + " since; give this cluster its own BACKUP_TARGET, or stop that cluster and restart this one");
         }
@@ -210,6 +225,11 @@ final class ArchiveGate {
             StoredExcerpt name = new StoredExcerpt(excerpt.span(), store.codec().keyId(owner.cluster()));
             put(name.fileName(), store.encode(excerpt));
             return name;
+        }
+
+        /** Signs the owner with the current key, so that a node with only an earlier key no longer passes the gate. */
+        void renewOwner() throws IOException {
+            put(ArchiveStore.OWNER, ClusterJson.mapper().writeValueAsBytes(owner));
         }
 
         void put(Head newHead) throws IOException {

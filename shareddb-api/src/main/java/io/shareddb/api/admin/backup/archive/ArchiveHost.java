@@ -1,10 +1,12 @@
 package io.shareddb.api.admin.backup.archive;
 
 import io.shareddb.cluster.member.Membership;
+import io.shareddb.engine.EngineKind;
 import io.shareddb.log.archive.LogArchive;
 import io.shareddb.log.archive.LogMark;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** The archive's view of its node. Thread-safe. */
@@ -13,6 +15,11 @@ public interface ArchiveHost {
     boolean isLeader();
 
     Membership membership();
+
+    /** Returns this node's engine, if it is known. */
+    default Optional<EngineKind> engineKind() {
+        return Optional.empty();
+    }
 
     LogArchive archive();
 

@@ -38,7 +38,7 @@ import java.util.regex.Pattern;
  * Reads the archived log in a backup target; {@link ArchiveGate} writes it. Thread-safe; methods block.
  *
  * <pre>
- * log/GENERATION/owner.json        the {@link Owner}; written once
+ * log/GENERATION/owner.json        the {@link Owner}
  * log/GENERATION/head.json         the {@link Head}; written after the excerpts that it covers
  * log/GENERATION/NAME.log          a zstd frame with a {@link LogExcerpt}, encrypted like a backup
  * log/GENERATION/damaged-NAME.log  the finding of a verification that the excerpt cannot be read
@@ -72,9 +72,10 @@ final class ArchiveStore {
      *
      * @param owner a copy, which keeps the loss of one small object from making a whole generation useless
      * @param completeMillis the time up to which the archive has every commit, in milliseconds since 1970
+     * @param writtenMillis the time of writing, which shows that the cluster runs
      * @param heartbeatMillis the longest interval between two heads of a running cluster
      */
-    record Head(Owner owner, StoredExcerpt last, long completeMillis, long heartbeatMillis) {
+    record Head(Owner owner, StoredExcerpt last, long completeMillis, long writtenMillis, long heartbeatMillis) {
         LogMark mark() {
             return last.span().end();
         }

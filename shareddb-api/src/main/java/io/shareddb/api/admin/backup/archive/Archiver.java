@@ -18,6 +18,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -134,6 +135,7 @@ final class Archiver implements AutoCloseable {
         }
         if (!leading) {
             state = new Following();
+            gate.endWatch();
             closeExporter();
         }
     }
@@ -168,6 +170,7 @@ final class Archiver implements AutoCloseable {
             runs++;
             state = state instanceof Confirmed ? new Starting() : state;
             closeExporter();
+            permit.renewOwner();
         }
         if (exporter == null) {
             exporter = host.archive()
@@ -180,11 +183,16 @@ final class Archiver implements AutoCloseable {
         // An unfinished transaction has the time of its first part.
         boolean current = upload(exporter, permit, excerpts) && exporter.isBetweenTransactions() && capturedMillis > 0;
         StoredExcerpt last = excerpts.get(excerpts.size() - 1);
-        // A later transaction may have the same time as the last one.
-        long completeMillis = Math.max(
-                before.map(Head::completeMillis).orElse(0L),
-                Math.max(last.span().lastMillis() - 1, current ? capturedMillis : 0));
-        Head head = new Head(permit.owner, last, completeMillis, delay.toMillis());
+        // A later transaction may have the same time as the last one. A time in the future comes from a wrong clock.
+        long nowMillis = host.millis();
+        long completeMillis = LongStream.of(
+                        before.map(Head::completeMillis).orElse(0L),
+                        last.span().lastMillis() - 1,
+                        current ? capturedMillis : 0)
+                .filter(millis -> millis <= nowMillis)
+                .max()
+                .orElse(0);
+        Head head = new Head(permit.owner, last, completeMillis, nowMillis, delay.toMillis());
         permit.put(head);
         for (StoredExcerpt excerpt : excerpts) { // The target may have been unmounted or rolled back in between.
             if (!store.exists(permit.generation, excerpt)) {

@@ -35,6 +35,9 @@ public final class ContinuousArchive implements AutoCloseable {
     /** The age at which a confirmation no longer supports a claim, in addition to the archive delay. */
     private static final Duration MAX_AGE = Duration.ofMinutes(2);
 
+    /** The time for which a slow node can still rebuild from a former cluster, and a wrong rebuild can be repeated. */
+    private static final Duration SUCCESSION_GRACE = Duration.ofDays(1);
+
     private static final Duration MIN_RETRY_DELAY = Duration.ofSeconds(10);
     private static final Duration MAX_RETRY_DELAY = Duration.ofMinutes(30);
 
@@ -67,12 +70,13 @@ public final class ContinuousArchive implements AutoCloseable {
      * The evidence that retention needs before it deletes a backup in the target.
      *
      * @param base the newest backup from which the target can rebuild the present
-     * @param clusters this cluster and those that had the target before it
+     * @param clusters this cluster, and after a day also those that had the target before it
      */
     public record Protection(Backup base, Set<String> clusters) {
         /** Returns whether the target can spare {@code backup}, given a fresh listing of its backups. */
         public boolean canSpare(Backup backup, List<Backup> listed) {
             return !backup.id().equals(base.id())
+                    && clusters.stream().anyMatch(backup::belongsTo)
                     && listed.stream().anyMatch(other -> other.id().equals(base.id()) && other.canSeedRebuild());
         }
     }
@@ -181,7 +185,16 @@ public final class ContinuousArchive implements AutoCloseable {
         return coverageOfPresent()
                 .map(found -> new Protection(
                         found.bases().get(0).backup(),
-                        found.owners().values().stream().map(Owner::cluster).collect(Collectors.toSet())));
+                        expiringClusters(List.copyOf(found.owners().values()))));
+    }
+
+    private Set<String> expiringClusters(List<Owner> newestFirst) {
+        boolean settled = newestFirst.stream()
+                .allMatch(owner -> host.millis() - owner.sinceMillis() > SUCCESSION_GRACE.toMillis());
+        return newestFirst.stream()
+                .limit(settled ? Long.MAX_VALUE : 1)
+                .map(Owner::cluster)
+                .collect(Collectors.toSet());
     }
 
     /** Deletes the log that no backup needs, if the backups have changed. May block for minutes. */
@@ -200,7 +213,7 @@ public final class ContinuousArchive implements AutoCloseable {
      * Reads the log that a rebuild from {@code backup} needs, and returns the reason why it is unusable, if any. The
      * status no longer counts on an excerpt that this method has found damaged. May block for minutes.
      */
-    public Optional<String> verifyLogAfter(Backup backup, TaskContext task) throws IOException {
+    public Optional<String> verifyLogAfter(Backup backup, TaskContext task) throws IOException, InterruptedException {
         return backup.canSeedRebuild() ? upkeep.verifyAfter(backup, task) : Optional.empty();
     }
 
@@ -243,7 +256,9 @@ public final class ContinuousArchive implements AutoCloseable {
                 Math.max(oldest.get().millis(), head.owner().sinceMillis()));
         long toSeq = head.last().span().lastSeq();
         if (from > head.completeMillis() || backup.lastSeq() > toSeq) {
-            return Optional.empty(); // The next head completes the first moment.
+            // The next head completes the first moment, unless a clock was ahead.
+            return Optional.of(withoutRange(found.gaps(), "the archive starts in the future; check the clocks"))
+                    .filter(status -> from > host.millis() + delay.toMillis());
         }
         return Optional.of(new ArchiveStatus(
                 target.name(),

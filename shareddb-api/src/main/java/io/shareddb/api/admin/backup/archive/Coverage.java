@@ -19,7 +19,7 @@ import java.util.Set;
  * The findings of the leader's last examination of the target. Immutable.
  *
  * @param run the archiver's {@link Confirmed#run} before the examination
- * @param bases the backups from which the current key alone can rebuild the present, newest first
+ * @param bases the backups from which the current key and engine can rebuild the present, newest first
  * @param gaps the number of gaps after the cluster's oldest backup
  * @param awaitedIndex the log entry at which the archive reaches a further backup, or {@link Long#MAX_VALUE}
  * @param expiryNanos the {@link ArchiveHost#nanoTime} at which the log must be listed again
@@ -45,6 +45,7 @@ record Coverage(
         String key = store.codec().keyId(cluster);
         List<Backup> backups = inventory.of(cluster).stream()
                 .filter(backup -> Objects.requireNonNull(backup.source()).key().equals(key))
+                .filter(backup -> host.engineKind().map(backup::runsOn).orElse(true))
                 .toList();
         Set<StoredExcerpt> damaged = store.damagedExcerpts(archived.generation());
         Survey survey = new Survey(

@@ -4,18 +4,20 @@ import io.shareddb.api.admin.backup.archive.ArchiveGate.Permit;
 import io.shareddb.api.admin.backup.archive.ArchiveStore.DamagedObjectException;
 import io.shareddb.api.admin.backup.archive.ArchiveStore.Head;
 import io.shareddb.api.admin.backup.archive.ArchiveStore.Owner;
-import io.shareddb.api.admin.backup.archive.Survey.Base;
 import io.shareddb.api.admin.backup.store.Backup;
 import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.log.archive.LogMark;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 
 /** Deletes and verifies the archived log. Thread-safe; methods block, possibly for minutes. */
 record LogUpkeep(ArchiveStore store, ArchiveGate gate, ArchiveHost host) {
@@ -71,48 +73,59 @@ record LogUpkeep(ArchiveStore store, ArchiveGate gate, ArchiveHost host) {
     }
 
     /** Implements {@link ContinuousArchive#verifyLogAfter}. */
-    Optional<String> verifyAfter(Backup backup, TaskContext task) throws IOException {
-        Optional<Integer> found = store.readableOwners().entrySet().stream()
-                .filter(entry -> backup.belongsTo(entry.getValue().cluster()))
-                .map(Map.Entry::getKey)
-                .findFirst();
-        if (found.isEmpty()) {
-            return Optional.of(store.target().name() + " has no log of its cluster");
-        }
-        int generation = found.get();
-        Optional<LogMark> end = store.findHead(generation).map(Head::mark);
-        if (end.filter(mark -> mark.index() < backup.mark().index()).isPresent()) {
-            return Optional.empty(); // The log has not reached the backup yet.
-        }
-        List<String> keys =
-                store.codec().keyIds(Objects.requireNonNull(backup.source()).cluster());
-        Set<StoredExcerpt> known = store.damagedExcerpts(generation);
-        Survey survey = new Survey(
-                store,
-                generation,
-                end,
-                List.of(backup),
-                excerpt -> keys.contains(excerpt.key()) && !known.contains(excerpt));
-        Map<StoredExcerpt, String> damaged = survey.damaged();
-        Optional<Base> base =
-                survey.bases().filter(each -> survey.containsTip(each.chain())).findFirst();
-        if (base.isPresent()) {
-            for (StoredExcerpt excerpt :
-                    survey.excerptsAfter(backup.lastSeq(), base.get().chain())) {
-                task.report("Reading the log in " + store.target().name() + ", at transaction "
-                        + excerpt.span().lastSeq());
-                try {
-                    var unused = store.read(generation, excerpt);
-                } catch (DamagedObjectException e) { // The last damage decides which backups still lead to the present.
-                    damaged = Map.of(excerpt, String.valueOf(e.getMessage()));
-                }
+    Optional<String> verifyAfter(Backup backup, TaskContext task) throws IOException, InterruptedException {
+        String cluster = Objects.requireNonNull(backup.source()).cluster();
+        List<String> keys = store.codec().keyIds(cluster);
+        Map<Integer, Owner> owners = store.readableOwners();
+        int newest = owners.keySet().stream().findFirst().orElse(0);
+        owners.values().removeIf(owner -> !owner.cluster().equals(cluster));
+        for (int generation : owners.keySet()) {
+            Optional<LogMark> end = store.findHead(generation).map(Head::mark);
+            if (generation == newest
+                    && end.filter(mark -> mark.index() < backup.mark().index()).isPresent()
+                    && host.relationTo(backup.mark()) == LogMark.Relation.CONTAINED) {
+                return Optional.empty(); // The log has not reached the backup yet.
+            }
+            Set<StoredExcerpt> known = store.damagedExcerpts(generation);
+            Predicate<StoredExcerpt> usable = excerpt -> keys.contains(excerpt.key()) && !known.contains(excerpt);
+            Survey survey = new Survey(store, generation, end, List.of(backup), usable);
+            boolean linked = survey.bases().anyMatch(base -> survey.containsTip(base.chain()));
+            long from = survey.neededIndex();
+            Optional<String> damage = read(
+                    generation,
+                    usable.and(excerpt -> linked
+                            ? excerpt.span().firstIndex() >= from
+                            : survey.damaged().containsKey(excerpt)),
+                    task);
+            if (linked || damage.isPresent()) {
+                return damage;
             }
         }
+        return Optional.of("the log in " + store.target().name() + " does not lead from it to the end of the archive");
+    }
+
+    /** Returns and records the last damage, which decides whether a backup still leads to the present. */
+    private Optional<String> read(int generation, Predicate<StoredExcerpt> selected, TaskContext task)
+            throws IOException {
+        Map<StoredExcerpt, String> damaged = new HashMap<>();
+        store.listExcerpts(generation, excerpt -> {
+            try {
+                if (selected.test(excerpt)) {
+                    task.report("Reading the archived log, at transaction "
+                            + excerpt.span().lastSeq());
+                    var unused = store.read(generation, excerpt);
+                }
+            } catch (DamagedObjectException e) {
+                if (e.getCause() instanceof NoSuchFileException) { // The target may only be unmounted.
+                    throw e;
+                }
+                damaged.clear();
+                damaged.put(excerpt, String.valueOf(e.getMessage()));
+            }
+        });
         for (StoredExcerpt excerpt : damaged.keySet()) {
             gate.await().markDamaged(generation, excerpt);
         }
-        return damaged.values().stream().findFirst().or(() -> Optional.of(
-                        "the log in " + store.target().name() + " does not lead from it to the end of the archive")
-                .filter(problem -> base.isEmpty()));
+        return damaged.values().stream().findFirst();
     }
 }

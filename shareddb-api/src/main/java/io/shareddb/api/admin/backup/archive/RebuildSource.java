@@ -165,8 +165,7 @@ public final class RebuildSource {
                     Backup base = examine(point.generation(), Optional.of(point.history()), Exclusions.NONE)
                             .backupFor(point);
                     String writer = Objects.requireNonNull(base.source()).engine();
-                    if (engine.isPresent()
-                            && !(writer + ".").startsWith(engine.get().series() + ".")) {
+                    if (engine.isPresent() && !base.runsOn(engine.get())) {
                         throw new RebuildException("the backups come from " + writer + ", but this node has "
                                 + engine.get().describe() + ". Set ENGINE_BINARY to the same series");
                     }
@@ -332,7 +331,7 @@ public final class RebuildSource {
         return contents.survey().seeds().stream()
                 .filter(seed -> seed.lastSeq() >= end.lastSeq()
                         && seed.mark().index() > end.lastIndex()
-                        && seed.time().toEpochMilli() > head.completeMillis())
+                        && seed.time().toEpochMilli() > head.writtenMillis())
                 .findFirst()
                 .map(seed -> contents.point(seed.lastSeq(), seed.mark()))
                 .orElseGet(() -> contents.point(end.lastSeq(), end.end()));

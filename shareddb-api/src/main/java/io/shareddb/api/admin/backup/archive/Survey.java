@@ -192,6 +192,9 @@ final class Survey {
             Span span = excerpt.span();
             if (usable.test(excerpt) && !damaged.containsKey(excerpt)) {
                 long startSeq = span.startsBetweenTransactions() ? span.startSeq() : Long.MAX_VALUE;
+                routes.keySet()
+                        .removeIf(end -> end.index() < span.start().index()
+                                && !end.equals(chain.last().end()));
                 Route before = startSeq < seq ? null : routes.get(span.start());
                 Route route =
                         new Route(excerpt, before == null ? startSeq : Math.min(startSeq, before.firstSeq()), before);

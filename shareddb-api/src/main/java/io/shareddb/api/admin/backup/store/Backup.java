@@ -1,6 +1,7 @@
 package io.shareddb.api.admin.backup.store;
 
 import io.shareddb.cluster.member.ClusterJson;
+import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.backup.TableChecksum;
 import io.shareddb.log.archive.LogMark;
 import java.io.IOException;
@@ -125,6 +126,11 @@ public record Backup(
     /** Returns the mark that identifies the history of a backup that a cluster has written. */
     public LogMark mark() {
         return LogMark.parse(Objects.requireNonNull(source).mark());
+    }
+
+    /** Returns whether an engine of the same series as {@code engine} wrote this backup. */
+    public boolean runsOn(EngineKind engine) {
+        return source != null && (source.engine() + ".").startsWith(engine.series() + ".");
     }
 
     /** Returns whether a rebuild can start from this backup. An SQL dump lacks the exact accounts and settings. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.shareddb.api.admin.backup.store.Backup;
 import io.shareddb.api.admin.backup.store.BackupCodec;
 import io.shareddb.cluster.member.RebuildPoint;
+import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.log.position.FakeCodec;
 import java.io.IOException;
@@ -133,14 +134,23 @@ class ArchiveHazardsTest {
             if (phase.endsWith(" 1")) {
                 target.unmount();
                 Files.createDirectory(target.root);
-            } else if (phase.endsWith(" 2")) {
-                Files.delete(target.root);
-                target.mount();
             }
         });
-        var unused = node.continuous.verifyLogAfter(base, unmounting);
+        assertThatThrownBy(() -> node.continuous.verifyLogAfter(base, unmounting))
+                .hasMessageContaining("is missing");
+        Files.delete(target.root);
+        target.mount();
 
         assertThat(node.continuous.verifyLogAfter(base, task)).isEmpty();
+    }
+
+    @Test
+    void upgradeOfTheEngineStartsABackup() throws Exception {
+        node.engine = EngineKind.of("MariaDB", "11.4.5");
+        restartWith(node.codec);
+
+        assertThat(node.status().to()).isNull();
+        assertThat(node.startedBackups).hasSize(1);
     }
 
     private void runWithClockAhead() throws Exception {

@@ -157,6 +157,10 @@ final class ArchiveSimulation implements AutoCloseable {
             case 18, 19, 20, 21 -> damage("mount", ROUND_SECONDS, () -> objects.setMounted(true));
             case 22 -> damage("loss", LISTING_SECONDS, () -> trace.append(objects.loseOne(random)));
             case 23, 24, 25 -> cause("backup retention", () -> attempt(leader::deleteBackup));
+            case 31 ->
+                cause(
+                        "a day",
+                        () -> now += running.isEmpty() ? Duration.ofDays(1).toMillis() : 0);
             case 26, 27 -> cause("drill", this::checkAnyRebuild);
             case 28, 29, 30 ->
                 cause("slow commit", () -> {

@@ -205,6 +205,10 @@ class ArchiverTest {
         oldDisks.commitAndArchive(3);
         oldDisks.compactLog();
         oldDisks.runFor(35);
+        assertThat(target.files()).isEqualTo(before);
+
+        oldDisks.restart();
+        oldDisks.runFor(35);
 
         assertThat(target.store.generations()).containsExactly(2, 1);
         assertThat(target.files()).containsAllEntriesOf(before);

@@ -123,6 +123,8 @@ class ContinuousArchiveTest {
         assertThat(target.excerptEnds(2)).containsExactly(2);
         assertThat(target.files()).containsAllEntriesOf(before);
 
+        assertThat(rebuilt.continuous.protection().orElseThrow().clusters()).containsExactly("rebuilt");
+        rebuilt.stepAfter(86_400);
         assertThat(rebuilt.continuous.protection().orElseThrow().clusters()).contains("original");
         target.delete(base);
         rebuilt.stepAfter(10);

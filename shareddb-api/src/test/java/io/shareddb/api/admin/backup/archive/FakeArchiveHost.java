@@ -4,6 +4,7 @@ import io.netty.util.concurrent.ImmediateEventExecutor;
 import io.shareddb.api.admin.backup.store.BackupCodec;
 import io.shareddb.api.admin.monitor.ArchiveStatus;
 import io.shareddb.cluster.member.Membership;
+import io.shareddb.engine.EngineKind;
 import io.shareddb.log.archive.ArchiveFixture;
 import io.shareddb.log.archive.Fragment;
 import io.shareddb.log.archive.LogArchive;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** A node with an in-memory log and a {@link ContinuousArchive}, whose steps run on the test's thread. */
 final class FakeArchiveHost implements ArchiveHost {
@@ -32,6 +34,7 @@ final class FakeArchiveHost implements ArchiveHost {
     boolean backupRunning;
     boolean readyForBackup = true;
     boolean captureFails;
+    EngineKind engine = EngineKind.of("MariaDB", "10.11.9");
     Duration clockError = Duration.ZERO;
     ContinuousArchive continuous;
 
@@ -157,6 +160,11 @@ final class FakeArchiveHost implements ArchiveHost {
 
     @Override
     public void sleep(Duration duration) {}
+
+    @Override
+    public Optional<EngineKind> engineKind() {
+        return Optional.of(engine);
+    }
 
     @Override
     public void awaitCaptured() {
