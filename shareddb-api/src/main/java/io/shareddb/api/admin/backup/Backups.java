@@ -220,10 +220,10 @@ public final class Backups {
                     null,
                     "Backup " + backup.name() + " is uploaded again",
                     "The copy of " + backup.id() + " in " + target.name() + " was missing or damaged.");
-            target.delete(backup); // The status must not count on that copy if the upload fails.
+            target.deleteFile(backup); // The status must not count on that copy if the upload fails.
             checked = copyToTarget(stored, job);
             if (!target.hasIntactCopy(backup, progress)) {
-                target.delete(backup);
+                target.deleteFile(backup);
                 throw new IOException(target.name() + " does not return " + backup.file() + " as it was uploaded");
             }
         }
@@ -247,6 +247,16 @@ public final class Backups {
                             "ok", now().toString(), instance.warning().orElse(null)),
                     instance.tables());
         } catch (DumpException e) {
+            Backup.Source source = backup.source();
+            if (source != null
+                    && !(host.engineKind().map(backup::runsOn).orElse(true)
+                            && (predatesEncryption(backup)
+                                    || host.settings()
+                                            .codec()
+                                            .keyIds(source.cluster())
+                                            .contains(source.key())))) {
+                throw new IOException("the backup needs " + source.engine() + " and its own key: " + e.getMessage(), e);
+            }
             Optional<TargetStore> other =
                     catalog.target().filter(target -> stored.stores().indexOf(target) > 0);
             if (other.isPresent()

@@ -164,15 +164,13 @@ final class ArchiveGate {
     /** Accepts a cluster that has replaced the newest generation's cluster, and has never had a generation. */
     private void requireSuccession(RefusedException refusal) throws IOException {
         Membership cluster = host.membership();
-        if (cluster.isOrReplaces(store.owner(refusal.generation).cluster())) {
-            return;
-        }
         RebuildPoint origin = cluster.rebuild();
         List<String> owners =
                 store.readableOwners().values().stream().map(Owner::cluster).toList();
-        if (origin == null
-                || !owners.contains(origin.cluster())
-                || owners.stream().anyMatch(cluster::isOrReplaces)) {
+        boolean rebuilt = origin != null
+                && owners.contains(origin.cluster())
+                && owners.stream().noneMatch(cluster::isOrReplaces);
+        if (!rebuilt && owners.stream().limit(1).noneMatch(cluster::isOrReplaces)) {
             throw refusal;
         }
         requireSilence(refusal);
@@ -197,7 +195,7 @@ final class ArchiveGate {
             throw new RefusedException(Reason.OTHER_HISTORY, objects.name(), refusal.generation, "");
         }
         if (current.writes() > 0 && refusal.reason == Reason.OTHER_CLUSTER) {
-            throw new IOException("the cluster from which this one was rebuilt has written to " + objects.name()
+            throw new IOException("the cluster that this one replaces has written to " + objects.name()
                     + " since; give this cluster its own BACKUP_TARGET, or stop that cluster and restart this one");
         }
         long silentMillis = SILENT_HEARTBEATS * head.map(Head::heartbeatMillis).orElse(delay.toMillis());

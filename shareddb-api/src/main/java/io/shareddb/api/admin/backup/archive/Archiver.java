@@ -199,7 +199,7 @@ final class Archiver implements AutoCloseable {
                 throw new IOException(store.target().name() + " has lost " + excerpt.fileName());
             }
         }
-        caughtUpMillis = completeMillis;
+        caughtUpMillis = completeMillis; // An idle log proves nothing if it has just failed to catch up.
         state = new Confirmed(permit.generation, head, runs, current, startNanos);
     }
 

@@ -116,6 +116,7 @@ public final class ContinuousArchive implements AutoCloseable {
     public void maintain() throws IOException {
         if (!(archiver.state() instanceof Confirmed archived)) {
             examination = new Pending(host.nanoTime());
+            need = host.isLeader() ? need : new BackupNeed(host.millis(), host.nanoTime(), MIN_RETRY_DELAY);
             return;
         }
         Optional<Coverage> known = coverage(archived)
@@ -269,7 +270,7 @@ public final class ContinuousArchive implements AutoCloseable {
                 found.gaps(),
                 late.or(() -> found.inventory().problems().stream()
                                 .findFirst()
-                                .map(damage -> damage + ", so no old log is deleted"))
+                                .map(damage -> damage + ", so no old log is deleted; verify or remove that backup"))
                         .orElse("")));
     }
 

@@ -55,7 +55,7 @@ record Coverage(
                 backups,
                 excerpt -> excerpt.key().equals(key) && !damaged.contains(excerpt));
         List<Base> bases = survey.bases()
-                .filter(base -> survey.main().equals(Optional.of(base.chain())) && leadsToPresent(base, host))
+                .filter(base -> survey.main().equals(Optional.of(base.chain())) && leadsToPresent(base.backup(), host))
                 .toList();
         Map<Integer, Owner> owners = store.readableOwners();
         long brokenChains = survey.chains().stream()
@@ -90,7 +90,7 @@ record Coverage(
 
     /** Returns whether these findings still describe the archive, as far as the archiver and the log can tell. */
     boolean appliesTo(Confirmed archived, ArchiveHost host) {
-        return run == archived.run() && oldest().stream().allMatch(base -> leadsToPresent(base, host));
+        return run == archived.run() && oldest().stream().allMatch(base -> leadsToPresent(base.backup(), host));
     }
 
     Optional<Base> oldest() {
@@ -98,10 +98,9 @@ record Coverage(
     }
 
     /** Returns false if the family's own history has a gap after the backup, as MongoDB's can. */
-    private static boolean leadsToPresent(Base base, ArchiveHost host) {
+    static boolean leadsToPresent(Backup backup, ArchiveHost host) {
         LogArchive history = host.archive();
-        return history.parsePosition(
-                        Objects.requireNonNull(base.backup().source()).position())
+        return history.parsePosition(Objects.requireNonNull(backup.source()).position())
                 .filter(position -> position.leadsTo(history.committed().position()))
                 .isPresent();
     }

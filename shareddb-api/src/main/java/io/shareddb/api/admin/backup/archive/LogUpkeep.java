@@ -10,14 +10,15 @@ import io.shareddb.log.archive.LogMark;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Deletes and verifies the archived log. Thread-safe; methods block, possibly for minutes. */
 record LogUpkeep(ArchiveStore store, ArchiveGate gate, ArchiveHost host) {
@@ -33,7 +34,10 @@ record LogUpkeep(ArchiveStore store, ArchiveGate gate, ArchiveHost host) {
         AtomicBoolean complete = new AtomicBoolean(true);
         for (Map.Entry<Integer, Owner> entry : coverage.owners().entrySet()) {
             int generation = entry.getKey();
-            List<Backup> backups = coverage.inventory().of(entry.getValue().cluster());
+            // A verification can be wrong, so only the deletion of a backup releases its log.
+            List<Backup> backups = coverage.inventory().of(entry.getValue().cluster()).stream()
+                    .map(backup -> backup.with(Backup.Verification.NONE, List.of()))
+                    .toList();
             Survey survey = new Survey(store, generation, Optional.empty(), backups, excerpt -> true);
             // The second listing may show excerpts that the first one lacked.
             long listedIndex = survey.chains().stream()
@@ -75,6 +79,9 @@ record LogUpkeep(ArchiveStore store, ArchiveGate gate, ArchiveHost host) {
     /** Implements {@link ContinuousArchive#verifyLogAfter}. */
     Optional<String> verifyAfter(Backup backup, TaskContext task) throws IOException, InterruptedException {
         String cluster = Objects.requireNonNull(backup.source()).cluster();
+        if (cluster.equals(host.membership().clusterId()) && !Coverage.leadsToPresent(backup, host)) {
+            return Optional.of("the engine's own log had a gap after it");
+        }
         List<String> keys = store.codec().keyIds(cluster);
         Map<Integer, Owner> owners = store.readableOwners();
         int newest = owners.keySet().stream().findFirst().orElse(0);
@@ -104,10 +111,10 @@ record LogUpkeep(ArchiveStore store, ArchiveGate gate, ArchiveHost host) {
         return Optional.of("the log in " + store.target().name() + " does not lead from it to the end of the archive");
     }
 
-    /** Returns and records the last damage, which decides whether a backup still leads to the present. */
+    /** Reads excerpts, records each damaged one, and returns the first problem. */
     private Optional<String> read(int generation, Predicate<StoredExcerpt> selected, TaskContext task)
             throws IOException {
-        Map<StoredExcerpt, String> damaged = new HashMap<>();
+        AtomicReference<@Nullable String> first = new AtomicReference<>();
         store.listExcerpts(generation, excerpt -> {
             try {
                 if (selected.test(excerpt)) {
@@ -119,13 +126,10 @@ record LogUpkeep(ArchiveStore store, ArchiveGate gate, ArchiveHost host) {
                 if (e.getCause() instanceof NoSuchFileException) { // The target may only be unmounted.
                     throw e;
                 }
-                damaged.clear();
-                damaged.put(excerpt, String.valueOf(e.getMessage()));
+                gate.await().markDamaged(generation, excerpt);
+                first.compareAndSet(null, e.getMessage());
             }
         });
-        for (StoredExcerpt excerpt : damaged.keySet()) {
-            gate.await().markDamaged(generation, excerpt);
-        }
-        return damaged.values().stream().findFirst();
+        return Optional.ofNullable(first.get());
     }
 }

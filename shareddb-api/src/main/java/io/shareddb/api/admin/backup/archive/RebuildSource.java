@@ -370,10 +370,21 @@ public final class RebuildSource {
 
     /** Returns the state before the chain's first transaction after {@code millis}. */
     private Moment lookUp(long millis, Chain chain, Contents contents) throws IOException {
-        StoredExcerpt later = contents.survey().excerptsAfter(0, chain).stream()
-                .filter(excerpt -> excerpt.span().lastMillis() > millis)
-                .findFirst()
-                .orElseThrow();
+        List<StoredExcerpt> rest = contents.survey().excerptsAfter(0, chain).stream()
+                .dropWhile(excerpt -> excerpt.span().lastMillis() <= millis)
+                .toList();
+        StoredExcerpt later = rest.get(0);
+        long rivalSeq = rest.stream()
+                .map(StoredExcerpt::span)
+                .filter(span -> span.lastMillis() <= millis)
+                .mapToLong(Span::lastSeq)
+                .max()
+                .orElse(0);
+        if (rivalSeq > 0) {
+            throw new RebuildException("a clock was set back after transaction "
+                    + later.span().lastSeq() + ", so that time is ambiguous; use a sequence number, such as REBUILD_AT="
+                    + contents.generation() + ":" + rivalSeq);
+        }
         LogExcerpt.Lookup found;
         try {
             found = store.read(contents.generation(), later).lookUp(millis, families);

@@ -111,9 +111,18 @@ public final class TargetStore implements BackupStore {
         update(backup);
     }
 
-    /** Replaces the manifest. */
+    /** Deletes a damaged file. The manifest remains, so that the log after the backup is kept. */
+    public void deleteFile(Backup backup) throws IOException {
+        gate.check();
+        objects.delete(backup.file());
+    }
+
+    /** Replaces the manifest, unless the file has been deleted. */
     public void update(Backup backup) throws IOException {
         gate.check();
+        if (!exists(backup.file())) {
+            throw new NoSuchFileException(name() + backup.file());
+        }
         String key = backup.id() + Backup.MANIFEST_SUFFIX;
         objects.put(key, withSignature(key, backup.toJson()));
     }

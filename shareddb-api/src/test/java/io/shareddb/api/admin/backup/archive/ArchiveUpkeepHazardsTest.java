@@ -1,6 +1,7 @@
 package io.shareddb.api.admin.backup.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.api.admin.backup.store.Backup;
 import io.shareddb.api.admin.monitor.ArchiveStatus;
@@ -8,6 +9,7 @@ import io.shareddb.cluster.member.Membership;
 import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.log.position.FakeCodec;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -40,16 +42,7 @@ class ArchiveUpkeepHazardsTest {
     @Test
     void repairOfTheOldestCopyKeepsItsLog() throws Exception {
         target.backUp(node);
-        node.continuous.target().delete(base); // A verification does this before it uploads the file again.
-        node.runFor(11);
-
-        assertThat(target.excerptEnds(1)).contains(1, 2, 3, 4);
-    }
-
-    @Test
-    void missingFileOfABackupKeepsItsLog() throws Exception {
-        target.backUp(node);
-        Files.delete(target.root.resolve(base.file()));
+        node.continuous.target().deleteFile(base); // A verification does this before it uploads the file again.
         node.runFor(11);
 
         assertThat(target.excerptEnds(1)).contains(1, 2, 3, 4);
@@ -86,7 +79,8 @@ class ArchiveUpkeepHazardsTest {
         ArchiveStatus claim = node.status();
         node.commitAndArchive(1);
 
-        assertThat(resolve(String.valueOf(claim.to()))).as(claim.toString()).isEqualTo(8);
+        assertThatThrownBy(() -> resolve(String.valueOf(claim.to())))
+                .hasMessageContainingAll("is ambiguous", "REBUILD_AT=1:8");
     }
 
     @Test
@@ -102,21 +96,11 @@ class ArchiveUpkeepHazardsTest {
     }
 
     @Test
-    void oneFailedBarrierOfAnIdleClusterIsNoDelay() throws Exception {
-        node.runFor(9);
-        node.captureFails = true;
-        node.stepAfter(1);
-        node.captureFails = false;
-        node.stepAfter(1);
-
-        assertThat(node.problem()).isEmpty();
-    }
-
-    @Test
     void verificationDoesNotReviveADeletedBackup() throws Exception {
         target.backUp(node);
         target.delete(base);
-        node.continuous.target().update(base); // A verification that began before the deletion records its result.
+        // A verification that began before the deletion records its result.
+        assertThatThrownBy(() -> node.continuous.target().update(base)).isInstanceOf(NoSuchFileException.class);
         node.runFor(11);
 
         assertThat(node.problem()).isEmpty();

@@ -129,11 +129,11 @@ class ArchiverTest {
     }
 
     @Test
-    void recoveredClusterStartsAGenerationAtOnce() throws Exception {
+    void recoveredClusterStartsAGenerationAfterThreeMissedHeartbeats() throws Exception {
         Map<Path, String> before = target.files();
         node.membership = node.membership.replacedBy("recovered");
         node.restart();
-        node.stepAfter(0);
+        node.runFor(31);
 
         assertThat(target.store.owner(2).cluster()).isEqualTo("recovered");
         assertThat(target.files()).containsAllEntriesOf(before);
