@@ -12,6 +12,15 @@ defaults AS (
   SELECT setrole, item, split_part(item, '=', 1) AS key FROM db, pg_db_role_setting, unnest(setconfig) item
   WHERE setdatabase = db.oid OR setdatabase = 0 AND setrole IN (SELECT oid FROM moved)),
 
+-- These expressions run as the role that loads a table. The planner also evaluates parts of them as a reader.
+expressions (tree) AS (
+  SELECT conbin::text FROM pg_constraint UNION SELECT concat(indexprs, indpred) FROM pg_index
+  UNION SELECT partexprs::text FROM pg_partitioned_table UNION SELECT stxexprs::text FROM pg_statistic_ext
+  UNION SELECT adbin::text FROM pg_attrdef JOIN pg_attribute ON (attrelid, attnum) = (adrelid, adnum)
+  WHERE attgenerated <> ''),
+called (oid) AS (
+  SELECT (regexp_matches(tree, 'funcid (\d+)', 'g'))[1]::oid FROM expressions UNION SELECT rngsubdiff FROM pg_range),
+
 -- A finding applies if its condition holds on the target.
 privileged (object, condition) AS (
   SELECT format('The role %I with BYPASSRLS', rolname), 'true' FROM moved WHERE rolbypassrls AND NOT rolsuper
@@ -53,7 +62,29 @@ obstacles (message, condition) AS (
   FROM pg_roles r WHERE rolname = :'admin' AND NOT rolsuper
   UNION SELECT format('The role %I would control the target through %s. Revoke that role.', rolname, roleid::regrole),
     'true' FROM pg_auth_members JOIN moved ON moved.oid = member
-  WHERE pg_get_userbyid(roleid) = :'admin' OR pg_get_userbyid(roleid) ~ '^pg_\w+_server_'
+  WHERE pg_get_userbyid(roleid) = :'admin' OR pg_get_userbyid(roleid) ~ '^(pg_\w+_server|shareddb)_'
+  UNION SELECT format('The name of the role %I is reserved. Rename it.', rolname), 'true' FROM pg_roles r
+  WHERE rolname = 'move_loader'
+    OR rolname = 'mover' AND (NOT (rolbypassrls OR rolreplication)
+      OR EXISTS (SELECT FROM pg_shdepend WHERE refobjid = r.oid AND deptype = 'o'))
+    OR rolname ~ '^shareddb_' AND NOT EXISTS (SELECT FROM pg_roles WHERE rolname = 'shareddb_operator' AND rolsuper)
+  UNION SELECT format('The function %s would run as ADMIN or TARGET. Review it, and set FUNCTIONS_REVIEWED=yes.',
+    oid::regprocedure), 'true' FROM called JOIN pg_proc USING (oid)
+  WHERE :'reviewed' <> 'yes'
+    AND (provolatile = 'v' OR proname ~ '_to_xml' OR proowner IN (SELECT oid FROM pg_roles WHERE NOT rolsuper))
+  UNION SELECT format('A dump omits the %s. Detach it with ALTER EXTENSION %I DROP.',
+    pg_describe_object(classid, objid, 0), extname), 'true'
+  FROM pg_depend d JOIN pg_extension e ON e.oid = d.refobjid JOIN pg_shdepend s USING (classid, objid), db
+  WHERE d.deptype = 'e' AND s.deptype = 'o' AND dbid = db.oid
+    AND s.refobjid IN (SELECT oid FROM pg_roles WHERE NOT rolsuper)
+    AND extname IN (SELECT name FROM pg_available_extension_versions WHERE superuser)
+  UNION SELECT format('The source has a publication or a slot %s. Choose another SLOT.', :'slot'), 'true'
+  WHERE :'slot' IN (SELECT pubname FROM pg_publication UNION SELECT slot_name FROM pg_replication_slots)
+  UNION SELECT 'The source needs three free slots and senders. Raise max_replication_slots and max_wal_senders.', 'true'
+  WHERE 3 > least(current_setting('max_replication_slots')::int - (SELECT count(*) FROM pg_replication_slots),
+    current_setting('max_wal_senders')::int - (SELECT count(*) FROM pg_stat_replication))
+  UNION SELECT 'The setting array_nulls = off would turn NULL into text during the copy. Reset it.', 'true'
+  WHERE :'settings'::json ->> 'array_nulls' = 'off'
   UNION SELECT format('The target lacks the extension %I. Install it on every node.', extname),
     format('%L NOT IN (SELECT name FROM pg_available_extensions)', extname) FROM pg_extension
   UNION SELECT format('The target lacks the locale %s. Install it on every node.', name),
@@ -75,7 +106,7 @@ obstacles (message, condition) AS (
   UNION SELECT format('The table %s has a type without equality, such as json. Set REPLICA IDENTITY DEFAULT.', name),
     'true' FROM :tables
   WHERE CASE WHEN streams AND relreplident = 'f' AND oid NOT IN (SELECT indrelid FROM pg_index WHERE indisprimary)
-    THEN NOT pg_temp.accepts(format('SELECT DISTINCT * FROM ONLY %s LIMIT 0', name)) END
+    THEN NOT pg_temp.accepts(format('CREATE TEMP VIEW unplanned AS SELECT DISTINCT * FROM %s', name)) END
   UNION SELECT format('The prepared transaction %L blocks the copy. Commit it or roll it back.', gid), 'true'
   FROM pg_prepared_xacts
   UNION SELECT format('The subscription %I would keep writing to the source. Disable it.', subname), 'true'
@@ -86,6 +117,16 @@ notes (message) AS (
   FROM :tables WHERE relkind = 'r' AND NOT streams
   UNION SELECT format('A cluster empties the unlogged table %s at each change of its leader.', name)
   FROM :tables WHERE relkind = 'r' AND relpersistence = 'u'
+  UNION SELECT format('A cluster restarts the unlogged sequence %s at each change of its leader.', name)
+  FROM :tables WHERE relkind = 'S' AND relpersistence = 'u'
+  UNION SELECT format('The rows of %s belong to an extension, and are neither copied nor compared.', oid::regclass)
+  FROM pg_class c JOIN pg_depend ON classid = c.tableoid AND objid = c.oid AND deptype = 'e'
+  WHERE relkind IN ('r', 'S') AND oid NOT IN (SELECT oid FROM :tables)
+  UNION SELECT format('The invalid index %s does not move.', indexrelid::regclass)
+  FROM pg_index JOIN pg_class ON oid = indexrelid WHERE relkind = 'i' AND NOT indisvalid
+  UNION SELECT format('The server''s setting %s does not move.', key)
+  FROM pg_db_role_setting, unnest(setconfig) item, split_part(item, '=', 1) key
+  WHERE (setdatabase, setrole) = (0, 0) AND NOT :'settings'::jsonb ? key
   UNION SELECT format('The materialized view %s is refreshed, not copied.', name) FROM :tables
   WHERE relkind = 'm' AND relispopulated
   UNION SELECT format('The role %I loses SUPERUSER, also in its views and functions.', rolname) FROM moved

@@ -5,17 +5,28 @@ umask 077
 : "${DATABASE:?}" "${SLOT:?}" "${ADMIN:?}" "${SOURCE:?}" "${TARGET:?}" "${MOVER_PASSWORD:?}"
 here=$(dirname "$0") state=${MOVE_DIR:-$HOME/shareddb-move}/$SLOT
 old=$ADMIN new="$TARGET dbname='$DATABASE'" server="$TARGET dbname=postgres"
+[ "$DATABASE" != postgres ] || server="$TARGET dbname=template1"
 
 # The defaults of a database or a role must not affect these sessions. SQL_ASCII turns all conversion off.
 unset PGTZ PGDATESTYLE
 export LC_ALL=C PGCLIENTENCODING=SQL_ASCII PGOPTIONS="-c search_path=pg_catalog -c role=none -c row_security=off \
 -c default_transaction_read_only=off -c statement_timeout=0 -c lock_timeout=0 -c idle_session_timeout=0 \
--c idle_in_transaction_session_timeout=0 -c standard_conforming_strings=on -c client_min_messages=warning"
+-c idle_in_transaction_session_timeout=0 -c standard_conforming_strings=on -c client_min_messages=warning \
+-c array_nulls=on"
 
 fail() { echo "$*" >&2; exit 1; }
 sql() { psql -XqAt -v ON_ERROR_STOP=1 -v slot="$SLOT" -v admin="${admin-}" -v roles="${roles-}" --dbname "$@"; }
 apply() { sql "$@" --output /dev/null --file -; }
 dump() { pg_dump --no-publications --no-subscriptions --dbname "$@"; }
+
+# A variable that is left from an earlier move must not direct a step at that database, which is in use by now.
+require_one_database() {
+  local name
+  name=$(sql "$old" -c 'SELECT current_database()')
+  [ "$name" = "$DATABASE" ] || fail "ADMIN names the database $name, but DATABASE is $DATABASE."
+  [ ! -e "$state/database" ] || [ "$(<"$state/database")" = "$DATABASE" ] ||
+    fail "The SLOT $SLOT belongs to the move of another database."
+}
 
 # Finds the target's administrator, which is DB_USER in a cluster, and the roles to copy.
 find_roles() {
@@ -44,9 +55,10 @@ entries() {
 }
 
 # An older pg_dump prints this internal column option of PostgreSQL 18.7 and 15.20 by mistake.
+# The dump also holds users' text, so a replacement must never join its neighbors into a quote.
 without_attver() {
-  sed -E '/ SET \(.*pg_attver=.*\);$/ { s/SET \(pg_attver=[0-9]+\)/RESET (n_distinct)/
-    s/pg_attver=[0-9]+, |, pg_attver=[0-9]+//; }'
+  sed -E '/ SET \([a-z0-9_=, .'\''-]+\);$/ { s/ SET \(pg_attver=[0-9]+\);$/ RESET (n_distinct);/
+    s/\(pg_attver=[0-9]+, ([^()]*\);)$/(\1/; s/, pg_attver=[0-9]+((, [^()]*)?\);)$/\1/; }'
 }
 
 definitions() {
@@ -113,14 +125,15 @@ step_check() {
   local settings findings
   PGCLIENTENCODING=UTF8
   settings=$(settings "$old")
-  findings=$(sql "$old" -v settings="$settings" -v copied="${ROLES_COPIED:-no}" --file "$here/check.sql" |
-    sql "$server" | sort -u)
+  findings=$(sql "$old" -v settings="$settings" -v copied="${ROLES_COPIED:-no}" \
+    -v reviewed="${FUNCTIONS_REVIEWED:-no}" --file "$here/check.sql" | sql "$server" | sort -u)
   [ -z "$findings" ] || echo "$findings"
   [[ $findings != Obstacle* && $findings != *$'\n'Obstacle* ]] || fail 'Remove the obstacles, and check again.'
   echo 'The check found no obstacle.'
 }
 
 step_roles() {
+  step_check | sed -n '/^Obstacle/p'
   [ "${ROLES_COPIED:-no}" = no ] || return 0
   local statements
   statements=$(sql "$old" -v passwords=copy --file "$here/roles.sql")
@@ -141,6 +154,7 @@ step_schema() {
   dump "$old" --schema-only --format custom --file "$state/archive"
   entries "$first" --create | apply "$server"
   rm -f "$state/new" "$state/copied"
+  echo "$DATABASE" >"$state/database"
   mv "$state/pending" "$state/old"
   wanted=$(settings "$old")
   actual=$(settings "$new")
@@ -233,6 +247,7 @@ SQL
 }
 
 step_compare() {
+  unchanged old # The queries must not run a function that the check has not seen.
   sql "$new" --file "$here/checksums.sql" >"$state/checksums"
   sql "$old" --file "$here/checksums.sql" >"$state/list"
   diff -a "$state/list" "$state/checksums" || fail 'The data differs.'
@@ -250,7 +265,7 @@ step_abandon() {
 
 [[ $SLOT =~ ^[a-z][a-z0-9_]*$ ]] || fail "SLOT: $SLOT (expected: lowercase letters, digits and underscores)"
 case ${1-} in
-  check | roles | schema | copy | finish | compare) find_roles; "step_$1" ;;
-  abandon) step_abandon ;;
+  check | roles | schema | copy | finish | compare) require_one_database; find_roles; "step_$1" ;;
+  abandon) require_one_database; step_abandon ;;
   *) fail "usage: $0 check|roles|schema|copy|finish|compare|abandon" ;;
 esac
