@@ -1,11 +1,11 @@
 package io.shareddb.launcher;
 
 import io.shareddb.launcher.ClusterPlan.NodePlan;
-import io.shareddb.launcher.terminal.ExitCodes;
 import io.shareddb.launcher.terminal.IoErrors;
 import io.shareddb.launcher.terminal.Terminal;
 import io.shareddb.log.io.DaemonThreads;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,6 +34,7 @@ final class Supervisor {
     private final Map<OperatorProcess, Run> runs = new HashMap<>(); // Accessed by the supervisor thread only.
     private final CountDownLatch stopped = new CountDownLatch(1);
     private volatile boolean stopping;
+    private volatile boolean rebuildFailed;
 
     /**
      * The current run of an operator.
@@ -73,10 +74,11 @@ final class Supervisor {
         if (!stopping) {
             terminal.printTimestamped(operator.node().name() + ": operator exited (" + describeExit(code) + "); see "
                     + operator.node().layout().operatorLog());
-            if (code == ExitCodes.NODE_FAILED || code == ExitCodes.CANNOT_START) {
-                operator.lastError()
-                        .ifPresent(error ->
-                                terminal.printTimestamped(operator.node().name() + ": " + error));
+            Optional<String> error = operator.lastError();
+            error.ifPresent(text -> terminal.printTimestamped(operator.node().name() + ": " + text));
+            if (error.isPresent() && Files.exists(operator.node().layout().rebuild())) {
+                rebuildFailed = true; // The node has tried every backup, which can take hours.
+                return;
             }
             scheduleRestart(operator);
         }
@@ -93,6 +95,10 @@ final class Supervisor {
 
     private static String describeExit(int code) {
         return code > 128 ? "killed by signal " + (code - 128) : "exit code " + code;
+    }
+
+    boolean hasFailedRebuild() {
+        return rebuildFailed;
     }
 
     /** Returns whether any operator has exited early at least {@code attempts} times in a row. */

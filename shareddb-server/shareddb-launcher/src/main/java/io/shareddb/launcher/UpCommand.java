@@ -406,6 +406,9 @@ final class UpCommand implements Callable<Integer> {
                 if (progressing) {
                     startNanos = System.nanoTime();
                 }
+                if (supervisor.hasFailedRebuild()) {
+                    throw startFailure("the rebuild failed for the reason above");
+                }
                 if (supervisor.isCrashLooping(MAX_ATTEMPTS)) {
                     throw startFailure("an operator exited " + MAX_ATTEMPTS + " times");
                 }

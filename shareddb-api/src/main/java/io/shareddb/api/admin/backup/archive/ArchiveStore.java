@@ -98,7 +98,7 @@ final class ArchiveStore {
                     object
                             + (cause instanceof NoSuchFileException
                                     ? " is missing"
-                                    : " is damaged (" + FailureText.of(cause) + ")"),
+                                    : " is damaged or unreadable (" + FailureText.of(cause) + ")"),
                     cause);
         }
     }

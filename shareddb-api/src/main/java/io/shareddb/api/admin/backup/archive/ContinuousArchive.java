@@ -247,9 +247,9 @@ public final class ContinuousArchive implements AutoCloseable {
                     found.gaps(),
                     found.gaps() > 0
                             ? "the archive has a gap, so the present cannot be rebuilt until the next backup"
-                            : "the cluster cannot be rebuilt until its first backup"
-                                    + (store.codec().suffix().isEmpty() ? "" : " with the current BACKUP_KEY")
-                                    + " is in " + target.name()));
+                            : "the cluster cannot be rebuilt"
+                                    + (store.codec().suffix().isEmpty() ? "" : " with BACKUP_KEY alone")
+                                    + " until its first backup is in " + target.name()));
         }
         Backup backup = oldest.get().backup();
         long from = Math.max(

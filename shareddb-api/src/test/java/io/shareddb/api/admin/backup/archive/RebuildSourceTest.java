@@ -198,7 +198,7 @@ class RebuildSourceTest {
 
         key = new BackupCodec("new", "old");
         restartWith(key);
-        assertThat(node.problem()).contains("first backup with the current BACKUP_KEY");
+        assertThat(node.problem()).contains("with BACKUP_KEY alone");
         assertThat(rebuild("latest")).containsExactly("backup of 4", "log to a-6");
 
         target.backUp(node);
