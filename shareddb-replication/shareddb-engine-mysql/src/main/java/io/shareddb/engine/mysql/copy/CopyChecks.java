@@ -12,12 +12,19 @@ import io.shareddb.engine.mysql.sql.Quoting;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Pattern;
 
 /** Refuses a copy of rows that would differ from its source. Stateless. */
 public final class CopyChecks {
     // With these words in its comment, a column's values may change in a copy.
     public static final String JSON_AS_TEXT = "copy as text";
     public static final String RECOMPUTE = "recompute in copies";
+
+    // MariaDB prints some literals without escapes, so a table's author can put any text into an expression. Without
+    // a default database, a qualified name or a query, that text reaches no routine and no other table.
+    private static final String INERT = "(?<!\\w)(\\d+\\.\\d*|(oracle|mariadb)_schema\\.)" + Quoting.OR_QUOTED;
+    private static final Pattern UNSAFE = Pattern.compile(
+            "(?i)[^\\w (),+*/%<>=!&|^~-]|/\\*|--( |$)|select|into\\b|load_file|sleep|benchmark|_lock|wait");
 
     private static final int XA_ATTEMPTS = 40;
     private static final long XA_PAUSE_NANOS = 50_000_000;
@@ -85,6 +92,10 @@ public final class CopyChecks {
     private static void checkStored(BulkConnection reader, TableName table, String name) throws IOException {
         String ddl = ShowCreateReader.table(reader, table);
         String computed = new TableDefinition(table.database(), table.name(), ddl).storedExpression(name);
+        if (UNSAFE.matcher(computed.replaceAll(INERT, "x")).find()) {
+            throw new EngineException("cannot copy the generated column " + table.quoted() + "." + name
+                    + ": the engine prints its expression ambiguously. Define it without character set introducers");
+        }
         // The recursive part converts each result to the column's type, as an INSERT does.
         String sql = """
                 WITH RECURSIVE shareddb (shareddb_old, shareddb_new, shareddb_step) AS (

@@ -5,6 +5,7 @@ import static io.shareddb.engine.mysql.relay.ReplicationFixture.checksums;
 import static io.shareddb.engine.mysql.relay.ReplicationFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.shareddb.engine.Credentials;
@@ -129,6 +130,49 @@ class SnapshotIT {
                     "INSERT INTO shop.t VALUES (JSON_ARRAY(NOW()))",
                     "ALTER TABLE shop.t MODIFY j JSON COMMENT 'copy as text'");
             source.writeTo(new ByteArrayOutputStream(), progress -> {});
+        }
+    }
+
+    @Test
+    @Tag(Tags.NIGHTLY)
+    void onlyStoredColumnsThatWouldChangeStopARowCopy() throws Exception {
+        try (TestEngine engine = TestEngine.started(directory)) {
+            engine.administration().openForWrites();
+            engine.execute("CREATE DATABASE shop CHARSET utf8mb4", """
+                    CREATE TABLE shop.t (n INT, at TIMESTAMP NULL, f FLOAT AS (n / 7.0) STORED,
+                      d DECIMAL(5,2) AS (n / 3) STORED, c CHAR(9) AS (CONCAT(n, 'é''; ')) STORED,
+                      cut VARCHAR(2) AS (REPEAT(n, 9)) STORED, e ENUM('x', 'Y') AS (IF(n, 'y', 'x')) STORED,
+                      j JSON AS (JSON_OBJECT('a.b', n / 2)) STORED, day DATE AS (DATE(at)) STORED)""");
+            engine.execute("INSERT IGNORE INTO shop.t (n) VALUES (5), (NULL)");
+            SnapshotSource source = engine.administration().snapshotSource();
+            source.writeTo(new ByteArrayOutputStream(), progress -> {});
+
+            String day = "ALTER TABLE shop.t MODIFY day DATE AS (DATE(at)) STORED COMMENT 'recompute in copies'";
+            engine.execute("SET time_zone = '+09:00'", "INSERT INTO shop.t (at) VALUES ('2024-05-02 03:00')");
+            assertThatThrownBy(() -> source.writeTo(new ByteArrayOutputStream(), progress -> {}))
+                    .hasMessageContaining("generated column `shop`.`t`.`day`");
+            engine.execute("SET time_zone = '+09:00', sql_mode = ''", day);
+            source.writeTo(new ByteArrayOutputStream(), progress -> {});
+        }
+    }
+
+    @Test
+    @Tag(Tags.MARIADB)
+    @Tag(Tags.NIGHTLY)
+    void aRowCopyCallsNoFunctionThatALiteralHides() throws Exception {
+        try (TestEngine engine = TestEngine.started(directory)) {
+            engine.administration().openForWrites();
+            engine.execute(
+                    "CREATE DATABASE shop",
+                    "CREATE TABLE shop.calls (account TEXT) ENGINE=MyISAM",
+                    "CREATE FUNCTION shop.f() RETURNS TEXT READS SQL DATA SQL SECURITY INVOKER"
+                            + " BEGIN INSERT INTO shop.calls VALUES (CURRENT_USER()); RETURN ''; END",
+                    "CREATE TABLE shop.t (s BLOB, g BLOB AS (CONCAT(s, _binary'a'''',shop.f(),''''b')) STORED)",
+                    "INSERT INTO shop.t (s) VALUES ('')");
+            SnapshotSource source = engine.administration().snapshotSource();
+            Throwable failure = catchThrowable(() -> source.writeTo(new ByteArrayOutputStream(), progress -> {}));
+            assertThat(engine.query("SELECT * FROM shop.calls")).isEmpty();
+            assertThat(failure).hasMessageContaining("ambiguously");
         }
     }
 
