@@ -60,8 +60,8 @@ public final class HttpPeerClient
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration OPERATION_TIMEOUT = Duration.ofSeconds(20);
-    private static final Duration SNAPSHOT_START_TIMEOUT = Duration.ofSeconds(60);
-    private static final Duration SNAPSHOT_READ_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration ROW_COPY_TIMEOUT = Duration.ofMinutes(10); // A donor is silent during its checks.
+    private static final Duration FILE_COPY_TIMEOUT = Duration.ofSeconds(60);
 
     /** A watched peer is unreachable after this time without a line. */
     private static final Duration SILENCE_TIMEOUT = Duration.ofMillis(3_500);
@@ -292,9 +292,10 @@ public final class HttpPeerClient
 
     @Override
     public InputStream open(Member donor, SnapshotFormat format) throws IOException {
+        Duration timeout = format == SnapshotFormat.FILES ? FILE_COPY_TIMEOUT : ROW_COPY_TIMEOUT;
         String path = format == SnapshotFormat.FILES ? "/v1/snapshot?form=files" : "/v1/snapshot";
         HttpRequest request = newRequest(donor.clusterAddress(), "GET", path, new byte[0])
-                .timeout(SNAPSHOT_START_TIMEOUT)
+                .timeout(timeout)
                 .build();
         HttpResponse<InputStream> response;
         try {
@@ -314,7 +315,7 @@ public final class HttpPeerClient
             body.close();
             throw new IOException(e.getMessage(), e);
         }
-        return new ReadTimeoutInputStream(body, SNAPSHOT_READ_TIMEOUT, timer);
+        return new ReadTimeoutInputStream(body, timeout, timer);
     }
 
     @Override
