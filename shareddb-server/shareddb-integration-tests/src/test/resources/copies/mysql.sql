@@ -62,7 +62,8 @@ INSERT INTO zoned (id) VALUES (1);
 USE shop;
 CREATE TABLE computed (id INT PRIMARY KEY, a INT INVISIBLE DEFAULT 7, v INT AS (a + 1) VIRTUAL,
     `odd ``col` VARCHAR(20) DEFAULT (CONCAT('x', 'y')), at TIMESTAMP NULL, whole INT AS (a / 4) STORED,
-    third DECIMAL(5,2) AS (a / 3) STORED, near FLOAT AS (a / 7) STORED, day DATE AS (DATE(at)) STORED,
+    third DECIMAL(5,2) AS (a / 3) STORED, near FLOAT AS (a / 7) STORED,
+    day DATE AS (DATE(at)) STORED /*M! COMMENT 'recompute in copies' */,
     label CHAR(40) AS (CONCAT(`odd ``col`, ') STORED é ')) STORED,
     CONSTRAINT positive CHECK (a > 0), INDEX (v DESC), FULLTEXT (`odd ``col`));
 INSERT INTO computed (id, a, at) VALUES (0, 5, '2024-05-01 12:00'), (2, 6, NULL);
@@ -106,7 +107,7 @@ USE shop;
 CREATE FUNCTION f_latin1() RETURNS TEXT DETERMINISTIC RETURN HEX('é€Ã¼');
 CREATE VIEW v_latin1 AS SELECT HEX('é€Ã¼') AS `é`, f_latin1() AS f;
 CREATE EVENT `café` ON SCHEDULE EVERY 1 DAY STARTS '2037-01-01' COMMENT 'thé' DO SET @word = 'café';
--- A known limit: MySQL writes such a name to its binlog in the wrong character set.
+-- A MySQL cluster refuses this name, which its binlog would have in the wrong character set.
 mariadb: CREATE PROCEDURE `crème`(n INT) SELECT 'brûlée';
 -- client Cp1250
 USE shop;

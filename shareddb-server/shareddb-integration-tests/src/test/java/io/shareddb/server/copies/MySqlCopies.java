@@ -163,8 +163,8 @@ final class MySqlCopies implements CopyFamily {
         if (!EngineUnderTest.isMySql() || BY_ROWS.contains(route)) { // It would make MySQL copy rows instead of files.
             obstacles.add(NOT_TRANSACTIONAL);
         }
-        // A known limit: the applier of MariaDB 11.4 computes stored columns again, so its followers differ at once.
-        if (EngineUnderTest.isMySql() || FROM_LEADER.contains(route) || route == Route.UPGRADE) {
+        // A cluster of MariaDB 11.2 or newer refuses to create this column.
+        if (EngineUnderTest.isMySql() || route == Route.IMPORT || route == Route.UPGRADE) {
             obstacles.add(STORED_IN_ANOTHER_ZONE);
         }
         obstacles.add(EngineUnderTest.isMySql() ? TYPED_JSON : VERSIONED);

@@ -9,10 +9,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Finds the DDL statements for tables, databases and accounts in an SQL text. Stateless. */
 public final class DdlParser {
@@ -243,6 +246,51 @@ public final class DdlParser {
             }
         }
         return "";
+    }
+
+    /** Returns the SQL conditions under which a stored column without {@code optOut} depends on the time zone. */
+    public static Stream<String> localTimeConditions(
+            String ddl, boolean backslashEscapes, String optOut, UnaryOperator<String> wasTimestamp) {
+        StatementTokens tokens = new StatementTokens(ddl, backslashEscapes);
+        Set<String> declared = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+        List<Integer> inputs = new ArrayList<>();
+        for (int i = 0; i < tokens.size(); i++) {
+            int end = tokens.is(i, "AS") && tokens.isSymbol(i + 1, '(') ? tokens.closingParenthesis(i + 1) + 1 : -1;
+            if (tokens.is(i, "TIMESTAMP")) {
+                declared.add(tokens.get(i - 1).text());
+            } else if ((tokens.is(end, "STORED") || tokens.is(end, "PERSISTENT"))
+                    && !tokens.text(end, tokens.endOfItem(end)).contains(optOut)) {
+                if (tokens.normalizedText(i - 6, i).matches("(?i).* TIMESTAMP[ ()\\d]*(GENERATED ALWAYS)?")) {
+                    return Stream.of("TRUE");
+                }
+                IntStream.range(i + 2, end).forEach(inputs::add);
+            }
+        }
+        return inputs.stream().map(i -> {
+            String name = tokens.get(i).text();
+            String input = declared.contains(name) ? "TRUE" : wasTimestamp.apply(name);
+            boolean inert = tokens.is(i - 2, "ISNULL") || tokens.is(i + 1, "IS") || tokens.isSymbol(i + 1, '(');
+            inert |= tokens.text(i, i + 1).matches("(?s)'.*|\\p{Punct}|\\d+");
+            return tokens.is(i - 2, "UNIX_TIMESTAMP") ? "NOT " + input : inert ? "FALSE" : input;
+        });
+    }
+
+    /** Returns whether {@code sql} defines a routine or a view whose name, definer or comment is not ASCII. */
+    public static boolean hasNonAsciiHeader(String sql, boolean backslashEscapes) {
+        StatementTokens tokens = new StatementTokens(sql, backslashEscapes);
+        for (int verb = 0; verb < tokens.size(); verb = tokens.endOfStatement(verb) + 1) {
+            String kind = objectKind(tokens, verb);
+            boolean routine = tokens.is(verb, "CREATE") && (kind.equals("PROCEDURE") || kind.equals("FUNCTION"));
+            boolean header = true;
+            for (int i = verb; (routine || kind.equals("VIEW")) && !tokens.isEnd(i); i++) {
+                header &= routine ? !tokens.isSymbol(i, '(') || tokens.is(i - 1, "CURRENT_USER") : !tokens.is(i, "AS");
+                if ((header || tokens.is(i - 1, "COMMENT"))
+                        && !tokens.text(i, i + 1).matches("\\p{ASCII}*")) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     private static boolean beginsBody(StatementTokens tokens, int index) {

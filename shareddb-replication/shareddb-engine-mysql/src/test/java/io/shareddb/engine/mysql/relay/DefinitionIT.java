@@ -28,6 +28,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.assertj.core.api.SoftAssertions;
@@ -93,6 +94,7 @@ class DefinitionIT {
                 run(session, "SELECT * FROM renamed");
                 runRandomDdl(fixture, session, new Random(seed));
                 checkDynamicSql(fixture, session);
+                checkStoredColumns(fixture.flavor.ddl(), session);
                 rollBackDuringCopy(fixture, leader, session);
                 addSerialColumnDuringWrites(fixture, leader, session);
                 run(session, "SET innodb_ft_enable_stopword = 0");
@@ -174,6 +176,30 @@ class DefinitionIT {
 
             run(leader, block.formatted("a',1) FOR DROP DATABASE d #"));
             awaitRefusal(follower);
+        }
+    }
+
+    private static void checkStoredColumns(DdlDialect dialect, Connection session) throws SQLException {
+        String columns = "ts TIMESTAMP NULL, dt DATETIME, day DATE AS (DATE(dt)) STORED";
+        run(session, "CREATE TABLE zoned (" + columns + ")");
+        String version = session.getMetaData().getDatabaseProductVersion();
+        boolean recomputes = !version.matches("(10|11\\.[01])\\..*");
+        Map<String, Boolean> dependsOnZone = Map.of(
+                "g DATE AS (DATE(ts)) STORED", true,
+                "g CHAR(30) GENERATED ALWAYS AS (`TS`) PERSISTENT", true,
+                "g TIMESTAMP(6) AS (dt) STORED", true,
+                "g INT AS (UNIX_TIMESTAMP(dt)) STORED", true,
+                "g DATE AS (DATE(ts)) STORED COMMENT 'recompute in copies'", false,
+                "g DATE AS (DATE(ts)) VIRTUAL", false,
+                "g INT AS (UNIX_TIMESTAMP(ts)) STORED", false,
+                "g TEXT AS (IF(ts IS NULL OR ISNULL(ts), 'ts', dt)) STORED", false);
+        for (var column : dependsOnZone.entrySet()) {
+            for (String start : List.of("CREATE TABLE z (" + columns + ", ", "ALTER TABLE zoned ADD (")) {
+                String sql = start + column.getKey() + ")";
+                assertThat(rewrite(dialect, session, sql).refusal().isPresent())
+                        .as(sql)
+                        .isEqualTo(recomputes && column.getValue());
+            }
         }
     }
 
@@ -520,6 +546,21 @@ class DefinitionIT {
                             .as(sql)
                             .isEmpty();
                     run(session, sql);
+                }
+                DdlDialect dialect = fixture.flavor.ddl();
+                for (String charset : List.of("latin1", "utf8mb4")) {
+                    run(session, "SET character_set_client = " + charset);
+                    for (String sql : List.of(
+                            "CREATE PROCEDURE `crème`() DO 1",
+                            "CREATE FUNCTION f() RETURNS INT COMMENT 'thé' RETURN 1",
+                            "ALTER VIEW v (é) AS SELECT 1")) {
+                        assertThat(rewrite(dialect, session, sql).refusal().isPresent())
+                                .as(sql)
+                                .isEqualTo(charset.equals("latin1"));
+                    }
+                    assertThat(rewrite(dialect, session, "CREATE PROCEDURE p(é INT) DO 'é'")
+                                    .refusal())
+                            .isEmpty();
                 }
                 run(session, "SET insert_id = 3");
                 for (String sql : List.of(

@@ -51,6 +51,8 @@ final class MySqlDdlDialect implements DdlDialect {
             "moving AUTO_INCREMENT to a new column", "counters differ by node; add the option AUTO_INCREMENT=n");
     private static final Refusal ANSI_REFUSAL = new Refusal(
             "CREATE TABLE ... SELECT if sql_mode may be ANSI", "table options would be lost; use INSERT ... SELECT");
+    private static final Refusal HEADER_REFUSAL = new Refusal(
+            "a non-ASCII name or comment in this character set", "MySQL would garble it on other nodes; use utf8mb4");
     private static final Refusal INSERT_ID_REFUSAL =
             new Refusal("this definition under insert_id", "send SET insert_id = 0 before it");
     private static final Refusal CONNECTION_ID_REFUSAL =
@@ -121,6 +123,10 @@ final class MySqlDdlDialect implements DdlDialect {
         List<DdlStatement> statements = DdlParser.parse(text, backslashEscapes);
         EarlierStatements earlier = new EarlierStatements(statements.isEmpty() ? "" : text, backslashEscapes);
         Set<Hazard> hazards = new LinkedHashSet<>();
+        if (DdlParser.hasNonAsciiHeader(text, backslashEscapes)) { // The binlog has this part in UTF-8.
+            hazards.add(
+                    new Hazard("@@character_set_client NOT IN ('utf8','utf8mb3','utf8mb4','binary')", HEADER_REFUSAL));
+        }
         for (DdlStatement ddl : statements) {
             if (ddl.placement() != Placement.NESTED) {
                 earlier.readUpTo(ddl.begin());

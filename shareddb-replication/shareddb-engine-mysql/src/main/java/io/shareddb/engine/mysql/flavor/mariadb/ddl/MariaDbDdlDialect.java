@@ -34,8 +34,7 @@ public final class MariaDbDdlDialect implements DdlDialect {
         Optional<Prepared> source = preparedFromExpression(sql, backslashEscapes);
         boolean needsPrivilege =
                 source.isPresent() || sql.toUpperCase(Locale.ROOT).contains("INVOKER");
-        String facts =
-                SessionFacts.probeExpression(DdlParser.parse(sql, backslashEscapes), backslashEscapes, needsPrivilege);
+        String facts = SessionFacts.probeExpression(sql, backslashEscapes, needsPrivilege);
         String prepared = source.map(first -> "IF(LENGTH(" + first.expression() + ")>" + MAX_PREPARED_BYTES
                         + ",NULL,HEX(CONVERT(" + first.expression() + " USING utf8mb4))),@@character_set_client")
                 .orElse("NULL");

@@ -1,5 +1,6 @@
 package io.shareddb.engine.mysql.flavor.mariadb.ddl;
 
+import io.shareddb.engine.mysql.copy.CopyChecks;
 import io.shareddb.engine.mysql.sql.DdlParser;
 import io.shareddb.engine.mysql.sql.DdlParser.DdlStatement;
 import io.shareddb.engine.mysql.sql.DdlSetting;
@@ -7,6 +8,7 @@ import io.shareddb.engine.mysql.sql.DefaultExpression.Source;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -21,6 +23,7 @@ record SessionFacts(Set<String> tokens) {
     static final String OPTION_HIDING_MODES =
             "'ANSI(?!_)|ORACLE|MSSQL|DB2|MAXDB|POSTGRESQL|MYSQL[0-9]+|NO_[A-Z]+_OPTIONS'";
 
+    private static final String TIMESTAMP_NAMED = "data_type='timestamp' AND column_name=";
     private static final String HAS_SUPER =
             "EXISTS(SELECT 1 FROM information_schema.user_privileges WHERE privilege_type='SUPER'"
                     + " AND BINARY REPLACE(grantee,CHAR(39),SPACE(0))=CURRENT_USER())";
@@ -40,6 +43,8 @@ record SessionFacts(Set<String> tokens) {
         RENAMES_TEMPORARY,
         /** One of the altered tables is partitioned. */
         PARTITIONED,
+        /** A stored generated column would depend on the session's time zone. */
+        STORES_LOCAL_TIME,
         /** For one of the altered tables, adding any column requires a table copy. */
         COPIES
     }
@@ -49,7 +54,7 @@ record SessionFacts(Set<String> tokens) {
     }
 
     /** Returns an SQL expression that evaluates to the comma-separated facts. */
-    static String probeExpression(List<DdlStatement> statements, boolean backslashEscapes, boolean needsPrivilege) {
+    static String probeExpression(String sql, boolean backslashEscapes, boolean needsPrivilege) {
         Set<String> facts = new LinkedHashSet<>();
         facts.add(tokenIf("NOT FIND_IN_SET('UTF8_IS_UTF8MB3',@@old_mode)", Fact.UTF8_IS_UTF8MB4));
         facts.add(tokenIf("FIND_IN_SET('ORACLE',@@sql_mode)", Fact.ORACLE));
@@ -63,7 +68,14 @@ record SessionFacts(Set<String> tokens) {
             String differs = "NOT (" + setting.matchesGlobalCondition() + ")";
             facts.add(tokenIf(requiresVersion112(setting) ? "0 /*M!110200 OR " + differs + " */" : differs, setting));
         }
-        for (DdlStatement ddl : statements) {
+        for (DdlStatement ddl : DdlParser.parse(sql, backslashEscapes)) {
+            String text = sql.substring(ddl.head(), ddl.end());
+            UnaryOperator<String> wasTimestamp = column -> ddl.alter()
+                    .map(alter -> TableExpressions.of(alter.database(), alter.name(), backslashEscapes))
+                    .map(table -> table.has("columns", TIMESTAMP_NAMED + SqlBlock.literal(column, backslashEscapes)))
+                    .orElse("FALSE");
+            DdlParser.localTimeConditions(text, backslashEscapes, CopyChecks.RECOMPUTE, wasTimestamp)
+                    .forEach(condition -> facts.add(tokenIf(condition, Fact.STORES_LOCAL_TIME)));
             if (ddl.placement() == DdlParser.Placement.FIRST && !ddl.renames().isEmpty()) {
                 facts.add(tokenIf(
                         TableExpressions.anyTemporary(ddl.renames(), backslashEscapes), Fact.RENAMES_TEMPORARY));
