@@ -51,7 +51,7 @@ prepare_lanes() {
         scratch=$(mktemp -d /dev/shm/shareddb.XXXXXX)
     fi
     for family in mysql postgresql mongodb; do
-        ./shareddb prepare --engine $family # The class archive halves the start time of each operator.
+        ./shareddb prepare --engine $family # The class cache halves the start time of each operator.
     done
 }
 

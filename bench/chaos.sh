@@ -7,7 +7,7 @@ cd "$(dirname "$0")/.."
 mvn -B -q -DskipTests -pl :shareddb-integration-tests -am package dependency:build-classpath \
     -Dmdep.outputFile=target/test.classpath -Dmdep.includeScope=test
 family=$(echo " $*" | sed -n 's/.* --engine[ =]\([a-z]*\).*/\1/p')
-./shareddb prepare --engine "${family:-mysql}" || true # records the class archive, with which operators restart faster
+./shareddb prepare --engine "${family:-mysql}" || true # records the class cache, with which operators restart faster
 cd shareddb-server/shareddb-integration-tests
 exec java -Xmx512m -XX:+UseSerialGC -Dshareddb.launcher=../shareddb-launcher/target/shareddb-server.jar \
     -cp "target/test-classes:$(cat target/test.classpath)" io.shareddb.server.chaos.Chaos "$@"

@@ -165,7 +165,7 @@ class Drill:
 
     def _create_cluster(self, name, settings):
         cluster = Cluster(self._testbed, name, engine_binary=self._family.binary, start=False,
-                          environment=self._settings | settings, archive_classes=not self._options.tiny)
+                          environment=self._settings | settings, cache_classes=not self._options.tiny)
         for node in cluster.nodes:
             node.directory = node.environment["DATA_DIR"] = self._machine.path / name / node.name
         return cluster

@@ -196,12 +196,12 @@ class Cluster:
     """A Shared DB cluster that runs from a checkout."""
 
     def __init__(self, testbed, name="cluster", checkout=CHECKOUT, size=3, engine_binary=None, environment=None,
-                 start=True, archive_classes=True):
+                 start=True, cache_classes=True):
         """`environment` contains settings and other variables for all operators."""
         self._testbed, checkout = testbed, pathlib.Path(checkout).resolve()
         family = (environment or {}).get("ENGINE_FAMILY", "mysql")
         # This command builds once, instead of in each node.
-        run(checkout / "shareddb", "prepare", "--engine", family, *(() if archive_classes else ("--help",)),
+        run(checkout / "shareddb", "prepare", "--engine", family, *(() if cache_classes else ("--help",)),
             *(("--engine-binary", engine_binary) if engine_binary else ()))
         self.nodes = [Node(testbed, name, f"node{number + 1}", checkout) for number in range(size)]
         common = {"CLUSTER_SIZE": size, "PEERS": ",".join(f"{HOST}:{node.cluster_port}" for node in self.nodes)}

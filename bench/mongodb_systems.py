@@ -30,7 +30,7 @@ class SharedDb(Cluster):
     """Three nodes with the default timing."""
 
     def __init__(self, testbed, mongod, name="cluster", checkout=CHECKOUT):
-        super().__init__(testbed, name, checkout, engine_binary=mongod, archive_classes=False,
+        super().__init__(testbed, name, checkout, engine_binary=mongod, cache_classes=False,
                          environment={"ENGINE_FAMILY": "mongodb", "ENGINE_MEMORY": f"{CACHE_MEGABYTES}MiB"})
 
     def connect(self, ports=None, **options):

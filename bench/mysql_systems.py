@@ -122,7 +122,7 @@ class Family:
 
     def targets(self, baseline):
         def cluster(name, checkout):
-            return Cluster(self._testbed, name, checkout, engine_binary=self._binary, archive_classes=False)
+            return Cluster(self._testbed, name, checkout, engine_binary=self._binary, cache_classes=False)
 
         ours = node_targets("Shared DB", cluster("cluster", CHECKOUT))
         if baseline:

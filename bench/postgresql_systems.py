@@ -66,7 +66,7 @@ class SharedDb(Cluster):
     """Three nodes with the default settings."""
 
     def __init__(self, testbed, programs, name="cluster", checkout=CHECKOUT, **settings):
-        super().__init__(testbed, name, checkout, engine_binary=programs / "postgres", archive_classes=False,
+        super().__init__(testbed, name, checkout, engine_binary=programs / "postgres", cache_classes=False,
                          environment={"ENGINE_FAMILY": "postgresql", "DB_USER": USER, **settings})
 
     def engine_settings(self):

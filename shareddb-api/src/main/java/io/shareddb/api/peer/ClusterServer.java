@@ -121,7 +121,7 @@ public final class ClusterServer implements AutoCloseable {
                 .blocking(
                         "POST",
                         "/v1/marker",
-                        exchange -> JsonResponses.sendJson(exchange, 200, Futures.await(service.archiveMarker())))
+                        exchange -> JsonResponses.sendJson(exchange, 200, Futures.await(service.captureMarker())))
                 .blocking(
                         "POST",
                         "/v1/fence",

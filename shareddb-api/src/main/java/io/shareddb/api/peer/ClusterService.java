@@ -52,8 +52,8 @@ public interface ClusterService extends OperationService {
      */
     CompletionStage<PasswordResult> changePassword(PasswordRequest request);
 
-    /** See {@link io.shareddb.cluster.role.Role#archiveMarker}. */
-    CompletionStage<Long> archiveMarker();
+    /** See {@link io.shareddb.cluster.role.Role#captureMarker}. */
+    CompletionStage<Long> captureMarker();
 
     /** Returns this leader's current fence. The stage fails unless this node accepts writes and has a quorum. */
     CompletionStage<WriteFence> writeFence();

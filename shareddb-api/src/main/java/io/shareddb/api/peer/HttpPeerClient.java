@@ -212,8 +212,8 @@ public final class HttpPeerClient
         return send(leader, "POST", "/v1/password", Json.toBytes(request), OPERATION_TIMEOUT, PasswordResult.class);
     }
 
-    /** Calls {@link ClusterService#archiveMarker} on the leader. */
-    public CompletionStage<Long> archiveMarker(PeerAddress leader) {
+    /** Calls {@link ClusterService#captureMarker} on the leader. */
+    public CompletionStage<Long> captureMarker(PeerAddress leader) {
         return send(leader, "POST", "/v1/marker", new byte[0], OPERATION_TIMEOUT, Long.class);
     }
 

@@ -159,7 +159,7 @@ class ClusterServerTest {
         }
 
         @Override
-        public CompletionStage<Long> archiveMarker() {
+        public CompletionStage<Long> captureMarker() {
             return CompletableFuture.completedFuture(17L);
         }
 
@@ -273,7 +273,7 @@ class ClusterServerTest {
         await(client.announce(address, replica));
         assertThat(announced).containsExactly(replica);
         assertThat(await(client.fetchReport(address)).log()).isEqualTo(log);
-        assertThat(await(client.archiveMarker(address))).isEqualTo(17);
+        assertThat(await(client.captureMarker(address))).isEqualTo(17);
         DrainRequest drain = new DrainRequest("a", true);
         assertThat(await(client.drain(address, drain))).isEqualTo(drain);
         assertThat(client.transfer(address, new TransferRequest("b", false)))

@@ -1,6 +1,6 @@
 package io.shareddb.cluster.member;
 
-import io.shareddb.log.archive.LogMark;
+import io.shareddb.log.position.LogMark;
 
 /**
  * The archived state with which a rebuilt cluster starts.

@@ -13,7 +13,7 @@ import io.shareddb.log.LogCorruptException;
 import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.Position;
-import io.shareddb.log.archive.OfflineHistory;
+import io.shareddb.log.history.OfflineHistory;
 import io.shareddb.log.position.PositionCodec;
 import io.shareddb.log.raft.OfflineLog;
 import java.io.IOException;
@@ -47,7 +47,7 @@ public final class Survivor implements AutoCloseable {
      * @param location the human-readable location of the files
      * @param store the node's persistent state
      * @param logDirectory the directory of the Raft log, which must not be running
-     * @param archiveDirectory the directory of the log's indexes
+     * @param historyDirectory the directory of the log's indexes
      * @param families the position codecs of all engine types that may have written to the log
      * @throws RecoveryException if the node was not a cluster member, or its log is unusable
      */
@@ -55,7 +55,7 @@ public final class Survivor implements AutoCloseable {
             String location,
             StateStore store,
             Path logDirectory,
-            Path archiveDirectory,
+            Path historyDirectory,
             Collection<? extends PositionCodec> families)
             throws IOException {
         Membership membership = LocalNode.lastMembership(store)
@@ -65,7 +65,7 @@ public final class Survivor implements AutoCloseable {
         try {
             OfflineLog log = OfflineLog.open(logDirectory);
             try {
-                OfflineHistory history = new OfflineHistory(archiveDirectory, families, log.latestSnapshot());
+                OfflineHistory history = new OfflineHistory(historyDirectory, families, log.latestSnapshot());
                 log.read(history);
                 return new Survivor(location, store, membership, log, history);
             } catch (IOException | RuntimeException e) {

@@ -14,9 +14,9 @@ import io.shareddb.cluster.role.tuning.ParallelApplyTuner;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineState;
 import io.shareddb.engine.RelayEngine;
-import io.shareddb.log.archive.TransactionArchive;
-import io.shareddb.log.archive.TransactionCursor;
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.ReadableHistory;
+import io.shareddb.log.history.TransactionCursor;
+import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.position.EnginePosition;
 import java.time.Duration;
@@ -78,12 +78,12 @@ final class FollowerState {
         this.reseeding = reseeding;
         this.durability = durability;
         this.health = new EngineHealthMonitor(
-                context.executor(), context.archive(), context.settings().pollInterval());
+                context.executor(), context.history(), context.settings().pollInterval());
         RoleDependencies dependencies = context.dependencies();
         this.reconciler = new Reconciler(
                 dependencies.selfId(),
                 dependencies.engine(),
-                dependencies.archive(),
+                dependencies.history(),
                 context.settings().replayLimit(),
                 savedState,
                 commitHorizon,
@@ -107,7 +107,7 @@ final class FollowerState {
 
     /** Returns whether an epoch has opened since the engine was found ahead, so that its surplus may be void. */
     boolean isAheadOfAnEarlierEpoch() {
-        return isAhead() && aheadOfEpoch != context.archive().committed().epoch();
+        return isAhead() && aheadOfEpoch != context.history().committed().epoch();
     }
 
     /** Counts a failed promotion of an engine that is ahead of the log. */
@@ -201,7 +201,7 @@ final class FollowerState {
             return;
         }
         long applied = health.progress().seq();
-        long committed = context.archive().committed().seq();
+        long committed = context.history().committed().seq();
         applyTuner.sample(context.nanoTime(), committed, applied).ifPresent(parallel -> {
             log.info(
                     "{} applies transactions {}: seq={} committed={}",
@@ -301,16 +301,16 @@ final class FollowerState {
 
     /** Returns whether the engine must not follow now, because it crashes on the transaction after {@code from}. */
     private boolean crashesOnNextTransaction(EnginePosition from) {
-        TransactionArchive archive = context.archive();
-        long seq = archive.resolve(from).nextSeq();
-        if (seq > archive.committed().seq()) {
+        ReadableHistory history = context.history();
+        long seq = history.resolve(from).nextSeq();
+        if (seq > history.committed().seq()) {
             crashDetector.reset(); // There was nothing to apply.
             return false;
         }
         if (crashDetector.detectRepeatedCrash(seq, context.supervisor().exitCount())) {
             String reason = "the engine exited "
                     + (crashDetector.consecutiveCrashes() == 1 ? "once" : crashDetector.consecutiveCrashes() + " times")
-                    + " before it had applied " + describe(archive, seq);
+                    + " before it had applied " + describe(history, seq);
             log.warn("{}: {}", context.selfId(), reason);
             context.statusReason().set(reason);
             if (crashDetector.needsReseed()) {
@@ -322,8 +322,8 @@ final class FollowerState {
         return !crashDetector.isRetryDue(context.wake());
     }
 
-    private String describe(TransactionArchive archive, long seq) {
-        try (TransactionCursor cursor = archive.read(seq)) {
+    private String describe(ReadableHistory history, long seq) {
+        try (TransactionCursor cursor = history.read(seq)) {
             TransactionRecord next = cursor.next(Duration.ZERO);
             return next == null
                     ? "seq=" + seq
@@ -351,7 +351,7 @@ final class FollowerState {
         }
         state.originated().ifPresent(last -> savedState.setLastAheadTransaction(last.text()));
         dataState = DataState.AHEAD;
-        aheadOfEpoch = context.archive().committed().epoch();
+        aheadOfEpoch = context.history().committed().epoch();
         reconcileBackOff.reset();
         context.statusReason().set(aheadResult.description() + ": this node was the last leader and is appending it");
         log.warn(
@@ -375,7 +375,7 @@ final class FollowerState {
         }
         long seq = health.progress().seq();
         int stopCount = applierStops.recordStop(seq);
-        String reason = "the applier stopped at " + describe(context.archive(), seq + 1) + ": " + stopReason;
+        String reason = "the applier stopped at " + describe(context.history(), seq + 1) + ": " + stopReason;
         log.warn("{}: {} (times={})", context.selfId(), reason, stopCount);
         if (applierStops.needsReseed()) {
             reseeding.requestForApplier(seq, reason + RESEED_ADVICE);

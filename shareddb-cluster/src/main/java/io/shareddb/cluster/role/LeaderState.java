@@ -192,7 +192,7 @@ final class LeaderState {
                 "{} is the leader: epoch={} seq={} after={}ms",
                 context.selfId(),
                 current.term(),
-                context.archive().committed().seq(),
+                context.history().committed().seq(),
                 context.millisSince(current.startedNanos()));
     }
 
@@ -242,7 +242,7 @@ final class LeaderState {
         if (!current.stoppedFollowing() && reasonToYield() != null) {
             return reasonToYield();
         }
-        long index = context.archive().committed().logIndex();
+        long index = context.history().committed().logIndex();
         boolean awaitsLog =
                 current.nextStep() == Promotion.Step.AWAIT_EPOCH || current.nextStep() == Promotion.Step.AWAIT_CAPTURED;
         if (awaitsLog && index != lastSeenCommitIndex) { // A large backlog is making progress, so restart the timeout.

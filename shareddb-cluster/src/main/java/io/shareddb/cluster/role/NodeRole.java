@@ -13,7 +13,7 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineInfo;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
-import io.shareddb.log.archive.LeadershipListener;
+import io.shareddb.log.history.LeadershipListener;
 import io.shareddb.log.position.EnginePosition;
 import java.time.Duration;
 import java.util.Optional;
@@ -74,11 +74,11 @@ public final class NodeRole implements Role {
         this.context = new RoleContext(
                 dependencies, settings, executor, inputs, supervisor, statusReason, this::wake, this::publish);
         PersistentRoleState savedState = new PersistentRoleState(dependencies.store());
-        Adoption adoption = new Adoption(dependencies.selfId(), dependencies.adopted(), dependencies.archive());
+        Adoption adoption = new Adoption(dependencies.selfId(), dependencies.adopted(), dependencies.history());
         CommitHorizonCheck commitHorizon = new CommitHorizonCheck(
                 dependencies.selfId(),
                 dependencies.log(),
-                dependencies.archive(),
+                dependencies.history(),
                 dependencies.peers(),
                 executor,
                 this::wake);
@@ -125,7 +125,7 @@ public final class NodeRole implements Role {
     /** Returns the engine's progress as of the last poll. */
     Progress progress() {
         return publisher.view().writable()
-                ? new Progress(dependencies.archive().committed().seq(), 0)
+                ? new Progress(dependencies.history().committed().seq(), 0)
                 : follower.progress();
     }
 

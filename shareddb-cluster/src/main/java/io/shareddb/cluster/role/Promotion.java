@@ -4,7 +4,7 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineState;
 import io.shareddb.engine.RelayEngine;
 import io.shareddb.engine.role.CaptureSession;
-import io.shareddb.log.archive.CommitPoint;
+import io.shareddb.log.history.CommitPoint;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -76,7 +76,7 @@ final class Promotion {
         this.nextStep = ahead ? Step.PREPARE : Step.AWAIT_APPLIED;
         this.startedNanos = startedNanos;
         this.wake = wake;
-        this.target = dependencies.archive().committed();
+        this.target = dependencies.history().committed();
     }
 
     long term() {
@@ -165,10 +165,10 @@ final class Promotion {
                 nextStep = ahead ? Step.AWAIT_CAPTURED : Step.OPEN_FOR_WRITES;
             }
             case AWAIT_CAPTURED -> {
-                CommitPoint committed = dependencies.archive().committed();
+                CommitPoint committed = dependencies.history().committed();
                 if (!isFullyCommitted(engine.state(), committed)) {
                     var unused =
-                            dependencies.archive().whenSeq(committed.seq() + 1).thenRun(wake);
+                            dependencies.history().whenSeq(committed.seq() + 1).thenRun(wake);
                     return false;
                 }
                 nextStep = Step.OPEN_FOR_WRITES;
@@ -187,7 +187,7 @@ final class Promotion {
     }
 
     private boolean isFullyCommitted(EngineState state, CommitPoint committed) {
-        return state.originated().map(dependencies.archive()::isCommitted).orElseGet(() -> state.applied()
+        return state.originated().map(dependencies.history()::isCommitted).orElseGet(() -> state.applied()
                 .equals(committed.position()));
     }
 

@@ -54,7 +54,7 @@ final class ReplicaSetFormation {
     private boolean isFounder(LogState log) {
         return log.appliedIndex() > 0
                 && log.appliedIndex() >= log.lastIndex()
-                && context.archive().committed().epoch() == 0
+                && context.history().committed().epoch() == 0
                 && Collections.min(log.committedMembers().voters()).equals(context.selfId());
     }
 

@@ -174,7 +174,7 @@ final class ReplicaSetLeader {
                     removed.completeExceptionally(new OperationException(refusal + FailureText.of(failure)));
                 }
             });
-        } else if (context.archive().committed().epoch() == 0 && monitor.is(MemberState.UNCONFIGURED)) {
+        } else if (context.history().committed().epoch() == 0 && monitor.is(MemberState.UNCONFIGURED)) {
             removed.complete(null); // The replica set cannot form until a lost founder is removed.
         } else if (context.nanoTime() - deadlineNanos < 0) {
             context.executor()

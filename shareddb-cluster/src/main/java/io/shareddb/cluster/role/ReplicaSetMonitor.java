@@ -3,7 +3,7 @@ package io.shareddb.cluster.role;
 import io.shareddb.cluster.role.health.AppliedSeq;
 import io.shareddb.engine.ReplicaSetEngine;
 import io.shareddb.engine.ReplicaSetEngine.MemberState;
-import io.shareddb.log.archive.CommitPoint;
+import io.shareddb.log.history.CommitPoint;
 import io.shareddb.log.io.FailureText;
 import java.time.Duration;
 import java.util.Optional;
@@ -59,7 +59,7 @@ final class ReplicaSetMonitor {
 
     private MemberState read(ReplicaSetEngine engine) {
         MemberState state = engine.memberState();
-        CommitPoint committed = context.archive().committed();
+        CommitPoint committed = context.history().committed();
         if (!state.isConsistent()) {
             goal = null;
             progress = new AppliedSeq.Progress(state == MemberState.SYNCING ? 0 : progress.seq(), 0);

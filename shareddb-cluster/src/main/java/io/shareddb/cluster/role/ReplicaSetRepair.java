@@ -176,7 +176,7 @@ final class ReplicaSetRepair {
     private @Nullable CompletableFuture<Long> requestMarker(RoleInputs.Snapshot inputs) {
         return isPair()
                 ? CompletableFuture.completedFuture(
-                        context.archive().committed().seq())
+                        context.history().committed().seq())
                 : findPrimary(inputs)
                         .map(markers)
                         .map(CompletionStage::toCompletableFuture)

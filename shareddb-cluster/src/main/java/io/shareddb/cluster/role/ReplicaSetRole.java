@@ -16,7 +16,7 @@ import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.RemovedException;
-import io.shareddb.log.archive.LeadershipListener;
+import io.shareddb.log.history.LeadershipListener;
 import io.shareddb.log.io.FailureText;
 import java.util.List;
 import java.util.Optional;
@@ -54,7 +54,7 @@ public final class ReplicaSetRole implements Role {
      *
      * @param process the engine of {@code dependencies}
      * @param formerClusters the IDs of the clusters from which this one was recovered
-     * @param markers calls {@link #archiveMarker} on the node at an address
+     * @param markers calls {@link #captureMarker} on the node at an address
      * @param executor the executor, which this role owns from now on
      */
     public ReplicaSetRole(
@@ -71,7 +71,7 @@ public final class ReplicaSetRole implements Role {
         this.supervisor = new EngineSupervisor(process, dependencies.clients(), executor, settings, this::wake);
         this.context = new RoleContext(
                 dependencies, settings, executor, inputs, supervisor, new StatusReason(), this::wake, this::publish);
-        Adoption adoption = new Adoption(dependencies.selfId(), dependencies.adopted(), dependencies.archive());
+        Adoption adoption = new Adoption(dependencies.selfId(), dependencies.adopted(), dependencies.history());
         this.transfer = new LeadershipTransfer(
                 dependencies, settings, executor, supervisor, adoption, this::wake, this::publish);
         this.monitor = new ReplicaSetMonitor(context);
@@ -205,7 +205,7 @@ public final class ReplicaSetRole implements Role {
     private String describe(MemberState state) {
         return switch (state) {
             case UNCONFIGURED ->
-                context.archive().committed().epoch() > 0
+                context.history().committed().epoch() > 0
                         ? "waiting for an engine with the cluster's data to admit this one to the replica set"
                         : ("forming the replica set, which needs the engines of all nodes. " + formation.problem())
                                 .strip();
@@ -219,7 +219,7 @@ public final class ReplicaSetRole implements Role {
     /** Returns this node's status without blocking. */
     public NodeStatus status() {
         RoleView view = view();
-        long committed = context.archive().committed().seq();
+        long committed = context.history().committed().seq();
         AppliedSeq.Progress progress = view.writable() ? new AppliedSeq.Progress(committed, 0) : monitor.progress();
         return new NodeStatus(
                         view.state(),
@@ -300,11 +300,11 @@ public final class ReplicaSetRole implements Role {
     }
 
     @Override
-    public CompletionStage<Long> archiveMarker() {
+    public CompletionStage<Long> captureMarker() {
         CompletableFuture<Long> seq = new CompletableFuture<>();
-        context.runBlocking(() -> process.administer().archiveMarker(context.archive()), failure -> {
+        context.runBlocking(() -> process.administer().captureMarker(context.history()), failure -> {
             if (failure == null) {
-                seq.complete(context.archive().committed().seq());
+                seq.complete(context.history().committed().seq());
             } else {
                 seq.completeExceptionally(new OperationException(FailureText.of(failure)));
             }

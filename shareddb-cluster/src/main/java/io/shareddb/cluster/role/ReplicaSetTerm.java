@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The leader's work on its replica set during one term: the engine's election, the changes of members, and the capture
- * that archives committed changes for point-in-time restores. Thread-safe. All methods but {@link #close} block.
+ * that captures committed changes for point-in-time restores. Thread-safe. All methods but {@link #close} block.
  */
 final class ReplicaSetTerm implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ReplicaSetTerm.class);
@@ -45,7 +45,7 @@ final class ReplicaSetTerm implements AutoCloseable {
     /** Makes the engine the primary. The first epoch in the log marks the replica set as initialized. */
     void open(Duration electionTimeout) {
         engine.stepUp(electionTimeout);
-        if (context.archive().committed().epoch() == 0) {
+        if (context.history().committed().epoch() == 0) {
             engine.initialize();
         }
         context.dependencies().clients().beforeWrites(context.dependencies().engine());
@@ -100,7 +100,7 @@ final class ReplicaSetTerm implements AutoCloseable {
         capturing = true;
         try {
             CaptureSession session = context.dependencies().captureFactory().connect(term, failure -> {
-                log.info("{} stopped archiving changes: {}", context.selfId(), FailureText.of(failure));
+                log.info("{} stopped capturing changes: {}", context.selfId(), FailureText.of(failure));
                 capturing = false;
             });
             capture.set(session);

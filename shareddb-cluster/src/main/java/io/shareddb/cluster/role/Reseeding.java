@@ -225,7 +225,7 @@ final class Reseeding {
                 backOff.failures() == 0 || context.physicalReplica().isPresent()
                         ? data().flatMap(DataDirectory::fileSnapshots)
                         : Optional.empty();
-        long minSeq = Math.min(stoppedAtSeq + 1, context.archive().committed().seq());
+        long minSeq = Math.min(stoppedAtSeq + 1, context.history().committed().seq());
         supervisor.reload(() -> load(running, useReplay, files, minSeq), this::onFinished);
     }
 
@@ -323,10 +323,10 @@ final class Reseeding {
         RoleDependencies dependencies = context.dependencies();
         return dependencies.engine().isManaged()
                 && (ignoreReplayLimit
-                        || dependencies.archive().committed().seq()
+                        || dependencies.history().committed().seq()
                                 <= context.settings().replayLimit())
                 && !dependencies
-                        .archive()
+                        .history()
                         .resolve(dependencies.engine().family().parsePosition(""))
                         .dropped();
     }

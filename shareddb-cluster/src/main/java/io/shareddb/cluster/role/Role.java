@@ -3,7 +3,7 @@ package io.shareddb.cluster.role;
 import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
-import io.shareddb.log.archive.LeadershipListener;
+import io.shareddb.log.history.LeadershipListener;
 import io.shareddb.log.position.EnginePosition;
 import java.time.Duration;
 import java.util.Optional;
@@ -101,7 +101,7 @@ public interface Role extends AutoCloseable {
      * @return a stage that completes with a sequence number that covers every write committed before this call, or
      *     fails with {@link OperationException}
      */
-    default CompletionStage<Long> archiveMarker() {
+    default CompletionStage<Long> captureMarker() {
         return CompletableFuture.failedFuture(new OperationException("this node has no primary of a replica set"));
     }
 

@@ -6,7 +6,7 @@ import io.shareddb.cluster.role.loop.RoleInputs;
 import io.shareddb.cluster.role.loop.StatusReason;
 import io.shareddb.engine.snapshot.PhysicalReplica;
 import io.shareddb.log.NodeId;
-import io.shareddb.log.archive.TransactionArchive;
+import io.shareddb.log.history.ReadableHistory;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executors;
@@ -35,8 +35,8 @@ record RoleContext(
         return dependencies.selfId();
     }
 
-    TransactionArchive archive() {
-        return dependencies.archive();
+    ReadableHistory history() {
+        return dependencies.history();
     }
 
     long nanoTime() {

@@ -9,7 +9,7 @@ import io.shareddb.engine.role.CaptureSessionFactory;
 import io.shareddb.engine.role.Clients;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.ReplicatedLog;
-import io.shareddb.log.archive.TransactionArchive;
+import io.shareddb.log.history.ReadableHistory;
 import io.shareddb.log.io.IdleDetector;
 import java.util.List;
 import java.util.Optional;
@@ -22,9 +22,9 @@ import java.util.function.Supplier;
  * @param selfId the id of this node
  * @param engine this node's engine
  * @param log the Raft log, not started yet
- * @param startLog starts the log with the archive as its listener, and routes the archive's leadership events to the
+ * @param startLog starts the log with the history as its listener, and routes the history's leadership events to the
  *     role; blocks
- * @param archive the committed transaction history
+ * @param history the committed transaction history
  * @param captureFactory connects a leader's engine to the log
  * @param relay supplies the address of this operator's running relay
  * @param snapshotInstaller loads snapshots from other nodes
@@ -41,7 +41,7 @@ public record RoleDependencies(
         EngineProcess engine,
         ReplicatedLog log,
         Runnable startLog,
-        TransactionArchive archive,
+        ReadableHistory history,
         CaptureSessionFactory captureFactory,
         Supplier<RelayAddress> relay,
         SnapshotInstaller snapshotInstaller,

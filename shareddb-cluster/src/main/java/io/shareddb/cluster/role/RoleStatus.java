@@ -7,13 +7,13 @@ import io.shareddb.cluster.role.health.AppliedSeq;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.role.RoleView;
-import io.shareddb.log.archive.TransactionArchive;
+import io.shareddb.log.history.ReadableHistory;
 import java.util.Optional;
 
 /** Builds this node's status from its role and its transaction history. Thread-safe and non-blocking. */
 public final class RoleStatus {
     private final NodeRole role;
-    private final TransactionArchive archive;
+    private final ReadableHistory history;
     private final EngineProcess engine;
     private final SnapshotInstaller snapshots;
     private final StaleReadPolicy staleReadPolicy;
@@ -22,7 +22,7 @@ public final class RoleStatus {
     public RoleStatus(NodeRole role, RoleDependencies dependencies, StaleReadPolicy staleReadPolicy) {
         this.role = role;
         this.staleReadPolicy = staleReadPolicy;
-        this.archive = dependencies.archive();
+        this.history = dependencies.history();
         this.engine = dependencies.engine();
         this.snapshots = dependencies.snapshotInstaller();
     }
@@ -39,7 +39,7 @@ public final class RoleStatus {
                 view.leader().orElse(null),
                 view.writable(),
                 view.readable() && staleReadPolicy.refusesReads().isEmpty(),
-                archive.committed().seq(),
+                history.committed().seq(),
                 progress.seq(),
                 progress.lagSeconds(),
                 ProcessHandle.current().pid(),

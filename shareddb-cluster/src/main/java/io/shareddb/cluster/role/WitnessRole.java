@@ -11,8 +11,8 @@ import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.ReplicatedLog;
-import io.shareddb.log.archive.LeadershipListener;
-import io.shareddb.log.archive.TransactionArchive;
+import io.shareddb.log.history.LeadershipListener;
+import io.shareddb.log.history.ReadableHistory;
 import io.shareddb.log.io.FailureText;
 import java.time.Duration;
 import java.util.List;
@@ -48,15 +48,15 @@ public final class WitnessRole implements Role {
      *
      * @param localId the id of this node
      * @param log the Raft log, not yet started
-     * @param startLog starts the log with the archive as its listener; blocks
-     * @param archive the committed transaction history
+     * @param startLog starts the log with the history as its listener; blocks
+     * @param history the committed transaction history
      * @param peers supplies the last known status of the other members
      */
     public record Dependencies(
             NodeId localId,
             ReplicatedLog log,
             Runnable startLog,
-            TransactionArchive archive,
+            ReadableHistory history,
             Supplier<List<PeerStatus>> peers) {}
 
     private final Dependencies dependencies;
@@ -123,7 +123,7 @@ public final class WitnessRole implements Role {
                 view.reason(),
                 view.epoch(),
                 view.leader().orElse(null),
-                dependencies.archive().committed().seq());
+                dependencies.history().committed().seq());
         return view.state() == NodeState.FOLLOWING ? status.withAddedReason(staleReadPolicy.describe()) : status;
     }
 

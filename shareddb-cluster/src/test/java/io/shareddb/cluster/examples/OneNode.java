@@ -29,8 +29,8 @@ import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.ReplicatedLog;
-import io.shareddb.log.archive.LeadershipListener;
-import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.history.LeadershipListener;
+import io.shareddb.log.history.LogHistory;
 import io.shareddb.log.io.IdleDetector;
 import io.shareddb.log.raft.RaftReplicatedLog;
 import java.nio.file.Path;
@@ -93,18 +93,18 @@ public final class OneNode {
             Clients clients,
             Consumer<RoleView> proxy) {
         Leadership leadership = new Leadership();
-        LogArchive archive = new LogArchive(directory.resolve("archive"), List.of(engine.family()), log, leadership);
+        LogHistory history = new LogHistory(directory.resolve("history"), List.of(engine.family()), log, leadership);
         IdleDetector idleDetector = new IdleDetector();
-        archive.addObserver((seq, events) -> idleDetector.recordActivity());
+        history.addObserver((seq, events) -> idleDetector.recordActivity());
         RoleDependencies dependencies = new RoleDependencies(
                 own.id(),
                 engine,
                 log,
-                () -> log.start(archive),
-                archive,
+                () -> log.start(history),
+                history,
                 captures,
                 relay,
-                new SnapshotInstaller(peers, () -> archive.firstSeq() - 1, fetcher),
+                new SnapshotInstaller(peers, () -> history.firstSeq() - 1, fetcher),
                 store,
                 peers,
                 clients,

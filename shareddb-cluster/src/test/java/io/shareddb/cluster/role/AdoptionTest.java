@@ -56,9 +56,9 @@ class AdoptionTest {
         node.depose(6);
         node.executor.advance(Duration.ofSeconds(2));
         assertThat(node.engine.following).isFalse();
-        node.archive.commit("0-1-1");
-        node.archive.dropBelow(2); // The history does not start from an empty database.
-        node.archive.openEpoch(6);
+        node.history.commit("0-1-1");
+        node.history.dropBelow(2); // The history does not start from an empty database.
+        node.history.openEpoch(6);
         node.addLeader(6, 1);
         node.awaitFollowing();
         assertThat(node.engine.calls).contains("follow 0-1-1");

@@ -60,8 +60,8 @@ class DurabilityPolicyTest {
         node.engine.calls.clear();
         node.log.leader = Optional.of(RoleFixture.PEER_ID);
         node.log.term = 6;
-        node.archive.openEpoch(6);
-        node.addLeader(6, node.archive.committed().seq());
+        node.history.openEpoch(6);
+        node.addLeader(6, node.history.committed().seq());
         node.snapshot = "copy";
     }
 

@@ -34,7 +34,7 @@ import java.util.function.IntConsumer;
  */
 final class FakeEngine implements EngineProcess, DataDirectory, RelayEngine, CaptureSessionFactory {
     private final EngineFamily family = new ToyFamily();
-    private final FakeArchive archive;
+    private final FakeHistory history;
     private final ManualRoleExecutor executor;
 
     final List<String> calls = new ArrayList<>();
@@ -73,9 +73,9 @@ final class FakeEngine implements EngineProcess, DataDirectory, RelayEngine, Cap
     private CompletableFuture<Integer> exited = new CompletableFuture<>();
     private Optional<Consumer<Throwable>> captureLostListener = Optional.empty();
 
-    FakeEngine(FakeArchive archive, ManualRoleExecutor executor) {
+    FakeEngine(FakeHistory history, ManualRoleExecutor executor) {
         this.executor = executor;
-        this.archive = archive;
+        this.history = history;
     }
 
     private void recordCall(String call) {
@@ -289,11 +289,11 @@ final class FakeEngine implements EngineProcess, DataDirectory, RelayEngine, Cap
     void apply() {
         if (following
                 && refusesTransactions
-                && !applied.equals(archive.committed().position().text())) {
+                && !applied.equals(history.committed().position().text())) {
             following = false;
             followError = Optional.of("error 1005: Can't create table");
         } else if (following && catchesUp) {
-            applied = archive.committed().position().text();
+            applied = history.committed().position().text();
         }
     }
 
@@ -407,7 +407,7 @@ final class FakeEngine implements EngineProcess, DataDirectory, RelayEngine, Cap
 
             private void commitEpoch() {
                 if (!closed) {
-                    archive.openEpoch(epoch, RoleFixture.LOCAL_ID.value());
+                    history.openEpoch(epoch, RoleFixture.LOCAL_ID.value());
                     result.complete(null);
                 }
             }

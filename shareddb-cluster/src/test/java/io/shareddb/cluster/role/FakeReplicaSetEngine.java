@@ -11,7 +11,7 @@ import io.shareddb.engine.role.CaptureSession;
 import io.shareddb.engine.role.CaptureSessionFactory;
 import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
-import io.shareddb.log.archive.TransactionArchive;
+import io.shareddb.log.history.ReadableHistory;
 import io.shareddb.log.position.EnginePosition;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 
 /** An in-memory member of a replica set. After an empty start, the engine copies data until the test sets its state. */
 final class FakeReplicaSetEngine implements ReplicaSetProcess, DataDirectory, ReplicaSetEngine, CaptureSessionFactory {
-    private final FakeArchive archive;
+    private final FakeHistory history;
     private CompletableFuture<Integer> exited = CompletableFuture.completedFuture(0);
 
     MemberState state = MemberState.SECONDARY;
@@ -42,8 +42,8 @@ final class FakeReplicaSetEngine implements ReplicaSetProcess, DataDirectory, Re
     List<NodeId> voters = List.of();
     final List<String> calls = new ArrayList<>();
 
-    FakeReplicaSetEngine(FakeArchive archive) {
-        this.archive = archive;
+    FakeReplicaSetEngine(FakeHistory history) {
+        this.history = history;
     }
 
     /** Ends the process, and makes it fail on its files from now on. */
@@ -132,11 +132,11 @@ final class FakeReplicaSetEngine implements ReplicaSetProcess, DataDirectory, Re
     }
 
     @Override
-    public void archiveMarker(TransactionArchive unused) {
+    public void captureMarker(ReadableHistory unused) {
         if (memberState() != MemberState.PRIMARY) {
             throw new EngineException("not primary");
         }
-        archive.commit("1-" + (archive.committed().seq() + 1));
+        history.commit("1-" + (history.committed().seq() + 1));
     }
 
     @Override
@@ -212,7 +212,7 @@ final class FakeReplicaSetEngine implements ReplicaSetProcess, DataDirectory, Re
         return new CaptureSession() {
             @Override
             public CompletionStage<Void> openEpoch() {
-                archive.openEpoch(epoch, FakeLog.LOCAL_ID.value());
+                history.openEpoch(epoch, FakeLog.LOCAL_ID.value());
                 return CompletableFuture.completedFuture(null);
             }
 

@@ -304,7 +304,7 @@ class LeadershipTransferTest {
     @Test
     void nodeWithAStalledApplierYieldsAtOnceToAReadyNode() {
         node.engine.catchesUp = false;
-        node.archive.commit("0-1-1");
+        node.history.commit("0-1-1");
         node.addDonor(1);
         node.start();
         node.executor.advance(Duration.ofSeconds(20));
@@ -330,7 +330,7 @@ class LeadershipTransferTest {
     @Test
     void applierThatStopsDuringAPromotionIsRestarted() {
         node.engine.catchesUp = false;
-        node.archive.commit("0-1-1");
+        node.history.commit("0-1-1");
         node.start();
         node.elect(5);
         node.executor.advance(Duration.ofSeconds(1));

@@ -13,7 +13,7 @@ class NodeRoleContentTest {
 
     @Test
     void followsFromLastLocalTransactionIfCommitted() {
-        node.archive.commit("0-1-1", "0-5-2", "0-5-3", "0-7-4");
+        node.history.commit("0-1-1", "0-5-2", "0-5-3", "0-7-4");
         node.engine.applied = "0-1-1"; // This position predates the node's term as leader.
         node.engine.originated = Optional.of("0-5-3");
         node.start();
@@ -23,7 +23,7 @@ class NodeRoleContentTest {
 
     @Test
     void followsFromAppliedPositionIfNewerThanLastLocalTransaction() {
-        node.archive.commit("0-5-1", "0-7-2", "0-7-3");
+        node.history.commit("0-5-1", "0-7-2", "0-7-3");
         node.engine.applied = "0-7-2";
         node.engine.originated = Optional.of("0-5-1");
         node.start();
@@ -33,14 +33,14 @@ class NodeRoleContentTest {
 
     @Test
     void uncommittedLocalTransactionWaitsUntilHistoryIsSettled() {
-        node.archive.commit("0-1-1");
+        node.history.commit("0-1-1");
         node.engine.applied = "0-1-1";
         node.engine.originated = Optional.of("0-5-2");
         node.start();
         node.executor.advance(Duration.ofSeconds(5));
         assertThat(node.role.view().state()).isEqualTo(NodeState.STARTING);
         assertThat(node.role.view().reason()).contains("0-5-2");
-        node.archive.commit("0-5-2"); // The new leader had the transaction.
+        node.history.commit("0-5-2"); // The new leader had the transaction.
         node.log.barrierSucceeds = true;
         node.awaitFollowing();
         assertThat(node.engine.calls).contains("follow 0-5-2").doesNotContain("wipe");
@@ -48,7 +48,7 @@ class NodeRoleContentTest {
 
     @Test
     void localTransactionThatNeverCommittedCausesReseed() {
-        node.archive.commit("0-1-1");
+        node.history.commit("0-1-1");
         node.engine.applied = "0-1-1";
         node.engine.originated = Optional.of("0-5-2");
         node.log.barrierSucceeds = true;
@@ -67,17 +67,17 @@ class NodeRoleContentTest {
         node.start();
         node.elect(6);
         assertThat(node.executor.advanceUntil(
-                        () -> node.engine.calls.contains("openEpoch") && node.archive.hasWaiter(2),
+                        () -> node.engine.calls.contains("openEpoch") && node.history.hasWaiter(2),
                         RoleFixture.LONG_TIMEOUT))
                 .as(node::describe)
                 .isTrue();
         assertThat(node.role.view().writable()).isFalse();
         assertThat(node.role.view().readable()).isFalse();
-        assertThat(node.role.view().decidingEpoch(RoleFixture.LOCAL_ID, node.archive))
+        assertThat(node.role.view().decidingEpoch(RoleFixture.LOCAL_ID, node.history))
                 .isZero();
-        node.archive.commit("0-105-2"); // The capture appends the transaction.
+        node.history.commit("0-105-2"); // The capture appends the transaction.
         node.awaitLeading();
-        assertThat(node.role.view().decidingEpoch(RoleFixture.LOCAL_ID, node.archive))
+        assertThat(node.role.view().decidingEpoch(RoleFixture.LOCAL_ID, node.history))
                 .isEqualTo(6);
         assertThat(node.engine.calls)
                 .containsSubsequence("prepareToLead 6", "connectCapture 6", "openEpoch", "openForWrites")
@@ -95,7 +95,7 @@ class NodeRoleContentTest {
         assertThat(node.role.view().state()).isEqualTo(NodeState.STARTING);
         assertThat(node.role.view().reason()).contains("0-105-2");
         assertThat(node.engine.calls).doesNotContain("wipe");
-        node.archive.openEpoch(6); // Another node opens an epoch, so clients may have seen a rollback.
+        node.history.openEpoch(6); // Another node opens an epoch, so clients may have seen a rollback.
         node.awaitFollowing();
         assertThat(node.engine.calls).contains("wipe");
     }
@@ -110,7 +110,7 @@ class NodeRoleContentTest {
         assertThat(node.engine.calls).doesNotContain("wipe", "openEpoch");
         node.peers.clear();
         node.depose(7);
-        node.archive.openEpoch(7);
+        node.history.openEpoch(7);
         node.elect(8);
         node.awaitLeading();
         assertThat(node.engine.calls).contains("wipe");
@@ -138,8 +138,8 @@ class NodeRoleContentTest {
 
     /** Simulates an engine that was killed while leading and kept a DDL statement that the log lacks. */
     private void makeEngineAheadOfLog(String transactionId) {
-        node.archive.commit("0-105-1");
-        node.archive.openEpoch(5, RoleFixture.LOCAL_ID.value());
+        node.history.commit("0-105-1");
+        node.history.openEpoch(5, RoleFixture.LOCAL_ID.value());
         node.engine.applied = "";
         node.engine.empty = false;
         node.engine.originated = Optional.of(transactionId);
@@ -147,13 +147,13 @@ class NodeRoleContentTest {
 
     @Test
     void epochOfAnotherNodeSettlesHistory() {
-        node.archive.commit("0-1-1");
+        node.history.commit("0-1-1");
         node.engine.originated = Optional.of("0-5-2");
         node.start();
         node.depose(6);
         node.executor.advance(Duration.ofSeconds(1));
         assertThat(node.role.view().state()).isEqualTo(NodeState.STARTING);
-        node.archive.openEpoch(6);
+        node.history.openEpoch(6);
         node.addLeader(6, 1);
         node.awaitFollowing();
         assertThat(node.engine.calls).contains("wipe");
@@ -161,16 +161,16 @@ class NodeRoleContentTest {
 
     @Test
     void restartedFollowerWaitsForCommitPointOfLeader() {
-        node.archive.commit("0-6-1");
+        node.history.commit("0-6-1");
         node.engine.applied = "0-6-2"; // Committed in the current epoch, but the restart lost the commit point.
         node.start();
         node.depose(6);
-        node.archive.openEpoch(6);
+        node.history.openEpoch(6);
         node.executor.advance(Duration.ofSeconds(3));
         node.addLeader(6, 2);
         node.executor.advance(Duration.ofSeconds(3));
         assertThat(node.role.view().state()).isEqualTo(NodeState.STARTING);
-        node.archive.commit("0-6-2");
+        node.history.commit("0-6-2");
         node.awaitFollowing();
         assertThat(node.engine.calls).doesNotContain("wipe");
     }
@@ -185,14 +185,14 @@ class NodeRoleContentTest {
         node.executor.advance(Duration.ofSeconds(2));
         assertThat(node.isFollowing()).isFalse();
         assertThat(node.engine.calls).doesNotContain("wipe");
-        node.archive.commit("0-5-1");
+        node.history.commit("0-5-1");
         node.awaitFollowing();
         assertThat(node.engine.calls).doesNotContain("wipe");
     }
 
     @Test
     void emptyEngineReplaysAShortHistory() {
-        node.archive.commit("0-1-1", "0-1-2");
+        node.history.commit("0-1-1", "0-1-2");
         node.engine.empty = true;
         node.log.barrierSucceeds = true;
         node.start();
@@ -203,8 +203,8 @@ class NodeRoleContentTest {
 
     @Test
     void engineThatLacksDroppedTransactionsLoadsSnapshot() {
-        node.archive.commit("0-1-1", "0-1-2", "0-1-3");
-        node.archive.dropBelow(3);
+        node.history.commit("0-1-1", "0-1-2", "0-1-3");
+        node.history.dropBelow(3);
         node.engine.applied = "0-1-1";
         node.log.barrierSucceeds = true;
         node.addDonor();
@@ -216,7 +216,7 @@ class NodeRoleContentTest {
 
     @Test
     void transactionThatCannotBeAppliedIsBypassedWithSnapshot() {
-        node.archive.commit("0-1-1", "0-1-2", "0-1-3");
+        node.history.commit("0-1-1", "0-1-2", "0-1-3");
         node.engine.applied = "0-1-1";
         node.engine.refusesTransactions = true;
         node.log.barrierSucceeds = true;
@@ -235,8 +235,8 @@ class NodeRoleContentTest {
 
     @Test
     void followerStuckAtSameTransactionIsNotADonor() {
-        node.archive.commit("0-1-1", "0-1-2", "0-1-3");
-        node.archive.dropBelow(2);
+        node.history.commit("0-1-1", "0-1-2", "0-1-3");
+        node.history.dropBelow(2);
         node.engine.applied = "0-1-2";
         node.engine.refusesTransactions = true;
         node.log.barrierSucceeds = true;
@@ -255,8 +255,8 @@ class NodeRoleContentTest {
 
     @Test
     void reseedIsRetriedUntilADonorProvidesSnapshot() {
-        node.archive.commit("0-1-1", "0-1-2", "0-1-3");
-        node.archive.dropBelow(3);
+        node.history.commit("0-1-1", "0-1-2", "0-1-3");
+        node.history.dropBelow(3);
         node.log.barrierSucceeds = true;
         node.start();
         node.executor.advance(Duration.ofSeconds(5));
@@ -273,7 +273,7 @@ class NodeRoleContentTest {
     void longHistoryIsReplayedIfNoDonorExists() {
         node.engine.empty = true;
         for (int i = 1; i <= RoleSettings.defaults().replayLimit() + 1; i++) {
-            node.archive.commit("0-1-" + i);
+            node.history.commit("0-1-" + i);
         }
         node.log.barrierSucceeds = true;
         node.start();
@@ -284,8 +284,8 @@ class NodeRoleContentTest {
 
     @Test
     void interruptedReseedIsRepeatedAfterOperatorRestart() {
-        node.archive.commit("0-1-1", "0-1-2");
-        node.archive.dropBelow(2);
+        node.history.commit("0-1-1", "0-1-2");
+        node.history.dropBelow(2);
         node.log.barrierSucceeds = true;
         node.start(); // No donor exists, but the reseed request is persisted.
         assertThat(node.role.view().state()).isEqualTo(NodeState.RESEEDING);
@@ -302,8 +302,8 @@ class NodeRoleContentTest {
 
     @Test
     void partlyLoadedEngineIsReseededRegardlessOfPersistedState() {
-        node.archive.commit("0-1-1", "0-1-2");
-        node.archive.dropBelow(2);
+        node.history.commit("0-1-1", "0-1-2");
+        node.history.dropBelow(2);
         node.engine.applied = "0-1-2";
         node.engine.partlyLoaded = true;
         node.log.barrierSucceeds = true;
@@ -316,8 +316,8 @@ class NodeRoleContentTest {
 
     @Test
     void reseedingNodeDoesNotLead() {
-        node.archive.commit("0-1-1", "0-1-2");
-        node.archive.dropBelow(2);
+        node.history.commit("0-1-1", "0-1-2");
+        node.history.dropBelow(2);
         node.log.barrierSucceeds = true;
         node.log.transfersSucceed = true;
         node.log.onTransfer = to -> node.depose(6);
@@ -331,12 +331,12 @@ class NodeRoleContentTest {
 
     @Test
     void localTransactionStaysVerifiedAfterRetentionDropsIt() {
-        node.archive.commit("0-5-1", "0-7-2", "0-7-3");
+        node.history.commit("0-5-1", "0-7-2", "0-7-3");
         node.engine.originated = Optional.of("0-5-1");
         node.engine.applied = "0-7-2";
         node.start();
         node.awaitFollowing();
-        node.archive.dropBelow(3);
+        node.history.dropBelow(3);
         node.engine.crash();
         node.awaitFollowing();
         assertThat(node.engine.calls).doesNotContain("wipe");
@@ -348,14 +348,14 @@ class NodeRoleContentTest {
         node.start();
         node.elect(6);
         node.executor.advance(Duration.ofSeconds(1));
-        assertThat(node.archive.committed().epoch()).isEqualTo(6);
+        assertThat(node.history.committed().epoch()).isEqualTo(6);
 
         node.engine.kill();
         node.newRole();
         node.start();
         node.elect(7);
         node.executor.advance(Duration.ofSeconds(1));
-        node.archive.commit("0-105-2");
+        node.history.commit("0-105-2");
         node.awaitLeading();
         assertThat(node.engine.calls).doesNotContain("wipe");
     }
@@ -367,7 +367,7 @@ class NodeRoleContentTest {
         node.elect(6);
         for (int seq = 2; seq <= 9; seq++) {
             node.executor.advance(RoleSettings.defaults().openTimeout().dividedBy(2));
-            node.archive.commit("0-105-" + seq);
+            node.history.commit("0-105-" + seq);
         }
         node.awaitLeading();
         assertThat(node.engine.calls).containsOnlyOnce("openEpoch").doesNotContain("wipe");

@@ -20,7 +20,7 @@ class NodeRoleTest {
 
     @Test
     void followsAfterStart() {
-        node.archive.commit("0-1-1", "0-1-2");
+        node.history.commit("0-1-1", "0-1-2");
         node.engine.applied = "0-1-1";
         node.start();
         node.awaitFollowing();
@@ -30,7 +30,7 @@ class NodeRoleTest {
 
     @Test
     void electedNodeOpensEpochBeforeAcceptingWrites() {
-        node.archive.commit("0-1-1");
+        node.history.commit("0-1-1");
         node.start();
         node.engine.calls.clear();
         node.elect(5);
@@ -76,7 +76,7 @@ class NodeRoleTest {
     @Test
     void waitsForTheApplierBeforeItLeads() {
         node.engine.catchesUp = false;
-        node.archive.commit("0-1-1", "0-1-2");
+        node.history.commit("0-1-1", "0-1-2");
         node.engine.applied = "0-1-1";
         node.start();
         node.elect(5);
@@ -89,7 +89,7 @@ class NodeRoleTest {
     @Test
     void stepsDownWhenApplierDoesNotCatchUp() {
         node.engine.catchesUp = false;
-        node.archive.commit("0-1-1", "0-1-2");
+        node.history.commit("0-1-1", "0-1-2");
         node.engine.applied = "0-1-1";
         node.log.transfersSucceed = true;
         node.log.onTransfer = to -> node.depose(6);
@@ -117,7 +117,7 @@ class NodeRoleTest {
             }
         });
         node.engine.originated = Optional.of("0-5-1");
-        node.archive.commit("0-5-1");
+        node.history.commit("0-5-1");
         node.depose(6);
         node.awaitFollowing();
         assertThat(fencedFirst).isTrue();
@@ -133,7 +133,7 @@ class NodeRoleTest {
         node.engine.empty = true;
         node.log.barrierSucceeds = true;
         node.start();
-        node.archive.commit("0-1-1");
+        node.history.commit("0-1-1");
         node.engine.applied = "0-1-1";
         node.elect(5);
         node.awaitLeading();
@@ -258,7 +258,7 @@ class NodeRoleTest {
         assertThat(countPolls(Duration.ofSeconds(10))).isEqualTo(10);
         assertThat(node.engine.idle).isTrue();
 
-        node.archive.commit("0-1-1");
+        node.history.commit("0-1-1");
         assertThat(countPolls(Duration.ZERO)).isEqualTo(1);
         assertThat(countPolls(Duration.ofSeconds(10))).isEqualTo(50); // The engine does not apply the transaction.
         assertThat(node.engine.idle).isFalse();
@@ -366,7 +366,7 @@ class NodeRoleTest {
 
     @Test
     void corruptEngineIsReseededOnceHistoryIsSettled() {
-        node.archive.commit("0-1-1");
+        node.history.commit("0-1-1");
         node.engine.broken = true;
         node.log.barrierSucceeds = true;
         node.start();
@@ -377,8 +377,8 @@ class NodeRoleTest {
 
     @Test
     void corruptEngineIsNotWipedIfNoOtherNodeHasTheData() {
-        node.archive.commit("0-1-1");
-        node.archive.dropBelow(2);
+        node.history.commit("0-1-1");
+        node.history.dropBelow(2);
         node.engine.applied = "0-1-1";
         node.engine.broken = true;
         node.log.barrierSucceeds = true;
@@ -392,7 +392,7 @@ class NodeRoleTest {
 
     @Test
     void failureOnFullDiskIsNotTreatedAsCorruption() {
-        node.archive.commit("0-1-1");
+        node.history.commit("0-1-1");
         node.log.barrierSucceeds = true;
         node.engine.hasDiskSpace = false;
         node.engine.broken = true;
@@ -412,7 +412,7 @@ class NodeRoleTest {
 
     @Test
     void crashLoopingEngineIsReseeded() {
-        node.archive.commit("0-1-1");
+        node.history.commit("0-1-1");
         node.log.barrierSucceeds = true;
         node.start();
         for (int crash = 0; crash < 5; crash++) {
@@ -429,7 +429,7 @@ class NodeRoleTest {
     /** The clients' statements cause the crashes, so the data is not at fault. */
     @Test
     void engineCrashedByClientStatementsKeepsItsData() {
-        node.archive.commit("0-1-1");
+        node.history.commit("0-1-1");
         node.log.barrierSucceeds = true;
         node.lostStatements = 1;
         node.start();
@@ -444,7 +444,7 @@ class NodeRoleTest {
 
     @Test
     void crashingTransactionIsReportedAndRetriedUntilASnapshotContainsIt() {
-        node.archive.commit("0-1-1", "0-1-2", "0-1-3");
+        node.history.commit("0-1-1", "0-1-2", "0-1-3");
         node.engine.applied = "0-1-1";
         node.engine.catchesUp = false;
         node.log.barrierSucceeds = true;
@@ -470,7 +470,7 @@ class NodeRoleTest {
 
     @Test
     void occasionalCrashesOnlyRestartEngine() {
-        node.archive.commit("0-1-1");
+        node.history.commit("0-1-1");
         node.log.barrierSucceeds = true;
         node.start();
         for (int crash = 0; crash < 8; crash++) {
@@ -485,7 +485,7 @@ class NodeRoleTest {
 
     @Test
     void stoppedApplierEscalatesFromRestartToEngineRestartToReseed() {
-        node.archive.commit("0-1-1");
+        node.history.commit("0-1-1");
         node.log.barrierSucceeds = true;
         node.start();
         for (int stop = 0; stop < 3; stop++) {
@@ -568,7 +568,7 @@ class NodeRoleTest {
     @Test
     void appliedSeqAndLagComeFromTheEnginesPosition() {
         node.engine.catchesUp = false;
-        node.archive.commit("0-1-1", "0-1-2", "0-1-3");
+        node.history.commit("0-1-1", "0-1-2", "0-1-3");
         node.engine.applied = "0-1-1";
         node.start();
         assertThat(node.role.progress().seq()).isEqualTo(1);
@@ -585,7 +585,7 @@ class NodeRoleTest {
         node.awaitFollowing();
         node.engine.calls.clear();
         for (int seq = 1; seq <= 4_000; seq++) {
-            node.archive.commit("0-1-" + seq);
+            node.history.commit("0-1-" + seq);
         }
         for (int seq = 100; seq <= 2_500; seq += 100) {
             node.engine.applied = "0-1-" + seq;
@@ -743,7 +743,7 @@ class NodeRoleTest {
     private static int injectFaultAtEachStep(Consumer<RoleFixture> fault) {
         for (int step = 0; ; step++) {
             RoleFixture fixture = new RoleFixture();
-            fixture.archive.commit("0-1-1");
+            fixture.history.commit("0-1-1");
             AtomicBoolean injected = new AtomicBoolean();
             int faultStep = step;
             fixture.engine.beforeCall = number -> {

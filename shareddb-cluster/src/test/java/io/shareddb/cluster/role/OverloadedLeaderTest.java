@@ -77,7 +77,7 @@ class OverloadedLeaderTest {
 
     private void electWithBacklog() {
         node.engine.catchesUp = false;
-        node.archive.commit("0-1-1", "0-1-2", "0-1-3", "0-1-4", "0-1-5");
+        node.history.commit("0-1-1", "0-1-2", "0-1-3", "0-1-4", "0-1-5");
         node.engine.applied = "0-1-1";
         node.start();
         node.elect(5);
@@ -103,7 +103,7 @@ class OverloadedLeaderTest {
 
     private void commitEachSecond(int firstSeq, int lastSeq) {
         for (int seq = firstSeq; seq <= lastSeq; seq++) {
-            node.archive.commit("0-105-" + seq);
+            node.history.commit("0-105-" + seq);
             node.executor.advance(Duration.ofSeconds(1));
         }
     }

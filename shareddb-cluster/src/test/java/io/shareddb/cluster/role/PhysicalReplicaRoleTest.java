@@ -32,14 +32,14 @@ class PhysicalReplicaRoleTest {
     PhysicalReplicaRoleTest() {
         node.engine.replica = Optional.of(new FakeReplica());
         node.log.barrierSucceeds = true;
-        node.archive.commit(IMAGE);
-        node.archive.openEpoch(5, RoleFixture.LOCAL_ID.value());
+        node.history.commit(IMAGE);
+        node.history.openEpoch(5, RoleFixture.LOCAL_ID.value());
         node.engine.applied = IMAGE;
     }
 
     @Test
     void lastCopySurvivesFailedPromotionsUntilADonorAppears() {
-        node.archive.dropBelow(2);
+        node.history.dropBelow(2);
         node.engine.originated = Optional.of("0-105-2");
         node.engine.opensEpochImmediately = false;
         node.start();
@@ -100,7 +100,7 @@ class PhysicalReplicaRoleTest {
             assertThat(node.executor.advanceUntil(() -> promotionCount() > 0, RoleFixture.LONG_TIMEOUT))
                     .as(node::describe)
                     .isTrue();
-            node.archive.commit(extra);
+            node.history.commit(extra);
             node.awaitLeading();
             assertThat(node.engine.calls).noneMatch(call -> call.startsWith("follow"));
         }
@@ -191,7 +191,7 @@ class PhysicalReplicaRoleTest {
 
     private void startDiverged() {
         node.engine.originated = Optional.of("0-105-2");
-        node.archive.openEpoch(6);
+        node.history.openEpoch(6);
         node.depose(6);
         node.start();
     }

@@ -29,9 +29,9 @@ abstract class ReplicaSetFixture {
     static final long TERM = 2;
 
     final ManualRoleExecutor executor = new ManualRoleExecutor();
-    final FakeArchive archive = new FakeArchive(() -> {});
+    final FakeHistory history = new FakeHistory(() -> {});
     final FakeLog log = new FakeLog();
-    final FakeReplicaSetEngine engine = new FakeReplicaSetEngine(archive);
+    final FakeReplicaSetEngine engine = new FakeReplicaSetEngine(history);
     final MemoryStateStore store = new MemoryStateStore();
     final Map<String, PeerStatus> peers = new TreeMap<>();
     final List<CompletableFuture<Long>> markers = new ArrayList<>();
@@ -76,7 +76,7 @@ abstract class ReplicaSetFixture {
                 engine,
                 log,
                 () -> logStarted = true,
-                archive,
+                history,
                 engine,
                 () -> {
                     throw new AssertionError("a replica set needs no relay");

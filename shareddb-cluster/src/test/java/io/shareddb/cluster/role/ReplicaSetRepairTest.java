@@ -48,8 +48,8 @@ class ReplicaSetRepairTest extends ReplicaSetFixture {
 
     @BeforeEach
     void follow() {
-        archive.openEpoch(TERM);
-        archive.commit("1-1");
+        history.openEpoch(TERM);
+        history.commit("1-1");
         log.term = TERM;
         log.barrierSucceeds = true;
         applied(1, "b", "c");
@@ -79,14 +79,14 @@ class ReplicaSetRepairTest extends ReplicaSetFixture {
         assertThat(engine.wipes).isOne();
     }
 
-    /** The archive lags, and {@code c} lacks transaction 101, which this node acknowledged. */
+    /** The history lags, and {@code c} lacks transaction 101, which this node acknowledged. */
     @ParameterizedTest
     @ValueSource(longs = {-86_400, -3, 0, 3, 86_400})
     void clockSkewNeitherHastensNorDelaysTheWipe(long skewSeconds) {
         executor.clockSkew = Duration.ofSeconds(skewSeconds);
         begin(Cause.LOST_FILES);
         for (int seq = 2; seq <= 100; seq++) {
-            archive.commit("1-" + seq);
+            history.commit("1-" + seq);
         }
         applied(100, "b", "c");
         executor.advance(MOMENT);
@@ -294,7 +294,7 @@ class ReplicaSetRepairTest extends ReplicaSetFixture {
 
     @Test
     void leaderRefusesAReseedAndProvidesMarkers() {
-        assertRefused(role.archiveMarker(), "not primary");
+        assertRefused(role.captureMarker(), "not primary");
 
         log.leader = Optional.of(FakeLog.LOCAL_ID);
         log.term = TERM + 1;
@@ -304,7 +304,7 @@ class ReplicaSetRepairTest extends ReplicaSetFixture {
         assertRefused(reseed, "is the leader");
         assertThat(role.view().writable()).isTrue();
 
-        CompletionStage<Long> marker = role.archiveMarker();
+        CompletionStage<Long> marker = role.captureMarker();
         executor.advance(MOMENT);
         assertThat(marker).isCompletedWithValue(2L);
     }

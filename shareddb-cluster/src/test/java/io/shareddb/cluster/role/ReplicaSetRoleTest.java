@@ -25,7 +25,7 @@ class ReplicaSetRoleTest extends ReplicaSetFixture {
 
     @BeforeEach
     void follow() {
-        archive.openEpoch(TERM);
+        history.openEpoch(TERM);
         log.term = TERM;
         log.barrierSucceeds = true;
         applied(0, "b", "c");
@@ -47,10 +47,10 @@ class ReplicaSetRoleTest extends ReplicaSetFixture {
 
     @Test
     void followerReportsOnlyTheTransactionsThatItsEngineHasApplied() {
-        archive.commit("1-1");
+        history.commit("1-1");
         settle();
         engine.caughtUp = false;
-        archive.commit("1-2");
+        history.commit("1-2");
         settle();
         assertThat(role.status().appliedSeq()).isOne();
         assertThat(role.status().lagSeconds()).isPositive();
@@ -120,7 +120,7 @@ class ReplicaSetRoleTest extends ReplicaSetFixture {
         depose();
         settle();
         assertFenced();
-        assertThat(archive.committed().epoch()).isEqualTo(TERM);
+        assertThat(history.committed().epoch()).isEqualTo(TERM);
     }
 
     @Test
@@ -246,7 +246,7 @@ class ReplicaSetRoleTest extends ReplicaSetFixture {
         settle();
         assertRefused(role.releaseMember(C), "no primary");
 
-        archive.openEpoch(0);
+        history.openEpoch(0);
         CompletionStage<Void> released = role.releaseMember(C);
         settle();
         assertThat(released).isCompleted();
@@ -258,7 +258,7 @@ class ReplicaSetRoleTest extends ReplicaSetFixture {
         settle();
         assertThat(engine.calls).as("the cluster has data").isEmpty();
 
-        archive.openEpoch(0);
+        history.openEpoch(0);
         log.commitIndex = 0;
         log.lastIndex = 0;
         settle();
@@ -322,7 +322,7 @@ class ReplicaSetRoleTest extends ReplicaSetFixture {
                 .isEqualTo(new RoleView(NodeState.LEADING, "", log.term, Optional.of(A), true, true, false));
         assertThat(engine.state).isEqualTo(MemberState.PRIMARY);
         assertThat(engine.capturing).isTrue();
-        assertThat(archive.committed().epoch()).isEqualTo(log.term);
+        assertThat(history.committed().epoch()).isEqualTo(log.term);
     }
 
     private void assertFenced() {

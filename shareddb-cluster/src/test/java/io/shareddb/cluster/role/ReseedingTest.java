@@ -23,7 +23,7 @@ class ReseedingTest {
     private final RoleFixture node = new RoleFixture();
 
     ReseedingTest() {
-        node.archive.commit("0-1-1", LAST);
+        node.history.commit("0-1-1", LAST);
         node.engine.applied = LAST;
         node.snapshot = LAST;
         node.log.barrierSucceeds = true;
@@ -42,7 +42,7 @@ class ReseedingTest {
 
     @Test
     void followerWithSuspectDataWaitsForADonor() {
-        node.archive.dropBelow(2);
+        node.history.dropBelow(2);
         startAfterPowerLoss();
         assertServesNothingFor(Duration.ofSeconds(30));
 
@@ -53,7 +53,7 @@ class ReseedingTest {
 
     @Test
     void leaderKeepsSuspectDataOnlyAfterAnUninterruptedWaitForADonor() {
-        node.archive.dropBelow(2);
+        node.history.dropBelow(2);
         startAfterPowerLoss();
         node.elect(5);
         assertServesNothingFor(Duration.ofSeconds(10));
@@ -169,7 +169,7 @@ class ReseedingTest {
         node.depose(6);
         node.executor.advance(Duration.ofSeconds(10));
 
-        node.archive.commit("0-5-3");
+        node.history.commit("0-5-3");
         node.awaitFollowing();
         assertDataKept();
     }
@@ -194,7 +194,7 @@ class ReseedingTest {
         node.start();
         assertServesNothingFor(Duration.ofSeconds(5));
 
-        node.archive.commit("0-1-3");
+        node.history.commit("0-1-3");
         node.log.commitIndex++;
         node.awaitFollowing();
         assertDataKept();
@@ -204,7 +204,7 @@ class ReseedingTest {
     void outdatedReportOfTheLeaderDoesNotJustifyAReseed() {
         node.engine.applied = "0-6-3";
         node.log.barrierSucceeds = false;
-        node.archive.openEpoch(6);
+        node.history.openEpoch(6);
         node.depose(6);
         node.addLeader(4, 2);
         node.start();
@@ -227,7 +227,7 @@ class ReseedingTest {
 
     @Test
     void writesOfAnEarlierEpochAreNeverAppended() {
-        node.archive.openEpoch(5, RoleFixture.LOCAL_ID.value());
+        node.history.openEpoch(5, RoleFixture.LOCAL_ID.value());
         node.engine.originated = Optional.of("0-104-3");
         node.start();
         node.elect(6);

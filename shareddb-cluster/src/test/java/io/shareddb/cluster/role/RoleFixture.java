@@ -33,9 +33,9 @@ final class RoleFixture {
 
     final ManualRoleExecutor executor = new ManualRoleExecutor();
     final IdleDetector idleDetector = new IdleDetector(executor::nanoTime);
-    final FakeArchive archive = new FakeArchive(idleDetector::recordActivity);
+    final FakeHistory history = new FakeHistory(idleDetector::recordActivity);
     final FakeLog log = new FakeLog();
-    final FakeEngine engine = new FakeEngine(archive, executor);
+    final FakeEngine engine = new FakeEngine(history, executor);
     final MemoryStateStore store = new MemoryStateStore();
     final List<RoleView> views = new ArrayList<>();
     final List<PeerStatus> peers = new ArrayList<>();
@@ -79,7 +79,7 @@ final class RoleFixture {
                 engine,
                 log,
                 () -> logStarted = true,
-                archive,
+                history,
                 engine,
                 () -> new RelayAddress("127.0.0.1", 3399, new Credentials("relay", "secret")),
                 new SnapshotInstaller(() -> peers, () -> 0, (donor, format) -> {

@@ -2,7 +2,7 @@ package io.shareddb.cluster.role;
 
 import io.shareddb.engine.EngineFamily;
 import io.shareddb.engine.EngineState;
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.position.FakeCodec;
 

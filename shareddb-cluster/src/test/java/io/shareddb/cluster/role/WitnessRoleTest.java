@@ -39,7 +39,7 @@ class WitnessRoleTest {
                         FakeLog.LOCAL_ID,
                         log,
                         () -> startedComponents.add("log"),
-                        new FakeArchive(() -> {}),
+                        new FakeHistory(() -> {}),
                         () -> peers),
                 RoleSettings.defaults(),
                 executor,

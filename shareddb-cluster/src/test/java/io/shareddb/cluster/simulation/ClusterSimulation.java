@@ -54,7 +54,7 @@ final class ClusterSimulation {
     /**
      * Creates the schedule for {@code seed}.
      *
-     * @param directory the location of the archives' indexes, which are real files
+     * @param directory the location of the captures' indexes, which are real files
      * @param trace receives a description of each event
      */
     ClusterSimulation(long seed, Path directory, ModelEngine.Features engineFeatures, Consumer<String> trace) {
@@ -424,7 +424,7 @@ final class ClusterSimulation {
         scheduler.sleep(Duration.ofSeconds(2)); // Let pending client requests finish.
         boolean applied = scheduler.await(this::allEnginesCaughtUp, PROGRESS_TIMEOUT, POLL_INTERVAL);
         ledger.check(applied, () -> "some engines have not reached seq " + ledger.lastSeq() + ": " + describe());
-        members().forEach(ModelNode::checkArchive);
+        members().forEach(ModelNode::checkHistory);
         ledger.checkAcknowledged();
         members().forEach(node -> ledger.checkContent(node.id(), node.engine().disk()));
         trace("finished: " + ledger.describe());

@@ -19,7 +19,7 @@ final class Ledger {
     private record Entry(long epoch, ModelTransaction transaction) {}
 
     private final DeterministicScheduler scheduler;
-    private final List<Entry> history = new ArrayList<>();
+    private final List<Entry> entries = new ArrayList<>();
     private final Map<String, Long> seqByKey = new HashMap<>(); // Maps row keys to sequence numbers.
     private final Map<Long, NodeId> leaderByTerm = new HashMap<>();
     private final Map<Long, NodeId> writerByEpoch = new HashMap<>();
@@ -46,18 +46,18 @@ final class Ledger {
                 () -> "two leaders in term " + term + ": " + existing + " and " + leader);
     }
 
-    /** Records a transaction that {@code node} has read from its archive. */
+    /** Records a transaction that {@code node} has read from its history. */
     void recordCommitted(NodeId node, long seq, long epoch, ModelTransaction transaction) {
         Entry entry = new Entry(epoch, transaction);
-        if (seq <= history.size()) {
-            Entry existing = history.get((int) seq - 1);
+        if (seq <= entries.size()) {
+            Entry existing = entries.get((int) seq - 1);
             check(existing.equals(entry), () -> "seq " + seq + " is " + existing + ", but on " + node + " " + entry);
             return;
         }
         check(
-                seq == history.size() + 1,
-                () -> node + " has seq " + seq + " after " + history.size() + ": the sequence has a gap");
-        history.add(entry);
+                seq == entries.size() + 1,
+                () -> node + " has seq " + seq + " after " + entries.size() + ": the sequence has a gap");
+        entries.add(entry);
         for (String key : transaction.keys()) {
             Long previousSeq = seqByKey.putIfAbsent(key, seq);
             check(previousSeq == null, () -> key + " is in seq " + previousSeq + " and " + seq);
@@ -89,7 +89,7 @@ final class Ledger {
     }
 
     long lastSeq() {
-        return history.size();
+        return entries.size();
     }
 
     /** Checks that every acknowledged row is in the history. */
@@ -102,7 +102,7 @@ final class Ledger {
 
     private Map<String, String> expectedRows() {
         Map<String, String> expected = new HashMap<>();
-        history.forEach(entry -> entry.transaction()
+        entries.forEach(entry -> entry.transaction()
                 .keys()
                 .forEach(key -> expected.put(key, entry.transaction().transactionId())));
         return expected;
@@ -126,7 +126,7 @@ final class Ledger {
             });
             Set<String> extra = new HashSet<>(found.keySet());
             extra.removeAll(expected.keySet());
-            return "the engine of " + node + " differs from the history of " + history.size() + " transactions: lacks "
+            return "the engine of " + node + " differs from the history of " + entries.size() + " transactions: lacks "
                     + missing + ", has extra " + extra;
         });
     }
@@ -136,7 +136,7 @@ final class Ledger {
     }
 
     String describe() {
-        return history.size() + " transactions, " + acknowledged.size() + " rows acknowledged, " + rolledBack.size()
+        return entries.size() + " transactions, " + acknowledged.size() + " rows acknowledged, " + rolledBack.size()
                 + " rolled back, " + unknownOutcomes + " transactions unknown";
     }
 }

@@ -4,10 +4,10 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.role.CaptureSession;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.ReplicatedLog;
-import io.shareddb.log.archive.EpochWriter;
-import io.shareddb.log.archive.Fragment;
-import io.shareddb.log.archive.LogArchive;
-import io.shareddb.log.archive.OpenEpochRequest;
+import io.shareddb.log.history.EpochWriter;
+import io.shareddb.log.history.Fragment;
+import io.shareddb.log.history.LogHistory;
+import io.shareddb.log.history.OpenEpochRequest;
 import io.shareddb.log.position.EnginePosition;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -43,7 +43,7 @@ final class ModelCapture implements CaptureSession, EpochWriter.Listener<String>
     ModelCapture(
             ModelEngine engine,
             ReplicatedLog log,
-            LogArchive archive,
+            LogHistory history,
             SimulatedProcess process,
             Random random,
             NodeId localId,
@@ -58,7 +58,7 @@ final class ModelCapture implements CaptureSession, EpochWriter.Listener<String>
         this.base = base;
         this.onLost = onLost;
         this.lastCapturedGtid = base.text();
-        this.writer = new EpochWriter<>(log, archive, this);
+        this.writer = new EpochWriter<>(log, history, this);
     }
 
     /** Blocks until the engine has registered this capture and requires its acknowledgements. */

@@ -32,11 +32,11 @@ import io.shareddb.log.LogSegment;
 import io.shareddb.log.LogState;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.RemovedException;
-import io.shareddb.log.archive.CommitPoint;
-import io.shareddb.log.archive.LeadershipListener;
-import io.shareddb.log.archive.LogArchive;
-import io.shareddb.log.archive.TransactionCursor;
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.CommitPoint;
+import io.shareddb.log.history.LeadershipListener;
+import io.shareddb.log.history.LogHistory;
+import io.shareddb.log.history.TransactionCursor;
+import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.log.io.IdleDetector;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.raft.LogSettings;
@@ -66,7 +66,7 @@ import org.jspecify.annotations.Nullable;
 final class ModelNode {
     private static final Duration PEER_POLL_INTERVAL = Duration.ofMillis(500);
     private static final Duration STORAGE_POLL_INTERVAL = Duration.ofMillis(250);
-    private static final Duration ARCHIVE_POLL_INTERVAL = Duration.ofMillis(20);
+    private static final Duration HISTORY_POLL_INTERVAL = Duration.ofMillis(20);
 
     /** The objects that all nodes of a schedule share. */
     record Environment(
@@ -305,14 +305,14 @@ final class ModelNode {
     }
 
     /** Reads the node's entire retained history and checks it against the ledger. */
-    void checkArchive() {
+    void checkHistory() {
         OperatorInstance operator = running();
-        CommitPoint end = operator.archive.committed();
-        long first = operator.archive.firstSeq();
+        CommitPoint end = operator.history.committed();
+        long first = operator.history.firstSeq();
         if (first > end.seq()) {
             return;
         }
-        try (TransactionCursor cursor = operator.archive.read(first)) {
+        try (TransactionCursor cursor = operator.history.read(first)) {
             for (long seq = first; seq <= end.seq(); seq++) {
                 TransactionRecord record = cursor.next(Duration.ZERO);
                 long expected = seq;
@@ -351,7 +351,7 @@ final class ModelNode {
         private final SimulatedPeers peers =
                 new SimulatedPeers(localMember.id(), process, environment.network(), environment.peers());
         private final RaftReplicatedLog log;
-        private final LogArchive archive;
+        private final LogHistory history;
         private final MemberDirectory directory;
         private final PeerStatusPoller poller;
         private final MembershipManager membership;
@@ -363,7 +363,7 @@ final class ModelNode {
         private boolean logStarted;
         private boolean failed;
         private boolean stopping;
-        private @Nullable TransactionCursor archiveCursor;
+        private @Nullable TransactionCursor historyCursor;
 
         OperatorInstance(LocalNode local) {
             this.local = local;
@@ -373,10 +373,10 @@ final class ModelNode {
                     .withSegmentBytes(config.segmentBytes())
                     .withSnapshotEvery(config.snapshotInterval());
             log = new RaftReplicatedLog(settings, disk, transport, Runnable::run, environment.random());
-            archive = new LogArchive(
+            history = new LogHistory(
                     environment.directory().resolve(localMember.id().value()), List.of(new ToyFamily()), log, this);
             IdleDetector idleDetector = new IdleDetector(environment.time()::nanos);
-            archive.addObserver((seq, events) -> idleDetector.recordActivity());
+            history.addObserver((seq, events) -> idleDetector.recordActivity());
             directory = new MemberDirectory(formation, localMember, store);
             poller = new PeerStatusPoller(
                     localMember.id(),
@@ -401,16 +401,16 @@ final class ModelNode {
             replacement = new LogReplacement(
                     local, poller::statuses, peers::remove, this::stepDown, replaced -> restartWithNewId());
             proxy = new ModelProxy(
-                    localMember.id(), engine, archive, environment.ledger(), process, environment.random());
+                    localMember.id(), engine, history, environment.ledger(), process, environment.random());
             RoleDependencies dependencies = new RoleDependencies(
                     localMember.id(),
                     engine,
                     log,
                     this::startLog,
-                    archive,
+                    history,
                     this::connectCapture,
                     () -> new RelayAddress("127.0.0.1", 3399, new Credentials("relay", "secret")),
-                    new SnapshotInstaller(poller::statuses, () -> archive.firstSeq() - 1, this::openSnapshot),
+                    new SnapshotInstaller(poller::statuses, () -> history.firstSeq() - 1, this::openSnapshot),
                     store,
                     poller::statuses,
                     proxy,
@@ -436,7 +436,7 @@ final class ModelNode {
                     localMember.name(),
                     () -> new NodeDisk.State(1L << 40, 1L << 40),
                     new StorageLimits(config.logBytes(), Duration.ofDays(10_000), 1, 1),
-                    new RetainedHistory(log, archive),
+                    new RetainedHistory(log, history),
                     status::status,
                     poller::statuses,
                     () -> Instant.ofEpochMilli(environment.time().nanos() / 1_000_000));
@@ -492,7 +492,7 @@ final class ModelNode {
                     log.createIfAbsent();
                     local.markLogCreated();
                 }
-                log.start(archive);
+                log.start(history);
                 logStarted = true;
             } catch (IOException e) {
                 onLogFailure(e);
@@ -509,7 +509,7 @@ final class ModelNode {
         }
 
         void begin() {
-            ModelRelay relay = new ModelRelay(engine, archive, process, environment.random());
+            ModelRelay relay = new ModelRelay(engine, history, process, environment.random());
             engine.attachOperator(process, relay::serve);
             proxy.attach(role);
             role.addListener(view -> environment.trace().accept(localMember.id() + " " + view));
@@ -520,7 +520,7 @@ final class ModelNode {
                 membership.tick(learner -> true);
                 replacement.tick();
             });
-            process.scheduleRepeatedly(ARCHIVE_POLL_INTERVAL, this::pollArchive);
+            process.scheduleRepeatedly(HISTORY_POLL_INTERVAL, this::pollHistory);
             process.scheduleRepeatedly(STORAGE_POLL_INTERVAL, () -> {
                 engine.tick();
                 if (logStarted) {
@@ -533,23 +533,23 @@ final class ModelNode {
             proxy.terminate();
             process.terminate();
             transport.kill();
-            archive.close();
+            history.close();
         }
 
-        /** Reports new transactions in the archive to the ledger. */
-        private void pollArchive() {
-            if (!logStarted || archive.committed().seq() == 0) {
+        /** Reports new transactions in the history to the ledger. */
+        private void pollHistory() {
+            if (!logStarted || history.committed().seq() == 0) {
                 return;
             }
             try {
-                TransactionCursor cursor = archiveCursor;
+                TransactionCursor cursor = historyCursor;
                 if (cursor == null) {
                     long nextSeq = environment.ledger().lastSeq() + 1;
-                    if (archive.firstSeq() > nextSeq) {
+                    if (history.firstSeq() > nextSeq) {
                         return; // This node has joined after transactions that no older node has polled yet.
                     }
-                    cursor = archive.read(nextSeq);
-                    archiveCursor = cursor;
+                    cursor = history.read(nextSeq);
+                    historyCursor = cursor;
                 }
                 for (TransactionRecord record = cursor.next(Duration.ZERO);
                         record != null;
@@ -557,7 +557,7 @@ final class ModelNode {
                     recordInLedger(record);
                 }
             } catch (IllegalStateException e) { // The log starts inside an unfinished transaction.
-                archiveCursor = null;
+                historyCursor = null;
             } catch (InterruptedException e) {
                 throw new IllegalStateException("unexpected interrupt", e);
             }
@@ -612,10 +612,10 @@ final class ModelNode {
         }
 
         private CaptureSession connectCapture(long epoch, Consumer<Throwable> onLost) {
-            CommitPoint committed = archive.committed();
+            CommitPoint committed = history.committed();
             EnginePosition base = committed.epoch() == 0 ? engine.state().applied() : committed.position();
             ModelCapture capture = new ModelCapture(
-                    engine, log, archive, process, environment.random(), localMember.id(), epoch, base, onLost);
+                    engine, log, history, process, environment.random(), localMember.id(), epoch, base, onLost);
             capture.connect();
             return capture;
         }
@@ -704,8 +704,8 @@ final class ModelNode {
         return false;
     }
 
-    /** Exposes the log and the archive to {@link StorageManager} for retention. */
-    private record RetainedHistory(RaftReplicatedLog log, LogArchive archive) implements StorageManager.History {
+    /** Exposes the log and the history to {@link StorageManager} for retention. */
+    private record RetainedHistory(RaftReplicatedLog log, LogHistory history) implements StorageManager.History {
         @Override
         public List<LogSegment> segments() {
             return log.segments();
@@ -713,12 +713,12 @@ final class ModelNode {
 
         @Override
         public long indexBefore(long millis) {
-            return archive.indexBefore(millis);
+            return history.indexBefore(millis);
         }
 
         @Override
         public void release(long seq, long lastIndex) {
-            archive.compact(seq, lastIndex);
+            history.compact(seq, lastIndex);
         }
 
         @Override

@@ -4,7 +4,7 @@ import io.shareddb.cluster.role.NodeRole;
 import io.shareddb.engine.role.Clients;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
-import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.history.LogHistory;
 import io.shareddb.log.position.TransactionId;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -49,7 +49,7 @@ final class ModelProxy implements Clients {
 
     private final NodeId node;
     private final ModelEngine engine;
-    private final LogArchive archive;
+    private final LogHistory history;
     private final Ledger ledger;
     private final SimulatedProcess process;
     private final Random random;
@@ -61,13 +61,13 @@ final class ModelProxy implements Clients {
     ModelProxy(
             NodeId node,
             ModelEngine engine,
-            LogArchive archive,
+            LogHistory history,
             Ledger ledger,
             SimulatedProcess process,
             Random random) {
         this.node = node;
         this.engine = engine;
-        this.archive = archive;
+        this.history = history;
         this.ledger = ledger;
         this.process = process;
         this.random = random;
@@ -135,11 +135,11 @@ final class ModelProxy implements Clients {
     }
 
     private void awaitLogCommit(Write write, TransactionId transactionId) {
-        if (archive.isCommitted(transactionId)) {
+        if (history.isCommitted(transactionId)) {
             acknowledge(write, transactionId);
             return;
         }
-        archive.whenCommitted(transactionId)
+        history.whenCommitted(transactionId)
                 .thenAccept(committed -> process.schedule(SimulatedProcess.micros(20), () -> {
                     if (committed) {
                         acknowledge(write, transactionId);
@@ -151,7 +151,7 @@ final class ModelProxy implements Clients {
 
     private void resolve(Write write, TransactionId transactionId, int remainingPolls) {
         long epoch = decidingEpoch(); // Read first, so that a late commit is not mistaken for a rollback.
-        if (archive.isCommitted(transactionId)) {
+        if (history.isCommitted(transactionId)) {
             acknowledge(write, transactionId);
         } else if (epoch > write.epoch) {
             finish(write);
@@ -166,7 +166,7 @@ final class ModelProxy implements Clients {
 
     private long decidingEpoch() {
         NodeRole current = role;
-        return current == null ? 0 : current.view().decidingEpoch(node, archive);
+        return current == null ? 0 : current.view().decidingEpoch(node, history);
     }
 
     private void acknowledge(Write write, TransactionId transactionId) {

@@ -1,9 +1,9 @@
 package io.shareddb.cluster.simulation;
 
-import io.shareddb.log.archive.LogArchive;
-import io.shareddb.log.archive.PositionResolution;
-import io.shareddb.log.archive.TransactionCursor;
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.LogHistory;
+import io.shareddb.log.history.PositionResolution;
+import io.shareddb.log.history.TransactionCursor;
+import io.shareddb.log.history.TransactionRecord;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -12,18 +12,18 @@ import java.util.Iterator;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
-/** A simulated relay and applier that read from the real archive. */
+/** A simulated relay and applier that read from the real history. */
 final class ModelRelay {
     private static final int MAX_RESOLVE_RETRIES = 10;
 
     private final ModelEngine engine;
-    private final LogArchive archive;
+    private final LogHistory history;
     private final SimulatedProcess process;
     private final Random random;
 
-    ModelRelay(ModelEngine engine, LogArchive archive, SimulatedProcess process, Random random) {
+    ModelRelay(ModelEngine engine, LogHistory history, SimulatedProcess process, Random random) {
         this.engine = engine;
-        this.archive = archive;
+        this.history = history;
         this.process = process;
         this.random = random;
     }
@@ -46,7 +46,7 @@ final class ModelRelay {
         TransactionCursor cursor;
         try {
             PositionResolution resolution =
-                    archive.resolve(engine.family().parsePosition(engine.disk().position()));
+                    history.resolve(engine.family().parsePosition(engine.disk().position()));
             if (resolution.diverged()
                     && retriesLeft > 0) { // The engine might merely be ahead of this node's commit point.
                 process.schedule(Duration.ofMillis(100), () -> openCursor(applierGeneration, retriesLeft - 1));
@@ -57,7 +57,7 @@ final class ModelRelay {
                         + engine.disk().position());
                 return;
             }
-            cursor = archive.read(resolution.nextSeq());
+            cursor = history.read(resolution.nextSeq());
         } catch (IllegalStateException e) { // Retention has just dropped the transaction.
             process.schedule(Duration.ofMillis(200), () -> openCursor(applierGeneration, retriesLeft));
             return;

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Shows that the cluster works with an engine family other than MySQL. Three nodes run the real role, Raft log and
- * archive in virtual time. Each engine is a {@link ModelEngine}: a map from keys to the transactions that wrote them,
+ * history in virtual time. Each engine is a {@link ModelEngine}: a map from keys to the transactions that wrote them,
  * with {@link ModelSnapshot} as its snapshot format.
  */
 class ToyEngineTest {
@@ -73,7 +73,7 @@ class ToyEngineTest {
             write(awaitLeader(), "d");
             awaitKeysOnRunningNodes("a", "b", "c", "d");
 
-            nodes.forEach(ModelNode::checkArchive);
+            nodes.forEach(ModelNode::checkHistory);
             ledger.checkAcknowledged();
             nodes.forEach(node -> ledger.checkContent(node.id(), node.engine().disk()));
         });

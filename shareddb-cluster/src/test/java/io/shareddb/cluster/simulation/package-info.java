@@ -1,5 +1,5 @@
 /**
- * Simulates a complete cluster on virtual time. Each node runs the real role, membership, log, archive and epoch
+ * Simulates a complete cluster on virtual time. Each node runs the real role, membership, log, history and epoch
  * writer. Engines, captures, relays and clients are simulated. Start at
  * {@link io.shareddb.cluster.simulation.ClusterSimulationTest}.
  */

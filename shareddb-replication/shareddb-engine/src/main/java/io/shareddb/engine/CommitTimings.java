@@ -16,7 +16,7 @@ public interface CommitTimings {
     Histogram queue();
 
     /**
-     * Returns the time from the append until a quorum had the transaction on disk and this node's archive contained it.
+     * Returns the time from the append until a quorum had the transaction on disk and this node's history contained it.
      */
     Histogram log();
 

@@ -1,6 +1,6 @@
 package io.shareddb.engine;
 
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.position.PositionCodec;
 

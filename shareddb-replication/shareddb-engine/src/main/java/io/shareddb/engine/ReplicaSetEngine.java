@@ -1,7 +1,7 @@
 package io.shareddb.engine;
 
 import io.shareddb.log.Members;
-import io.shareddb.log.archive.TransactionArchive;
+import io.shareddb.log.history.ReadableHistory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -66,10 +66,10 @@ public interface ReplicaSetEngine extends Engine {
     void stepUp(Duration timeout);
 
     /**
-     * Commits a marker on a majority, and waits until {@code archive} has it. Primary only. The marker changes no data,
+     * Commits a marker on a majority, and waits until {@code history} has it. Primary only. The marker changes no data,
      * and follows every write that any primary committed before this call.
      */
-    void archiveMarker(TransactionArchive archive);
+    void captureMarker(ReadableHistory history);
 
     /** Describes an object that an empty member could not copy, with the remedy. */
     Optional<String> findSyncObstacle();

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /**
  * The installation that this program was started from. The directory of the jar also contains {@code lib/},
- * {@code engines/}, the JVM flags for operators and the class data sharing archive.
+ * {@code engines/}, the JVM flags for operators and the class cache.
  *
  * @param jar the launcher's jar, or a directory of classes when running from build output
  * @param mainClass the name of the entry point, which a directory of classes does not declare
@@ -65,8 +65,8 @@ record Distribution(Path jar, String mainClass) {
         }
     }
 
-    /** Returns the location of the optional {@link ClassArchive}. */
-    Path classArchive() {
+    /** Returns the location of the optional {@link ClassCache}. */
+    Path classCache() {
         return jar.resolveSibling("shareddb.jsa");
     }
 
@@ -85,8 +85,8 @@ record Distribution(Path jar, String mainClass) {
     /** Returns the command that runs this program in a new JVM with the flags of an operator and {@code flags}. */
     List<String> operatorCommand(List<String> flags, List<String> arguments) {
         List<String> command = java("-Xlog:cds=off", "-Xlog:cds+dynamic=off");
-        if (Files.isReadable(classArchive())) {
-            command.add("-XX:SharedArchiveFile=" + classArchive());
+        if (Files.isReadable(classCache())) {
+            command.add("-XX:SharedArchiveFile=" + classCache());
         }
         command.addAll(flags);
         if (Files.isDirectory(jar)) {

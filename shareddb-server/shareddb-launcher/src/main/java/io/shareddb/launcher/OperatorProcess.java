@@ -32,12 +32,12 @@ final class OperatorProcess {
     private final NodePlan node;
     private final Map<Setting, String> settings;
     private final Distribution distribution;
-    private final ClassArchive classes;
+    private final ClassCache classes;
 
     private volatile long outputStart;
     private @Nullable Process process; // Guarded by this.
 
-    OperatorProcess(NodePlan node, Map<Setting, String> settings, Distribution distribution, ClassArchive classes) {
+    OperatorProcess(NodePlan node, Map<Setting, String> settings, Distribution distribution, ClassCache classes) {
         this.node = node;
         this.settings = Map.copyOf(settings);
         this.distribution = distribution;

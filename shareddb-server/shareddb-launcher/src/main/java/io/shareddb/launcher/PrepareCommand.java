@@ -28,14 +28,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * The {@code shareddb prepare} command, which writes the {@link ClassArchive} of an installation that its users cannot
+ * The {@code shareddb prepare} command, which writes the {@link ClassCache} of an installation that its users cannot
  * modify. It runs two temporary nodes, because a single node neither replicates nor forwards statements.
  */
 @Command(
         name = "prepare",
         hidden = true,
         mixinStandardHelpOptions = true,
-        description = "Run two temporary nodes, and archive their classes so that later starts are faster.",
+        description = "Run two temporary nodes, and cache their classes so that later starts are faster.",
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {ExitCodes.Help.OK, ExitCodes.Help.CANNOT_START, ExitCodes.Help.NOT_READY})
 final class PrepareCommand implements Callable<Integer> {
@@ -63,9 +63,9 @@ final class PrepareCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         LoggingSetup.apply(new LoggingConfig(Optional.empty(), "ERROR", false));
         String family = Preflight.findFamily(familyName).name();
-        ClassArchive classes = ClassArchive.open(distribution, family);
+        ClassCache classes = ClassCache.open(distribution, family);
         if (!classes.isWritable()) {
-            throw new IOException("cannot write " + distribution.classArchive() + "; run this command as its owner");
+            throw new IOException("cannot write " + distribution.classCache() + "; run this command as its owner");
         }
         if (classes.isRecording()) {
             Map<Setting, String> settings = new EnumMap<>(Map.of(Setting.ENGINE_FAMILY, family));
@@ -79,7 +79,7 @@ final class PrepareCommand implements Callable<Integer> {
         return ExitCodes.OK;
     }
 
-    private void run(ClusterPlan plan, ClassArchive classes) throws IOException, InterruptedException {
+    private void run(ClusterPlan plan, ClassCache classes) throws IOException, InterruptedException {
         String password = PasswordFile.generate();
         distribution.defaultEngine(
                 NodeConfig.read(Map.of(), plan.settings(plan.nodes().get(0), password))

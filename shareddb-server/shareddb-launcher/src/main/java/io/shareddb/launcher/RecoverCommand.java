@@ -237,7 +237,7 @@ final class RecoverCommand implements Callable<Integer> {
                     dataDirectory.toString(),
                     new FileStateStore(layout.directory()),
                     layout.log(),
-                    layout.archive(),
+                    layout.history(),
                     EngineProvider.all().stream()
                             .flatMap(provider -> provider.families().stream())
                             .toList());

@@ -303,8 +303,7 @@ final class UpCommand implements Callable<Integer> {
 
     private void run(ClusterPlan plan, NodeConfig firstNode, Terminal terminal, long startNanos)
             throws IOException, InterruptedException {
-        ClassArchive classes =
-                ClassArchive.open(distribution, firstNode.engine().family());
+        ClassCache classes = ClassCache.open(distribution, firstNode.engine().family());
         String initialPassword = firstNode.access().password().value();
         NodeProbe probe = new NodeProbe();
         Supervisor supervisor = new Supervisor(
@@ -314,8 +313,8 @@ final class UpCommand implements Callable<Integer> {
                         .toList(),
                 terminal,
                 probe);
-        Thread archiver = new Thread(() -> update(classes, plan.nodes(), terminal), "class-archive");
-        Thread hook = new Thread(() -> stop(supervisor, archiver, terminal), "stop");
+        Thread cacheWriter = new Thread(() -> update(classes, plan.nodes(), terminal), "class-cache");
+        Thread hook = new Thread(() -> stop(supervisor, cacheWriter, terminal), "stop");
         Runtime.getRuntime().addShutdownHook(hook);
         try {
             supervisor.start();
@@ -331,7 +330,7 @@ final class UpCommand implements Callable<Integer> {
             terminal.print("  " + clientCommand(firstNode, plan.directory().resolve("password")));
             terminal.print("That file contains the initial password. If you changed the password and lost it, run:"
                     + " shareddb account reset-password --dir '" + plan.directory() + "'");
-            archiver.start();
+            cacheWriter.start();
             new CountDownLatch(1).await(); // Block until a signal terminates this process.
         } catch (CommandException e) {
             supervisor.stop();
@@ -346,7 +345,7 @@ final class UpCommand implements Callable<Integer> {
                         ClusterPlan.HOST, node.ports().client(), node.access().user(), password);
     }
 
-    private static void update(ClassArchive classes, List<NodePlan> nodes, Terminal terminal) {
+    private static void update(ClassCache classes, List<NodePlan> nodes, Terminal terminal) {
         try {
             classes.update(nodes, /* niceness= */ 10);
         } catch (IOException e) {
@@ -356,12 +355,12 @@ final class UpCommand implements Callable<Integer> {
         }
     }
 
-    private static void stop(Supervisor supervisor, Thread archiver, Terminal terminal) {
+    private static void stop(Supervisor supervisor, Thread cacheWriter, Terminal terminal) {
         try {
-            archiver.interrupt();
+            cacheWriter.interrupt();
             terminal.printTimestamped("stopping the followers, then the leader");
             supervisor.stop();
-            archiver.join();
+            cacheWriter.join();
             terminal.printTimestamped("stopped");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -352,7 +352,7 @@ class RecoverCommandTest {
         }
 
         @Override
-        public CompletionStage<Long> archiveMarker() {
+        public CompletionStage<Long> captureMarker() {
             throw new UnsupportedOperationException();
         }
 

@@ -2,7 +2,7 @@ package io.shareddb.proxy;
 
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.spi.EngineAccount;
-import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.history.LogHistory;
 import java.util.List;
 import java.util.Optional;
 
@@ -11,7 +11,7 @@ public interface NodeProxy extends AutoCloseable {
     ClientEndpoint endpoint();
 
     /** Starts to observe the committed transactions. The node calls this method once, before it starts its log. */
-    void observe(LogArchive archive);
+    void observe(LogHistory history);
 
     /** Returns the reason why clients cannot log in. It is empty if they can, or while that is unknown. */
     Optional<LoginProblem> loginProblem();

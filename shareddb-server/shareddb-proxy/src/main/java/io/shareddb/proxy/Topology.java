@@ -8,7 +8,7 @@ import io.shareddb.engine.history.NodeHistory;
 import io.shareddb.engine.history.outcome.WriteFence;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
-import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.history.LogHistory;
 import io.shareddb.log.transport.MemberAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -70,9 +70,9 @@ public interface Topology {
     }
 
     /**
-     * Returns the archive of transactions, for use on threads that may block; empty until the cluster has had a leader.
+     * Returns the history of transactions, for use on threads that may block; empty until the cluster has had a leader.
      */
-    default Optional<LogArchive> archive() {
+    default Optional<LogHistory> transactions() {
         return Optional.empty();
     }
 

@@ -15,12 +15,12 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.sql.SqlConnections;
-import io.shareddb.log.archive.LogArchive;
-import io.shareddb.log.archive.LogMark;
+import io.shareddb.log.history.LogHistory;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.io.IdleDetector;
 import io.shareddb.log.io.RepeatedTask;
+import io.shareddb.log.position.LogMark;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -195,8 +195,8 @@ public final class BackupFeature implements AutoCloseable {
         }
 
         @Override
-        public LogArchive archive() {
-            return host.archive();
+        public LogHistory history() {
+            return host.history();
         }
 
         @Override
@@ -211,7 +211,7 @@ public final class BackupFeature implements AutoCloseable {
 
         @Override
         public void awaitCaptured() {
-            host.backupEngine().awaitArchived();
+            host.backupEngine().awaitCaptured();
         }
 
         @Override

@@ -8,7 +8,7 @@ import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.backup.BackupEngine;
 import io.shareddb.engine.backup.RestoreEngine;
 import io.shareddb.engine.sql.SqlConnections;
-import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.history.LogHistory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -34,7 +34,7 @@ public interface BackupHost {
      */
     long reserveBytes();
 
-    LogArchive archive();
+    LogHistory history();
 
     /** Asks the leader for its last committed transaction. Blocks, and returns 0 if no leader responds. */
     long fetchLeaderSeq();

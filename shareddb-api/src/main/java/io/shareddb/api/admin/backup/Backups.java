@@ -121,11 +121,11 @@ public final class Backups {
             });
             // A follower learns of commits in batches, but a backup must contain every acknowledged one.
             long leaderSeq = host.fetchLeaderSeq();
-            while (host.archive().committed().seq() < leaderSeq) {
+            while (host.history().committed().seq() < leaderSeq) {
                 taskContext.report("Waiting for the log to catch up");
-                host.archive().awaitRecentCommit(leaderSeq);
+                host.history().awaitRecentCommit(leaderSeq);
             }
-            EnginePosition committed = host.archive().committed().position();
+            EnginePosition committed = host.history().committed().position();
             while (!host.isLeader() && !engine.awaitApplied(committed, CATCH_UP_INTERVAL)) {
                 taskContext.report("Waiting for the engine to catch up");
             }
@@ -148,7 +148,7 @@ public final class Backups {
                     cluster,
                     EngineKind.of(info.product(), info.version()).describe(),
                     dump.position().text(),
-                    host.archive().committed().mark().text(),
+                    host.history().committed().mark().text(),
                     host.settings().codec().keyId(cluster));
 
             return file.finish(format + host.settings().codec().suffix(), seq, source, "", dump.tables());

@@ -8,10 +8,10 @@ import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.backup.ScratchInstance.HistoryRange;
 import io.shareddb.engine.history.search.TransactionHistory;
-import io.shareddb.log.archive.LogArchive;
-import io.shareddb.log.archive.LogMark;
-import io.shareddb.log.archive.PositionResolution;
+import io.shareddb.log.history.LogHistory;
+import io.shareddb.log.history.PositionResolution;
 import io.shareddb.log.position.EnginePosition;
+import io.shareddb.log.position.LogMark;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -57,13 +57,13 @@ public final class RestorePointResolver {
     }
 
     public RestorePoint latest() throws InterruptedException {
-        awaitArchived();
-        return atSeq(host.archive().committed().seq());
+        awaitCaptured();
+        return atSeq(host.history().committed().seq());
     }
 
-    private void awaitArchived() {
+    private void awaitCaptured() {
         try {
-            host.backupEngine().awaitArchived();
+            host.backupEngine().awaitCaptured();
         } catch (EngineException e) {
             throw new ProblemException(Problem.unavailable("cannot determine the latest state: " + e.getMessage()));
         }
@@ -89,14 +89,14 @@ public final class RestorePointResolver {
         if (time.isAfter(Instant.now()) || time.isBefore(Instant.EPOCH)) {
             throw new ProblemException(Problem.badRequest("time: " + text + " (expected: a time in the past)"));
         }
-        Callable<Long> search = () -> TransactionHistory.firstSeqSince(host.archive(), time.toEpochMilli() + 1) - 1;
-        long last = host.archive().committed().seq();
+        Callable<Long> search = () -> TransactionHistory.firstSeqSince(host.history(), time.toEpochMilli() + 1) - 1;
+        long last = host.history().committed().seq();
         long seq = readOnSeparateThread(search);
         if (seq >= last) {
-            awaitArchived();
+            awaitCaptured();
             seq = readOnSeparateThread(search);
         }
-        if (seq < host.archive().firstSeq()) {
+        if (seq < host.history().firstSeq()) {
             throw notCovered("the transaction history starts after " + text);
         }
         if (isFollowedByGap(seq)) {
@@ -107,9 +107,9 @@ public final class RestorePointResolver {
 
     public RestorePoint atSeq(String text) throws InterruptedException {
         if (SEQ_PATTERN.matcher(text).matches()) {
-            host.archive().awaitRecentCommit(Long.parseLong(text));
+            host.history().awaitRecentCommit(Long.parseLong(text));
         }
-        long last = host.archive().committed().seq();
+        long last = host.history().committed().seq();
         if (!SEQ_PATTERN.matcher(text).matches() || Long.parseLong(text) < 1 || Long.parseLong(text) > last) {
             throw new ProblemException(
                     Problem.badRequest("sequence number: " + text + " (expected: 1 to " + last + ")"));
@@ -138,7 +138,7 @@ public final class RestorePointResolver {
             if (!backup.time().isBefore(baseBefore) || !isUsable(backup)) {
                 continue;
             }
-            if (backup.lastSeq() == seq && seq < host.archive().firstSeq()) {
+            if (backup.lastSeq() == seq && seq < host.history().firstSeq()) {
                 return ofBackup(base);
             }
             if (backup.lastSeq() <= seq && canReplay(positionOf(backup), backup.lastSeq(), seq)) {
@@ -148,17 +148,17 @@ public final class RestorePointResolver {
         if (host.startedEmpty() && canReplay("", 0, seq)) {
             return withReplay(Optional.empty(), "", seq);
         }
-        if (seq + 1 >= host.archive().firstSeq()) {
+        if (seq + 1 >= host.history().firstSeq()) {
             return new RestorePoint(Optional.empty(), Optional.empty(), OptionalLong.of(seq), timeOf(seq));
         }
         throw notCovered(("the transaction history starts at transaction "
-                        + host.archive().firstSeq() + ", and no backup exists between that transaction and " + seq
+                        + host.history().firstSeq() + ", and no backup exists between that transaction and " + seq
                         + ". " + String.join(" ", listing.warnings()))
                 .strip());
     }
 
     private RestorePoint withReplay(Optional<StoredBackup> base, String from, long seq) throws InterruptedException {
-        LogArchive history = host.archive();
+        LogHistory history = host.history();
         HistoryRange replay = new HistoryRange(history, from, readOnSeparateThread(() -> history.positionAt(seq)), seq);
         return new RestorePoint(base, Optional.of(replay), OptionalLong.of(seq), timeOf(seq));
     }
@@ -185,7 +185,7 @@ public final class RestorePointResolver {
     /** Returns the sequence number of the last transaction that an engine at {@code position} has applied. */
     long seqAt(EnginePosition position) throws InterruptedException {
         PositionResolution resolution =
-                readOnSeparateThread(() -> host.archive().resolve(position));
+                readOnSeparateThread(() -> host.history().resolve(position));
         if (resolution.diverged() || resolution.dropped()) {
             throw new EngineException("the engine's position " + position.text() + " is not in the transaction history"
                     + (resolution.dropped()
@@ -196,7 +196,7 @@ public final class RestorePointResolver {
     }
 
     LogMark.Relation relationTo(LogMark mark) throws InterruptedException {
-        LogArchive history = host.archive();
+        LogHistory history = host.history();
         return readOnSeparateThread(() -> history.relationTo(mark));
     }
 
@@ -208,7 +208,7 @@ public final class RestorePointResolver {
                     case CONTAINED -> true;
                     case DIVERGED, AHEAD -> false;
                     case DROPPED ->
-                        backup.lastSeq() + 1 < host.archive().firstSeq(); // No log can follow such a backup.
+                        backup.lastSeq() + 1 < host.history().firstSeq(); // No log can follow such a backup.
                 };
     }
 
@@ -217,37 +217,37 @@ public final class RestorePointResolver {
      * to a follower's position before the follower receives transactions.
      */
     private boolean historyContinuesFrom(String position, long seq) throws InterruptedException {
-        LogArchive history = host.archive();
+        LogHistory history = host.history();
         return seq + 1 >= history.firstSeq()
                 && readOnSeparateThread(() -> history.parsePosition(position).map(history::resolve))
                         .equals(Optional.of(new PositionResolution(seq + 1, false, false)));
     }
 
     private boolean isFollowedByGap(long seq) throws InterruptedException {
-        LogArchive history = host.archive();
+        LogHistory history = host.history();
         return seq < history.committed().seq()
                 && readOnSeparateThread(() -> !history.positionAt(seq).leadsTo(history.positionAt(seq + 1)));
     }
 
     private boolean canReplay(String position, long seq, long toSeq) throws InterruptedException {
         return historyContinuesFrom(position, seq)
-                && leadsTo(position, readOnSeparateThread(() -> host.archive().positionAt(toSeq)));
+                && leadsTo(position, readOnSeparateThread(() -> host.history().positionAt(toSeq)));
     }
 
     private boolean canReplayToEnd(String position, long seq) throws InterruptedException {
         return historyContinuesFrom(position, seq)
-                && leadsTo(position, host.archive().committed().position());
+                && leadsTo(position, host.history().committed().position());
     }
 
     private boolean leadsTo(String position, EnginePosition later) {
-        return host.archive()
+        return host.history()
                 .parsePosition(position)
                 .filter(from -> from.leadsTo(later))
                 .isPresent();
     }
 
     private Instant timeOf(long seq) throws InterruptedException {
-        return readOnSeparateThread(() -> TransactionHistory.find(host.archive(), seq, READ_TIMEOUT))
+        return readOnSeparateThread(() -> TransactionHistory.find(host.history(), seq, READ_TIMEOUT))
                 .map(found -> Instant.ofEpochMilli(found.timestampMillis()))
                 .orElseGet(Instant::now);
     }

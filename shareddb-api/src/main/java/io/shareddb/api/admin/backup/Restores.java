@@ -240,7 +240,7 @@ public final class Restores {
                 + changes.fileBytes() / FILE_BYTES_PER_SECOND;
         Preview checks = completeChecks(changes, initialChecks);
         Long laterTransactions = point.seq().isPresent()
-                ? Long.valueOf(host.archive().committed().seq() - point.seq().getAsLong())
+                ? Long.valueOf(host.history().committed().seq() - point.seq().getAsLong())
                 : null;
         PreviewResponse preview = new PreviewResponse(
                 UUID.randomUUID().toString(),

@@ -1,7 +1,7 @@
 package io.shareddb.api.admin.check;
 
 import io.shareddb.engine.check.Checksummer;
-import io.shareddb.log.archive.TransactionArchive;
+import io.shareddb.log.history.ReadableHistory;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  */
 public record CheckedEngine(
         Checksummer checksummer,
-        TransactionArchive archive,
+        ReadableHistory history,
 
         Consumer<Set<String>> restrictDonors,
         PendingDdlChecks pendingDdlChecks) {}

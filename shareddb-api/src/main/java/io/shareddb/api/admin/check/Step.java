@@ -45,7 +45,7 @@ sealed interface Step {
         @Override
         public Object run(CheckSession session) {
             session.engine().checksummer().pause();
-            return session.engine().archive().committed().seq();
+            return session.engine().history().committed().seq();
         }
     }
 

@@ -7,11 +7,11 @@ import io.shareddb.api.http.endpoint.Response;
 import io.shareddb.engine.admin.Problem;
 import io.shareddb.engine.admin.ProblemException;
 import io.shareddb.engine.admin.Scope;
-import io.shareddb.engine.history.changes.ArchiveTail;
 import io.shareddb.engine.history.changes.ChangeDecoder;
 import io.shareddb.engine.history.changes.ChangeStream;
-import io.shareddb.log.archive.LogArchive;
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.engine.history.changes.HistoryTail;
+import io.shareddb.log.history.LogHistory;
+import io.shareddb.log.history.TransactionRecord;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -35,27 +35,27 @@ public final class ChangeEndpoints implements EndpointGroup {
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(1);
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(2);
 
-    private final Supplier<Optional<LogArchive>> archive;
+    private final Supplier<Optional<LogHistory>> history;
     private final Supplier<Optional<ChangeDecoder>> decoder;
     private final BooleanSupplier isolated;
 
     private final Semaphore readerPermits = new Semaphore(MAX_READERS);
 
     /** The transactions {@code from} to {@code to}, both inclusive. */
-    private record Selection(LogArchive log, long from, long to, ChangeStream changes) {}
+    private record Selection(LogHistory log, long from, long to, ChangeStream changes) {}
 
     /**
      * Creates the endpoint for this node's log.
      *
-     * @param archive supplies the log; empty until the node has joined a cluster
+     * @param history supplies the log; empty until the node has joined a cluster
      * @param decoder supplies the decoder of the log; empty until the node has joined a cluster
      * @param isolated returns whether the node has had no leader for so long that readers should use another node
      */
     public ChangeEndpoints(
-            Supplier<Optional<LogArchive>> archive,
+            Supplier<Optional<LogHistory>> history,
             Supplier<Optional<ChangeDecoder>> decoder,
             BooleanSupplier isolated) {
-        this.archive = archive;
+        this.history = history;
         this.decoder = decoder;
         this.isolated = isolated;
     }
@@ -88,7 +88,7 @@ public final class ChangeEndpoints implements EndpointGroup {
 
     private Selection select(Request request, boolean follow) throws InterruptedException {
         ChangeStream changes = openStream(request);
-        LogArchive log = archive.get().filter(any -> !isolated.getAsBoolean()).orElseThrow(ChangeEndpoints::noLeader);
+        LogHistory log = history.get().filter(any -> !isolated.getAsBoolean()).orElseThrow(ChangeEndpoints::noLeader);
         long from = seqParameter(request, Request.LAST_EVENT_ID, 0)
                 .map(last -> last + 1)
                 .or(() -> seqParameter(request, "from", 1))
@@ -102,7 +102,7 @@ public final class ChangeEndpoints implements EndpointGroup {
                     "the transaction history of this node starts at " + log.firstSeq(),
                     "Try another node, or start from a new copy of the data."));
         }
-        if (!ArchiveTail.await(log, from - 1, CATCH_UP_TIMEOUT)) {
+        if (!HistoryTail.await(log, from - 1, CATCH_UP_TIMEOUT)) {
             throw new ProblemException(new Problem(
                     409,
                     "ahead-of-history",
@@ -141,7 +141,7 @@ public final class ChangeEndpoints implements EndpointGroup {
 
     private void stream(Selection selection, ChangeWriter writer) throws IOException, InterruptedException {
         long seq = selection.from() - 1;
-        try (ArchiveTail tail = new ArchiveTail(selection.log(), selection.from())) {
+        try (HistoryTail tail = new HistoryTail(selection.log(), selection.from())) {
             writer.writeProgress("position", seq);
             long lastHeartbeatNanos = System.nanoTime();
             while (seq < selection.to()) {

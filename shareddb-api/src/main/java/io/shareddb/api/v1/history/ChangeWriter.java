@@ -5,7 +5,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.shareddb.engine.history.changes.ChangeStream;
 import io.shareddb.engine.history.changes.ChangeStream.Column;
 import io.shareddb.engine.history.changes.ChangeStream.Table;
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.TransactionRecord;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Instant;

@@ -19,7 +19,7 @@ import io.shareddb.engine.sql.SqlConnections;
 import io.shareddb.engine.sql.SqlSession;
 import io.shareddb.engine.sql.Undo;
 import io.shareddb.engine.sql.Undo.OnConflict;
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.TransactionRecord;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Clock;

@@ -29,7 +29,7 @@ import io.shareddb.engine.backup.BackupEngine;
 import io.shareddb.engine.backup.RestoreEngine;
 import io.shareddb.engine.sql.SqlConnections;
 import io.shareddb.log.NodeId;
-import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.history.LogHistory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -130,7 +130,7 @@ final class UnsupportedFeatures implements AutoCloseable {
         }
 
         @Override
-        public LogArchive archive() {
+        public LogHistory history() {
             throw new AssertionError("an unsupported request must not read the log");
         }
 

@@ -1,16 +1,16 @@
 package io.shareddb.cluster.role.health;
 
-import io.shareddb.log.archive.CommitPoint;
-import io.shareddb.log.archive.PositionResolution;
-import io.shareddb.log.archive.TransactionArchive;
-import io.shareddb.log.archive.TransactionCursor;
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.CommitPoint;
+import io.shareddb.log.history.PositionResolution;
+import io.shareddb.log.history.ReadableHistory;
+import io.shareddb.log.history.TransactionCursor;
+import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.log.position.EnginePosition;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts an engine's position to a sequence number and a lag, and caches the last result. Reads archive files. Not
+ * Converts an engine's position to a sequence number and a lag, and caches the last result. Reads history files. Not
  * thread-safe.
  */
 public final class AppliedSeq {
@@ -24,14 +24,14 @@ public final class AppliedSeq {
         static final Progress NONE = new Progress(0, 0);
     }
 
-    private final TransactionArchive archive;
+    private final ReadableHistory history;
     private @Nullable String lastPosition;
     private long lastSeq;
     private long waitingSeq; // The transaction whose timestamp is cached.
     private long waitingSinceMillis;
 
-    AppliedSeq(TransactionArchive archive) {
-        this.archive = archive;
+    AppliedSeq(ReadableHistory history) {
+        this.history = history;
     }
 
     /**
@@ -39,14 +39,14 @@ public final class AppliedSeq {
      * number is used.
      */
     Progress progressAt(EnginePosition position, long nowMillis) throws InterruptedException {
-        CommitPoint committed = archive.committed();
+        CommitPoint committed = history.committed();
         if (position.equals(committed.position())) {
             lastPosition = position.text();
             lastSeq = committed.seq();
             return new Progress(lastSeq, 0);
         }
         if (!position.text().equals(lastPosition)) {
-            PositionResolution resolution = archive.resolve(position);
+            PositionResolution resolution = history.resolve(position);
             if (!resolution.diverged()) {
                 lastPosition = position.text();
                 lastSeq = resolution.nextSeq() - 1;
@@ -61,7 +61,7 @@ public final class AppliedSeq {
         }
         long next = lastSeq + 1;
         if (next != waitingSeq) {
-            try (TransactionCursor cursor = archive.read(next)) {
+            try (TransactionCursor cursor = history.read(next)) {
                 TransactionRecord record = cursor.next(Duration.ZERO);
                 waitingSinceMillis = record == null ? committed.timestampMillis() : record.timestampMillis();
             } catch (IllegalStateException e) { // Retention has dropped the transaction.

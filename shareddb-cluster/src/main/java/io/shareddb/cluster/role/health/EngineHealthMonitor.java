@@ -4,8 +4,8 @@ import io.shareddb.cluster.role.health.AppliedSeq.Progress;
 import io.shareddb.cluster.role.loop.RoleExecutor;
 import io.shareddb.engine.EngineState;
 import io.shareddb.engine.RelayEngine;
-import io.shareddb.log.archive.CommitPoint;
-import io.shareddb.log.archive.TransactionArchive;
+import io.shareddb.log.history.CommitPoint;
+import io.shareddb.log.history.ReadableHistory;
 import io.shareddb.log.position.TransactionId;
 import java.time.Duration;
 import java.util.Optional;
@@ -38,7 +38,7 @@ public final class EngineHealthMonitor {
     private record PollResult(EngineState state, Progress progress) {}
 
     private final RoleExecutor executor;
-    private final TransactionArchive archive;
+    private final ReadableHistory history;
     private final Duration pollInterval;
     private AppliedSeq appliedSeq;
     private volatile Progress progress = Progress.NONE;
@@ -60,11 +60,11 @@ public final class EngineHealthMonitor {
     private long lastActiveNanos;
     private boolean skipping; // Whether polls were skipped since the last one.
 
-    public EngineHealthMonitor(RoleExecutor executor, TransactionArchive archive, Duration pollInterval) {
+    public EngineHealthMonitor(RoleExecutor executor, ReadableHistory history, Duration pollInterval) {
         this.pollInterval = pollInterval;
         this.executor = executor;
-        this.archive = archive;
-        this.appliedSeq = new AppliedSeq(archive);
+        this.history = history;
+        this.appliedSeq = new AppliedSeq(history);
     }
 
     /**
@@ -130,7 +130,7 @@ public final class EngineHealthMonitor {
 
     /** Records the leader's new commits, which show that its engine works even if it answers polls slowly. */
     public void observeCommits() {
-        long seq = archive.committed().seq();
+        long seq = history.committed().seq();
         if (seq != lastCommittedSeq) {
             lastCommittedSeq = seq;
             inactiveNanos = 0;
@@ -162,7 +162,7 @@ public final class EngineHealthMonitor {
         pollInFlight = false;
         resetSilence();
         skipping = false;
-        appliedSeq = new AppliedSeq(archive);
+        appliedSeq = new AppliedSeq(history);
         progress = Progress.NONE;
     }
 
@@ -172,7 +172,7 @@ public final class EngineHealthMonitor {
      * @param following whether the engine was set to follow
      */
     public boolean detectIdle(boolean following) {
-        CommitPoint committed = archive.committed();
+        CommitPoint committed = history.committed();
         boolean applierNeedsAttention =
                 following && (progress.seq() < committed.seq() || idlePolls > 0 || stopReason != null);
         if (!committed.equals(lastCommitted) || applierNeedsAttention || unanswered) {
@@ -240,7 +240,7 @@ public final class EngineHealthMonitor {
                         if (following) {
                             if (result.progress().seq() != progress.seq()
                                     || result.progress().seq()
-                                            >= archive.committed().seq()) {
+                                            >= history.committed().seq()) {
                                 lastProgressNanos = executor.nanoTime();
                             }
                             stalled = executor.nanoTime() - lastProgressNanos >= STALL_TIMEOUT.toNanos();

@@ -2,7 +2,7 @@ package io.shareddb.cluster.role.reconcile;
 
 import io.shareddb.engine.EngineState;
 import io.shareddb.log.NodeId;
-import io.shareddb.log.archive.TransactionArchive;
+import io.shareddb.log.history.ReadableHistory;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,7 +14,7 @@ import java.util.Optional;
 public final class Adoption {
     private final NodeId localId;
     private final Optional<NodeId> adoptedNode;
-    private final TransactionArchive archive;
+    private final ReadableHistory history;
 
     /**
      * Creates the adoption rules for node {@code localId}.
@@ -22,15 +22,15 @@ public final class Adoption {
      * @param adoptedNode the node whose database is adopted, or empty if the cluster starts without data, in which case
      *     this class has no effect
      */
-    public Adoption(NodeId localId, Optional<NodeId> adoptedNode, TransactionArchive archive) {
+    public Adoption(NodeId localId, Optional<NodeId> adoptedNode, ReadableHistory history) {
         this.localId = localId;
         this.adoptedNode = adoptedNode;
-        this.archive = archive;
+        this.history = history;
     }
 
     /** Returns whether a database is being adopted and this node knows of no epoch yet. */
     private boolean isPending() {
-        return adoptedNode.isPresent() && archive.committed().epoch() == 0;
+        return adoptedNode.isPresent() && history.committed().epoch() == 0;
     }
 
     /** Returns whether this node must wait for another node to open the first epoch. */

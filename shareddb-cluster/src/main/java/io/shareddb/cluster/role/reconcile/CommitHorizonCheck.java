@@ -5,7 +5,7 @@ import io.shareddb.cluster.role.loop.RoleExecutor;
 import io.shareddb.log.LogState;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.ReplicatedLog;
-import io.shareddb.log.archive.TransactionArchive;
+import io.shareddb.log.history.ReadableHistory;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
@@ -42,7 +42,7 @@ public final class CommitHorizonCheck {
 
     private final NodeId localId;
     private final ReplicatedLog log;
-    private final TransactionArchive archive;
+    private final ReadableHistory history;
     private final Supplier<List<PeerStatus>> peers;
     private final RoleExecutor executor;
     private final Runnable wake;
@@ -58,13 +58,13 @@ public final class CommitHorizonCheck {
     public CommitHorizonCheck(
             NodeId localId,
             ReplicatedLog log,
-            TransactionArchive archive,
+            ReadableHistory history,
             Supplier<List<PeerStatus>> peers,
             RoleExecutor executor,
             Runnable wake) {
         this.localId = localId;
         this.log = log;
-        this.archive = archive;
+        this.history = history;
         this.peers = peers;
         this.restartNanos = executor.nanoTime();
         this.executor = executor;
@@ -105,7 +105,7 @@ public final class CommitHorizonCheck {
     }
 
     private boolean hasCaughtUpWithLeader(LogState state) {
-        if (archive.committed().epoch() != state.term()) {
+        if (history.committed().epoch() != state.term()) {
             return false;
         }
         Duration maxAge = Duration.ofNanos(executor.nanoTime() - restartNanos).minus(MAX_STATUS_DELAY);
@@ -117,7 +117,7 @@ public final class CommitHorizonCheck {
                         .map(PeerStatus::lastKnown)
                         .filter(status -> status != null && status.epoch() == state.term())
                         .findFirst())
-                .filter(status -> archive.committed().seq() >= status.committedSeq())
+                .filter(status -> history.committed().seq() >= status.committedSeq())
                 .isPresent();
     }
 

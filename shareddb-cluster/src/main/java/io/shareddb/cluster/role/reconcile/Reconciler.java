@@ -4,9 +4,9 @@ import io.shareddb.engine.EngineFamily;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.EngineState;
 import io.shareddb.log.NodeId;
-import io.shareddb.log.archive.CommitPoint;
-import io.shareddb.log.archive.PositionResolution;
-import io.shareddb.log.archive.TransactionArchive;
+import io.shareddb.log.history.CommitPoint;
+import io.shareddb.log.history.PositionResolution;
+import io.shareddb.log.history.ReadableHistory;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.position.TransactionId;
 import java.util.Optional;
@@ -31,7 +31,7 @@ public final class Reconciler {
     private final CommitHorizonCheck horizon;
     private final Adoption adoption;
     private final NodeId localId;
-    private final TransactionArchive archive;
+    private final ReadableHistory history;
     private final long replayLimit;
 
     /**
@@ -42,7 +42,7 @@ public final class Reconciler {
     public Reconciler(
             NodeId localId,
             EngineProcess engine,
-            TransactionArchive archive,
+            ReadableHistory history,
             long replayLimit,
             PersistentRoleState persistentState,
             CommitHorizonCheck horizon,
@@ -52,12 +52,12 @@ public final class Reconciler {
         this.horizon = horizon;
         this.adoption = adoption;
         this.localId = localId;
-        this.archive = archive;
+        this.history = history;
         this.replayLimit = replayLimit;
     }
 
     /**
-     * Compares the engine's state with the history. Reads archive files, and may request a read barrier.
+     * Compares the engine's state with the history. Reads history files, and may request a read barrier.
      *
      * @param startedEmpty whether the engine started with an empty data directory and has not followed since
      * @param isLeader whether this node is the Raft leader
@@ -80,7 +80,7 @@ public final class Reconciler {
         OptionalLong originatedSeq = OptionalLong.empty();
         if (state.originated().isPresent()) {
             TransactionId originated = state.originated().get();
-            originatedSeq = archive.seqOf(originated);
+            originatedSeq = history.seqOf(originated);
             boolean alreadyVerified =
                     originated.text().equals(persistentState.lastVerifiedTransaction()) && applied.contains(originated);
             if (originatedSeq.isEmpty() && !alreadyVerified) {
@@ -89,7 +89,7 @@ public final class Reconciler {
                 return reconcileExtraTransactions(description, state, settled, isLeader);
             }
         }
-        PositionResolution resolution = archive.resolve(applied);
+        PositionResolution resolution = history.resolve(applied);
         long nextSeq = resolution.nextSeq();
         boolean imageIsNext = isImage(nextSeq);
         if (resolution.diverged() && !imageIsNext) {
@@ -97,7 +97,7 @@ public final class Reconciler {
             return reconcileExtraTransactions(mismatch, state, settled, isLeader);
         }
         if (originatedSeq.isPresent() && (resolution.dropped() || originatedSeq.getAsLong() >= nextSeq)) {
-            return new Reconciliation.Follow(archive.positionAt(originatedSeq.getAsLong()));
+            return new Reconciliation.Follow(history.positionAt(originatedSeq.getAsLong()));
         }
         if (resolution.dropped()) {
             return new Reconciliation.Reseed(
@@ -109,7 +109,7 @@ public final class Reconciler {
                 return new Reconciliation.Wait(
                         "the engine is empty; the length of the transaction history is not known yet");
             }
-            long missing = archive.committed().seq() - nextSeq + 1;
+            long missing = history.committed().seq() - nextSeq + 1;
             if (missing > replayLimit) {
                 return new Reconciliation.Reseed("the engine is empty and lacks " + missing + " transactions");
             }
@@ -124,7 +124,7 @@ public final class Reconciler {
     }
 
     private boolean isImage(long seq) {
-        return seq <= archive.committed().seq()
+        return seq <= history.committed().seq()
                 && engine.physicalReplica()
                         .filter(replica -> replica.isImage(seq))
                         .isPresent();
@@ -137,11 +137,11 @@ public final class Reconciler {
     private boolean continuesLastEpoch(EngineState state) {
         EngineFamily family = engine.family();
         String lastAheadTransaction = persistentState.lastAheadTransaction();
-        CommitPoint end = archive.committed();
+        CommitPoint end = history.committed();
         boolean appendStarted = state.originated()
                 .filter(last -> last.text().equals(lastAheadTransaction))
                 .isPresent();
-        return archive.leaderOf(end.epoch()).equals(Optional.of(localId))
+        return history.leaderOf(end.epoch()).equals(Optional.of(localId))
                 && family.name().equals(end.family())
                 && (appendStarted || family.continues(state, end.position(), end.epoch()));
     }

@@ -46,7 +46,7 @@ record MongoReplication(ManagedMongo engine, Context context) implements EngineR
 
     @Override
     public Optional<BackupEngine> backupEngine(EngineConfig config, Supplier<EngineProcess> readyEngine) {
-        return Optional.of(new MongoBackups(engine, context.archive()));
+        return Optional.of(new MongoBackups(engine, context.history()));
     }
 
     @Override

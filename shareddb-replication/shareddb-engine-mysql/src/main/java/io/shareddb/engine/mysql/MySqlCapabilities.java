@@ -12,7 +12,7 @@ import io.shareddb.engine.mysql.relay.RelayGate;
 import io.shareddb.engine.mysql.restore.MySqlRestoreEngine;
 import io.shareddb.engine.spi.AdminCapabilities;
 import io.shareddb.engine.spi.EngineConfig;
-import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.history.LogHistory;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -21,9 +21,9 @@ public final class MySqlCapabilities implements AdminCapabilities {
     private final MySqlProcess process;
     private final Checksummer checksummer;
 
-    public MySqlCapabilities(MySqlProcess process, LogArchive archive, RelayGate gate) {
+    public MySqlCapabilities(MySqlProcess process, LogHistory history, RelayGate gate) {
         this.process = process;
-        this.checksummer = new MySqlChecksummer(process, archive, gate);
+        this.checksummer = new MySqlChecksummer(process, history, gate);
     }
 
     @Override

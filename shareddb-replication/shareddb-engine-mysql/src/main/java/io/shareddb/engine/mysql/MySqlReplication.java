@@ -15,8 +15,8 @@ import io.shareddb.engine.spi.AdminCapabilities;
 import io.shareddb.engine.spi.EngineReplication;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.ReplicatedLog;
-import io.shareddb.log.archive.CommitPoint;
-import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.history.CommitPoint;
+import io.shareddb.log.history.LogHistory;
 import io.shareddb.log.io.EventLoops;
 import io.shareddb.log.position.EnginePosition;
 import java.util.List;
@@ -40,7 +40,7 @@ public final class MySqlReplication implements EngineReplication {
     private final MySqlProcess process;
     private final NodeId localId;
     private final ReplicatedLog log;
-    private final LogArchive archive;
+    private final LogHistory history;
     private final EventLoopGroup logLoop;
     private final EventLoopGroup relayLoop;
     private final RelayLink relay;
@@ -51,24 +51,24 @@ public final class MySqlReplication implements EngineReplication {
         this.process = process;
         this.localId = context.localId();
         this.log = context.log();
-        this.archive = context.archive();
+        this.history = context.history();
         this.logLoop = context.logLoop();
         relayLoop = EventLoops.start(1, context.nodeName() + "-relay");
-        process.setCommittedPositionSource(() -> context.archive().knownPosition(process.flavor()));
-        relay = new RelayLink(process, context.config().relayHost(), archive, relayLoop);
-        capabilities = new MySqlCapabilities(process, archive, relay.gate());
+        process.setCommittedPositionSource(() -> context.history().knownPosition(process.flavor()));
+        relay = new RelayLink(process, context.config().relayHost(), history, relayLoop);
+        capabilities = new MySqlCapabilities(process, history, relay.gate());
     }
 
     @Override
     public CaptureSession connect(long epoch, Consumer<Throwable> onLost) {
         MySqlFlavor flavor = process.flavor();
         EngineAccess access = process.access();
-        CommitPoint committed = archive.committed();
+        CommitPoint committed = history.committed();
         // The engine's initial data was validated before this node could become the leader.
         EnginePosition basePosition =
                 committed.epoch() == 0 ? flavor.administer(access).state().applied() : committed.position();
         AtomicBoolean connected = new AtomicBoolean();
-        Capture capture = new Capture(CaptureConfig.of(flavor, access), logLoop, log, archive, cause -> {
+        Capture capture = new Capture(CaptureConfig.of(flavor, access), logLoop, log, history, cause -> {
             if (connected.get()) {
                 onLost.accept(cause);
             }

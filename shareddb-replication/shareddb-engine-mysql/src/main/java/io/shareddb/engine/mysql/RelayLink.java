@@ -9,7 +9,7 @@ import io.shareddb.engine.mysql.relay.BinlogServer;
 import io.shareddb.engine.mysql.relay.RelayConfig;
 import io.shareddb.engine.mysql.relay.RelayGate;
 import io.shareddb.engine.mysql.relay.ReplicaProgress;
-import io.shareddb.log.archive.TransactionArchive;
+import io.shareddb.log.history.ReadableHistory;
 import io.shareddb.log.position.EnginePosition;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -33,7 +33,7 @@ final class RelayLink implements ReplicaProgress, AutoCloseable {
 
     private final MySqlProcess engine;
     private final Optional<String> configuredHost;
-    private final TransactionArchive archive;
+    private final ReadableHistory history;
     private final EventLoopGroup eventLoops;
     private final RelayGate gate = new RelayGate(System::nanoTime);
     private @Nullable BinlogServer relay; // guarded by this
@@ -45,13 +45,10 @@ final class RelayLink implements ReplicaProgress, AutoCloseable {
      * @param configuredHost the address to advertise to the engine instead of the detected one
      */
     RelayLink(
-            MySqlProcess engine,
-            Optional<String> configuredHost,
-            TransactionArchive archive,
-            EventLoopGroup eventLoops) {
+            MySqlProcess engine, Optional<String> configuredHost, ReadableHistory history, EventLoopGroup eventLoops) {
         this.engine = engine;
         this.configuredHost = configuredHost;
-        this.archive = archive;
+        this.history = history;
         this.eventLoops = eventLoops;
     }
 
@@ -72,7 +69,7 @@ final class RelayLink implements ReplicaProgress, AutoCloseable {
                 current = new BinlogServer(
                         RelayConfig.onLoopback().withHost(bindHost),
                         engine.flavor(),
-                        archive,
+                        history,
                         this,
                         eventLoops,
                         new SecureRandom());

@@ -58,7 +58,7 @@ public interface BackupEngine {
      *
      * @throws EngineException if the history does not catch up
      */
-    default void awaitArchived() {}
+    default void awaitCaptured() {}
 
     /**
      * Writes all databases at one position, while clients keep writing.

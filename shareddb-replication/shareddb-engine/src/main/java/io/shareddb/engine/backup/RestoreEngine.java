@@ -2,7 +2,7 @@ package io.shareddb.engine.backup;
 
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.EngineProcess;
-import io.shareddb.log.archive.TransactionArchive;
+import io.shareddb.log.history.ReadableHistory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
@@ -28,7 +28,7 @@ public interface RestoreEngine {
             Supplier<EngineProcess> engine,
             ProxyLogin login,
             RestoreFence fence,
-            TransactionArchive archive,
+            ReadableHistory history,
             String owner) {}
 
     /** The address of a proxy, and the account and the connection attributes for a login to it. */

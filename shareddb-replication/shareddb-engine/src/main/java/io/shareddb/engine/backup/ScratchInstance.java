@@ -1,7 +1,7 @@
 package io.shareddb.engine.backup;
 
 import io.shareddb.engine.Credentials;
-import io.shareddb.log.archive.TransactionArchive;
+import io.shareddb.log.history.ReadableHistory;
 import io.shareddb.log.position.EnginePosition;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,7 +26,7 @@ public interface ScratchInstance extends AutoCloseable {
      * @param from the position before the first transaction, as {@link EnginePosition#text}
      * @param to the position after the last transaction, {@code toSeq}
      */
-    record HistoryRange(TransactionArchive archive, String from, EnginePosition to, long toSeq) {}
+    record HistoryRange(ReadableHistory history, String from, EnginePosition to, long toSeq) {}
 
     /**
      * Loads a dump, and reads {@code dump} to its end.

@@ -7,7 +7,7 @@ import io.shareddb.engine.history.outcome.CommitOutcomes;
 import io.shareddb.engine.history.search.HistoryIndex;
 import io.shareddb.engine.history.search.TransactionHistory;
 import io.shareddb.log.NodeId;
-import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.history.LogHistory;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.io.IdleDetector;
@@ -37,7 +37,7 @@ public final class NodeHistory implements AutoCloseable {
     private static final int MAX_QUEUED_QUERIES = 1_000;
     private static final int SHUTDOWN_TIMEOUT_SECONDS = 5;
 
-    private final LogArchive archive;
+    private final LogHistory history;
     private final boolean recordsStatements;
     private final HistoryIndex index;
     private final TransactionHistory transactions;
@@ -61,17 +61,17 @@ public final class NodeHistory implements AutoCloseable {
     public NodeHistory(
             NodeId localId,
             Path directory,
-            LogArchive archive,
+            LogHistory history,
             ChangeDecoder decoder,
             CommitOutcomes.Leader leader,
             boolean recordsStatements)
             throws IOException {
-        this.archive = archive;
+        this.history = history;
         this.recordsStatements = recordsStatements;
-        index = new HistoryIndex(directory.resolve("history"), archive, decoder);
-        transactions = new TransactionHistory(archive, decoder, index, TIMEOUT);
+        index = new HistoryIndex(directory.resolve("search"), history, decoder);
+        transactions = new TransactionHistory(history, decoder, index, TIMEOUT);
         origins = new OriginJournal(directory.resolve("origins"));
-        outcomes = new CommitOutcomes(localId, archive, transactions, leader, queryExecutor);
+        outcomes = new CommitOutcomes(localId, history, transactions, leader, queryExecutor);
         queryExecutor.allowCoreThreadTimeOut(true);
         maintenanceExecutor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
@@ -79,14 +79,14 @@ public final class NodeHistory implements AutoCloseable {
     /** Starts the tasks that keep the index and the origins up to date. The log must already be started. */
     public void start(IdleDetector idleDetector) {
         RepeatedTask.schedule(maintenanceExecutor, idleDetector, MAINTENANCE_INTERVAL, "index the history", () -> {
-            Throttle throttle = new Throttle(() -> archive.committed().logIndex(), closed);
+            Throttle throttle = new Throttle(() -> history.committed().logIndex(), closed);
             while (index.update(throttle)) {
                 throttle.run();
             }
         });
         RepeatedTask.schedule(
                 maintenanceExecutor, idleDetector, MAINTENANCE_INTERVAL, "store the origins of transactions", () -> {
-                    origins.deleteBefore(archive.firstSeq());
+                    origins.deleteBefore(history.firstSeq());
                     origins.flush();
                 });
     }
@@ -117,7 +117,7 @@ public final class NodeHistory implements AutoCloseable {
      * the log. Does not block.
      */
     public void recordOrigin(TransactionId transaction, Origin origin) {
-        long seq = archive.recentSeq(transaction);
+        long seq = history.recentSeq(transaction);
         if (seq > 0) {
             origins.record(seq, origin);
         }

@@ -1,7 +1,7 @@
 package io.shareddb.engine.role;
 
 import io.shareddb.log.NodeId;
-import io.shareddb.log.archive.TransactionArchive;
+import io.shareddb.log.history.ReadableHistory;
 import java.util.Optional;
 
 /**
@@ -34,9 +34,9 @@ public record RoleView(
      * @param localNode the id of this node
      * @return the epoch, or 0 if there is none
      */
-    public long decidingEpoch(NodeId localNode, TransactionArchive archive) {
-        long latestEpoch = archive.committed().epoch();
-        boolean openedByThisNode = archive.leaderOf(latestEpoch).equals(Optional.of(localNode));
+    public long decidingEpoch(NodeId localNode, ReadableHistory history) {
+        long latestEpoch = history.committed().epoch();
+        boolean openedByThisNode = history.leaderOf(latestEpoch).equals(Optional.of(localNode));
         return openedByThisNode && !(writable && epoch == latestEpoch) ? 0 : latestEpoch;
     }
 }

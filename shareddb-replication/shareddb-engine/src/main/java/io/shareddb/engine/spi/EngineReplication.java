@@ -7,7 +7,7 @@ import io.shareddb.engine.RelayAddress;
 import io.shareddb.engine.role.CaptureSessionFactory;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.ReplicatedLog;
-import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.history.LogHistory;
 import java.util.Optional;
 
 /**
@@ -22,7 +22,7 @@ public interface EngineReplication extends CaptureSessionFactory, AutoCloseable 
      * @param localId the node's id
      * @param config the engine settings
      * @param log the Raft log, not started yet
-     * @param archive the committed transaction history
+     * @param history the committed transaction history
      * @param logLoop the log's event loop, on which a capture can append without changing threads
      */
     record Context(
@@ -30,7 +30,7 @@ public interface EngineReplication extends CaptureSessionFactory, AutoCloseable 
             NodeId localId,
             EngineConfig config,
             ReplicatedLog log,
-            LogArchive archive,
+            LogHistory history,
             EventLoopGroup logLoop) {}
 
     /**

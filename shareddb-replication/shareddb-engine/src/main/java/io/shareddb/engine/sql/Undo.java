@@ -1,7 +1,7 @@
 package io.shareddb.engine.sql;
 
 import io.shareddb.engine.history.changes.TransactionOverview.TableCounts;
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.TransactionRecord;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -21,7 +21,7 @@ public interface EnginePosition {
     EnginePosition plus(TransactionId transactionId);
 
     /**
-     * Returns whether the history has every change between this position and {@code later}. Only a family that archives
+     * Returns whether the history has every change between this position and {@code later}. Only a family that captures
      * its changes asynchronously can have gaps.
      */
     default boolean leadsTo(EnginePosition later) {

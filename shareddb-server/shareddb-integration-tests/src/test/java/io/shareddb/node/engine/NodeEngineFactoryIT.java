@@ -8,7 +8,7 @@ import io.shareddb.cluster.member.LocalNode;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.RebuildPoint;
-import io.shareddb.log.archive.LogMark;
+import io.shareddb.log.position.LogMark;
 import io.shareddb.node.config.internal.NodeConfig;
 import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.testing.Tags;

@@ -131,7 +131,7 @@ final class FaultInjector {
             case MOVE -> move(List.of(cluster.node(node)));
             case MOVE_ALL -> move(cluster.nodes());
             case LOSE_ENGINE -> whileDown(node, layout -> deleteDirectory(layout.data()));
-            case LOSE_INDEX -> whileDown(node, layout -> deleteDirectory(layout.archive()));
+            case LOSE_INDEX -> whileDown(node, layout -> deleteDirectory(layout.history()));
             case LOSE_LOG -> whileDown(node, layout -> deleteDirectory(layout.log()));
             case DAMAGE_ENGINE -> whileDown(node, family::damageEngine);
             case DAMAGE_LOG -> whileDown(node, DamagedFiles::flipBitInLog);

@@ -29,7 +29,7 @@ enum FaultKind {
     ERRANT_ROW("an errant transaction changes a row in a follower's engine; then its operator is killed"),
     MISSING_ROW("rows are deleted from a follower's engine without binary logging"),
     LOSE_ENGINE("the data directory of a follower's engine is deleted"),
-    LOSE_INDEX("a node's archive indexes are deleted"),
+    LOSE_INDEX("a node's history indexes are deleted"),
     DAMAGE_ENGINE("the files of a follower's engine are truncated"),
     DAMAGE_LOG("a bit is flipped in the newest log file of a stopped node"),
     LOSE_LOG("a node's log is deleted"),

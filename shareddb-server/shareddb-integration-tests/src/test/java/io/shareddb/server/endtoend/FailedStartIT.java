@@ -53,7 +53,7 @@ class FailedStartIT {
                         .hasMessageContaining(":" + occupiedPort);
             }
         }
-        for (String folder : List.of("log", "archive")) { // A regular file blocks each directory in turn.
+        for (String folder : List.of("log", "history")) { // A regular file blocks each directory in turn.
             Files.createFile(node.resolve(folder));
             try (SharedDbNode failing = start()) {
                 assertThat(failing.failure().toCompletableFuture().get(1, TimeUnit.MINUTES))

@@ -120,7 +120,7 @@ class SmokeIT {
     }
 
     @Test
-    void operatorsUseTheClassArchive() throws IOException {
+    void operatorsUseTheClassCache() throws IOException {
         assertThat(Files.readString(Path.of("/proc/" + cluster.leader().operatorPid() + "/maps")))
                 .contains("shareddb.jsa");
     }

@@ -292,7 +292,7 @@ class MongoBackupIT {
 
     @Test
     @Tag(Tags.SOAK)
-    void gapInTheArchiveNeedsANewBackup() throws Exception {
+    void gapInTheHistoryNeedsANewBackup() throws Exception {
         try (TestCluster single = singleNode()
                         .set(Setting.ENGINE_OPTIONS, "--oplogSize=1 --syncdelay=1")
                         .start();

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.cluster.peer.AccountClient.AccountQuery;
 import io.shareddb.engine.spi.EngineAccount;
-import io.shareddb.log.archive.ArchiveFixture;
-import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.history.HistoryFixture;
+import io.shareddb.log.history.LogHistory;
 import io.shareddb.node.accounts.AccountOperations;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,7 +17,7 @@ class AccountOperationsTest {
     @Test
     void nodeThatLagsBehindTheAskingNodeReturnsNoAccounts(@TempDir Path directory) {
         List<EngineAccount> accounts = List.of(new EngineAccount("app", "%", "mysql_native_password", "2a41", false));
-        try (LogArchive empty = new ArchiveFixture(directory).archive) {
+        try (LogHistory empty = new HistoryFixture(directory).history) {
             assertThat(AccountOperations.findLocal(new AccountQuery("app", 0), empty, user -> accounts)
                             .accounts())
                     .isEqualTo(accounts);

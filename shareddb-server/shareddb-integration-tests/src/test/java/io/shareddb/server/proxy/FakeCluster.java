@@ -12,9 +12,9 @@ import io.shareddb.engine.mysql.history.BinlogDecoder;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
-import io.shareddb.log.archive.ArchiveFixture;
-import io.shareddb.log.archive.Fragment;
-import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.history.Fragment;
+import io.shareddb.log.history.HistoryFixture;
+import io.shareddb.log.history.LogHistory;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.position.TransactionId;
 import io.shareddb.log.tls.NodeTls;
@@ -78,10 +78,10 @@ final class FakeCluster implements ClusterAccess, CommitGate, AutoCloseable {
     private final Set<String> unconfirmedGtids = ConcurrentHashMap.newKeySet();
     final FakeHistory history = new FakeHistory();
     private volatile CompletableFuture<Void> variablesStored = CompletableFuture.completedFuture(null);
-    private volatile Optional<LogArchive> archive = Optional.empty();
+    private volatile Optional<LogHistory> transactions = Optional.empty();
     volatile long accountsSeq;
     volatile boolean peersReachable;
-    private Optional<ArchiveFixture> log = Optional.empty();
+    private Optional<HistoryFixture> log = Optional.empty();
     private volatile Optional<NodeHistory> nodeHistory = Optional.empty();
     private volatile Optional<StoredPrograms> programs = Optional.empty();
     private volatile Runnable onRouting = () -> {};
@@ -176,7 +176,7 @@ final class FakeCluster implements ClusterAccess, CommitGate, AutoCloseable {
         nodeHistory = Optional.of(new NodeHistory(
                 new NodeId("n1"),
                 directory,
-                archive.orElseThrow(),
+                transactions.orElseThrow(),
                 new BinlogDecoder(Optional.empty()),
                 new CommitOutcomes.Leader(() -> view.epoch(), history::readIndex),
                 false));
@@ -361,27 +361,27 @@ final class FakeCluster implements ClusterAccess, CommitGate, AutoCloseable {
 
     /** Gives the node an empty log, which proves that every interrupted transaction is absent. */
     void useEmptyLog(Path directory) {
-        ArchiveFixture fixture = new ArchiveFixture(directory);
+        HistoryFixture fixture = new HistoryFixture(directory);
         log = Optional.of(fixture);
-        archive = Optional.of(fixture.archive);
+        transactions = Optional.of(fixture.history);
     }
 
     /** Removes the log, so that a search ends at once without a proof. */
     void loseLog() {
-        archive.ifPresent(LogArchive::close);
-        archive = Optional.empty();
+        transactions.ifPresent(LogHistory::close);
+        transactions = Optional.empty();
     }
 
     @Override
-    public Optional<LogArchive> archive() {
-        return archive;
+    public Optional<LogHistory> transactions() {
+        return transactions;
     }
 
     @Override
     public CompletionStage<WriteFence> writeFence() {
         return CompletableFuture.completedFuture(new WriteFence(
                 new EpochGeneration(view.epoch(), 1),
-                archive.map(open -> open.committed().seq()).orElse(0L)));
+                transactions.map(open -> open.committed().seq()).orElse(0L)));
     }
 
     @Override

@@ -11,7 +11,7 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.spi.EngineAccount;
 import io.shareddb.log.NodeId;
-import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.history.LogHistory;
 import io.shareddb.node.member.ClusterMember;
 import io.shareddb.proxy.NodeProxy;
 import java.io.IOException;
@@ -44,18 +44,18 @@ public final class AccountOperations {
 
     /** Returns the matching accounts of this node's engine, unless this node's log is behind the asking node's. */
     public AccountResponse findLocal(AccountQuery query) {
-        return findLocal(query, member.archive(), proxy::findAccounts);
+        return findLocal(query, member.history(), proxy::findAccounts);
     }
 
-    /** Returns the matching accounts of {@code engine}, unless {@code archive} is behind the asking node's log. */
+    /** Returns the matching accounts of {@code engine}, unless {@code history} is behind the asking node's log. */
     public static AccountResponse findLocal(
-            AccountQuery query, LogArchive archive, Function<String, List<EngineAccount>> engine) {
+            AccountQuery query, LogHistory history, Function<String, List<EngineAccount>> engine) {
         try {
-            archive.awaitRecentCommit(query.minSeq());
+            history.awaitRecentCommit(query.minSeq());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        if (archive.committed().seq() < query.minSeq()) {
+        if (history.committed().seq() < query.minSeq()) {
             throw new OperationException(
                     "this node lacks transaction " + query.minSeq() + ", which may change accounts");
         }
@@ -77,7 +77,7 @@ public final class AccountOperations {
         List<Member> candidates = new ArrayList<>(member.members());
         candidates.removeIf(peer -> peer.id().equals(member.localId()));
         candidates.sort((a, b) -> Boolean.compare(b.id().equals(leader), a.id().equals(leader)));
-        AccountQuery query = new AccountQuery(user, member.archive().committed().seq());
+        AccountQuery query = new AccountQuery(user, member.history().committed().seq());
         String lastError = "there is no other node";
         for (Member peer : candidates) {
             try {

@@ -8,7 +8,7 @@ import java.nio.file.Path;
  * <pre>
  * data/          the engine's data
  * log/           the segments of the Raft log
- * archive/       the indexes of the transaction history, and the origin of each transaction
+ * history/       the indexes of the transaction history, and the origin of each transaction
  * files/         the only directory in which SQL may read and write files
  * dumps/         backups, unless BACKUP_DIR names another directory
  * scratch/       scratch engines for restores and branches
@@ -45,8 +45,8 @@ public record NodeLayout(Path directory) {
         return directory.resolve("log");
     }
 
-    public Path archive() {
-        return directory.resolve("archive");
+    public Path history() {
+        return directory.resolve("history");
     }
 
     public Path files() {

@@ -33,7 +33,7 @@ import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.spi.EngineProvider;
 import io.shareddb.engine.sql.SqlConnections;
 import io.shareddb.log.NodeId;
-import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.history.LogHistory;
 import io.shareddb.node.admin.Diagnostics;
 import io.shareddb.node.admin.PeerRequests;
 import io.shareddb.node.admin.RuntimeSettings;
@@ -103,8 +103,8 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
             return member.members();
         }
 
-        Optional<LogArchive> archive() {
-            return member.get().map(ClusterMember::archive);
+        Optional<LogHistory> history() {
+            return member.get().map(ClusterMember::history);
         }
 
         /**
@@ -112,7 +112,7 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
          *
          * @throws ProblemException if the engine family has no history
          */
-        Optional<NodeHistory> history() {
+        Optional<NodeHistory> nodeHistory() {
             return member.get().map(joined -> joined.nodeHistory()
                     .orElseThrow(() -> new ProblemException(
                             Problem.notSupported("the transaction history, with undo and the change stream,"))));
@@ -185,12 +185,12 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
         features.add(new DataEndpoints(sqlConnections, backups::connectionsAt));
         features.addAll(historyEndpoints(node, nodes, sqlConnections));
         features.add(
-                new ChangeEndpoints(node::archive, () -> node.history().map(NodeHistory::decoder), () -> node.view()
+                new ChangeEndpoints(node::history, () -> node.nodeHistory().map(NodeHistory::decoder), () -> node.view()
                         .readRefusalDuration()
                         .isPresent()));
         features.add(activity.sessionEndpoints());
         features.add(activity.statementEndpoints());
-        features.add(new FluxEndpoints(service, new ArchivedLog(node.member()), access.endpoints()));
+        features.add(new FluxEndpoints(service, new RetainedTransactions(node.member()), access.endpoints()));
 
         ManagementServer server = new ManagementServer(
                 node.address(node.config().ports().admin()),
@@ -211,16 +211,16 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
     private static List<EndpointGroup> historyEndpoints(Node node, NodeRequests nodes, SqlConnections sqlConnections) {
 
         OriginEndpoints origins =
-                new OriginEndpoints(() -> node.history().map(NodeHistory::origins), nodes, node::nameOf);
+                new OriginEndpoints(() -> node.nodeHistory().map(NodeHistory::origins), nodes, node::nameOf);
         return List.of(
                 new HistoryEndpoints(
-                        () -> node.history().map(NodeHistory::transactions),
+                        () -> node.nodeHistory().map(NodeHistory::transactions),
                         origins,
                         sqlConnections,
                         node.config().engineProvider().undo(),
                         Clock.systemUTC()),
                 origins,
-                new OutcomeEndpoints(() -> node.history().map(NodeHistory::outcomes)));
+                new OutcomeEndpoints(() -> node.nodeHistory().map(NodeHistory::outcomes)));
     }
 
     private static AdminClient newClient(Node node, Closer closer) {

@@ -11,7 +11,7 @@ import io.shareddb.engine.backup.BackupEngine;
 import io.shareddb.engine.backup.RestoreEngine;
 import io.shareddb.engine.spi.AdminCapabilities;
 import io.shareddb.engine.sql.SqlConnections;
-import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.history.LogHistory;
 import io.shareddb.node.member.ClusterMember;
 import io.shareddb.proxy.AdminClient;
 import java.io.IOException;
@@ -42,8 +42,8 @@ record NodeBackups(ManagementApi.Node node, AdminClient connections) implements 
     }
 
     @Override
-    public LogArchive archive() {
-        return node.archive()
+    public LogHistory history() {
+        return node.history()
                 .orElseThrow(
                         () -> new ProblemException(Problem.unavailable(node.localName() + " is not in a cluster yet")));
     }
@@ -94,7 +94,7 @@ record NodeBackups(ManagementApi.Node node, AdminClient connections) implements 
                 this::engine,
                 connections.clusterLogin(),
                 node.view().fence(),
-                archive(),
+                history(),
                 node.config().access().user());
         return capabilities()
                 .restoreEngine(cluster)

@@ -109,7 +109,7 @@ final class NodeUsage implements NodeCounters {
     public long oldestSeq() {
         return member.get()
                 .filter(joined -> joined.membershipManager().members().isPresent()) // The Raft log is running.
-                .map(joined -> joined.archive().firstSeq())
+                .map(joined -> joined.history().firstSeq())
                 .orElse(0L);
     }
 }

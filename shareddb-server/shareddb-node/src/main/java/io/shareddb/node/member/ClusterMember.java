@@ -61,8 +61,8 @@ import io.shareddb.log.LogTimings;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.RemovedException;
 import io.shareddb.log.ReplicatedLog;
-import io.shareddb.log.archive.LeadershipListener;
-import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.history.LeadershipListener;
+import io.shareddb.log.history.LogHistory;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.DurableFiles;
 import io.shareddb.log.io.FailureText;
@@ -103,7 +103,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The components of a node that has joined a cluster: the Raft log, its archive, the engine, the capture and relay that
+ * The components of a node that has joined a cluster: the Raft log, its history, the engine, the capture and relay that
  * connect log and engine, and the role that controls them. Thread-safe.
  */
 public final class ClusterMember implements AutoCloseable {
@@ -127,7 +127,7 @@ public final class ClusterMember implements AutoCloseable {
 
     private final MemberDirectory directory;
     private final ReplicatedLog log;
-    private final LogArchive archive;
+    private final LogHistory history;
     private final PendingDdlChecks pendingDdlChecks;
     private final Optional<NodeHistory> nodeHistory;
     private final Optional<EngineProcess> engine;
@@ -214,13 +214,13 @@ public final class ClusterMember implements AutoCloseable {
         replacement = new LogReplacement(local, this::peers, peers::remove, this::stepDown, onFailure::accept);
         retiredLog = new RetiredLog(layout);
         LeadershipForwarder leadership = new LeadershipForwarder(local, replacement, onFailure);
-        DurableFiles.createDirectories(layout.archive());
+        DurableFiles.createDirectories(layout.history());
         EngineProvider provider = config.engineProvider();
-        archive = opened.register("archive", new LogArchive(layout.archive(), provider.families(), log, leadership));
-        archive.addObserver((seq, events) -> idleDetector.recordActivity());
+        history = opened.register("history", new LogHistory(layout.history(), provider.families(), log, leadership));
+        history.addObserver((seq, events) -> idleDetector.recordActivity());
         pendingDdlChecks = new PendingDdlChecks(store);
         EngineReplication.Context context =
-                new EngineReplication.Context(config.nodeName(), id, config.engine(), log, archive, transport.loop());
+                new EngineReplication.Context(config.nodeName(), id, config.engine(), log, history, transport.loop());
         replication = engine.map(process -> opened.register("replication", provider.replicate(process, context)));
         engine.flatMap(EngineProcess::physicalReplica)
                 .ifPresent(
@@ -255,7 +255,7 @@ public final class ClusterMember implements AutoCloseable {
                 opened.register("role thread", new SingleThreadRoleExecutor(config.nodeName()));
         if (replication.isEmpty()) {
             WitnessRole witness = new WitnessRole(
-                    new WitnessRole.Dependencies(id, log, startLog, archive, poller::statuses),
+                    new WitnessRole.Dependencies(id, log, startLog, history, poller::statuses),
                     roleSettings(config),
                     thread,
                     staleReadPolicy);
@@ -269,7 +269,7 @@ public final class ClusterMember implements AutoCloseable {
                         dependencies,
                         replicaSet.get(),
                         membership.replaces(),
-                        peers::archiveMarker,
+                        peers::captureMarker,
                         roleSettings(config),
                         thread,
                         staleReadPolicy);
@@ -287,7 +287,7 @@ public final class ClusterMember implements AutoCloseable {
         membershipManager.beforeRemoval(role::releaseMember);
         // The administrator of an external engine may need its replication log.
         boolean managed = engine.filter(EngineProcess::isManaged).isPresent();
-        retention = new LogRetentionAdapter(config.nodeName(), log, archive, managed ? replication : Optional.empty());
+        retention = new LogRetentionAdapter(config.nodeName(), log, history, managed ? replication : Optional.empty());
         disk = opened.register(
                 "disk",
                 new ProbedDisk(
@@ -307,8 +307,8 @@ public final class ClusterMember implements AutoCloseable {
         }
         return Optional.of(new NodeHistory(
                 localId,
-                layout.archive(),
-                archive,
+                layout.history(),
+                history,
                 decoder.get(),
                 new CommitOutcomes.Leader(this::writableEpoch, this::readBarrier),
                 config.access().historyStatements()));
@@ -328,10 +328,10 @@ public final class ClusterMember implements AutoCloseable {
                 engine.orElseThrow(),
                 log,
                 startLog,
-                archive,
+                history,
                 engineReplication,
                 engineReplication::relayAddress,
-                new SnapshotInstaller(this::donors, () -> archive.firstSeq() - 1, peers),
+                new SnapshotInstaller(this::donors, () -> history.firstSeq() - 1, peers),
                 store,
                 poller::statuses,
                 clients,
@@ -379,7 +379,7 @@ public final class ClusterMember implements AutoCloseable {
                 opened.createIfAbsent();
                 local.markLogCreated();
             }
-            opened.start(archive);
+            opened.start(history);
             logStarted = true;
             nodeHistory.ifPresent(history -> history.start(idleDetector));
         } catch (LogCorruptException e) {
@@ -569,7 +569,7 @@ public final class ClusterMember implements AutoCloseable {
     private void deleteRetiredLog() throws IOException {
         if (retiredLogPending
                 && (role.view().readable() || replication.isEmpty())
-                && archive.committed().epoch() > 0) {
+                && history.committed().epoch() > 0) {
             retiredLog.delete();
             retiredLogPending = false;
         }
@@ -627,7 +627,7 @@ public final class ClusterMember implements AutoCloseable {
         return capabilities()
                 .checksummer()
                 .map(checksummer ->
-                        new CheckedEngine(checksummer, archive, donors -> allowedDonors = donors, pendingDdlChecks));
+                        new CheckedEngine(checksummer, history, donors -> allowedDonors = donors, pendingDdlChecks));
     }
 
     /** Returns false if this node has an engine whose family has no self-check. */
@@ -647,8 +647,8 @@ public final class ClusterMember implements AutoCloseable {
         return role;
     }
 
-    public LogArchive archive() {
-        return archive;
+    public LogHistory history() {
+        return history;
     }
 
     /** Returns the transaction history, or empty if the engine family cannot decode its log. */
@@ -663,13 +663,13 @@ public final class ClusterMember implements AutoCloseable {
 
     /** Returns a sequence number that covers every transaction committed anywhere before this call. Leader only. */
     public CompletionStage<Long> readBarrier() {
-        return log.readBarrier().thenCompose(archive::whenApplied).thenApply(applied -> archive.committed()
+        return log.readBarrier().thenCompose(history::whenApplied).thenApply(applied -> history.committed()
                 .seq());
     }
 
     /** Returns the current fence. The stage fails unless this node accepts writes and has a quorum. */
     public CompletionStage<WriteFence> writeFence() {
-        EpochGeneration generation = EpochGeneration.current(archive); // Writes stop before the next one opens.
+        EpochGeneration generation = EpochGeneration.current(history); // Writes stop before the next one opens.
         return generation.epoch() > 0 && generation.epoch() == writableEpoch()
                 ? readBarrier().thenApply(seq -> new WriteFence(generation, seq))
                 : CompletableFuture.failedFuture(new OperationException("this node accepts no writes"));
@@ -808,7 +808,7 @@ public final class ClusterMember implements AutoCloseable {
         nodeHistory.ifPresent(NodeHistory::close);
         replication.ifPresent(EngineReplication::closeRelay);
         log.close();
-        archive.close();
+        history.close();
         replication.ifPresent(EngineReplication::close);
     }
 }

@@ -5,7 +5,7 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.spi.EngineReplication;
 import io.shareddb.log.LogSegment;
 import io.shareddb.log.ReplicatedLog;
-import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.history.LogHistory;
 import io.shareddb.log.io.DaemonThreads;
 import java.time.Duration;
 import java.util.List;
@@ -26,7 +26,7 @@ final class LogRetentionAdapter implements StorageManager.History, AutoCloseable
     private static final Duration STUCK_THRESHOLD = Duration.ofSeconds(3);
 
     private final ReplicatedLog log;
-    private final LogArchive archive;
+    private final LogHistory history;
     private final Optional<EngineReplication> engine;
     private final ExecutorService trimmer;
     private final AtomicBoolean trimming = new AtomicBoolean();
@@ -37,9 +37,9 @@ final class LogRetentionAdapter implements StorageManager.History, AutoCloseable
      *
      * @param engine empty if the node has no managed engine
      */
-    LogRetentionAdapter(String nodeName, ReplicatedLog log, LogArchive archive, Optional<EngineReplication> engine) {
+    LogRetentionAdapter(String nodeName, ReplicatedLog log, LogHistory history, Optional<EngineReplication> engine) {
         this.log = log;
-        this.archive = archive;
+        this.history = history;
         this.engine = engine;
         this.trimmer = Executors.newSingleThreadExecutor(DaemonThreads.factory(nodeName + "-trimmer"));
     }
@@ -51,12 +51,12 @@ final class LogRetentionAdapter implements StorageManager.History, AutoCloseable
 
     @Override
     public long indexBefore(long millis) {
-        return archive.indexBefore(millis);
+        return history.indexBefore(millis);
     }
 
     @Override
     public void release(long seq, long lastIndex) {
-        archive.compact(seq, lastIndex);
+        history.compact(seq, lastIndex);
     }
 
     /** Trims the engine's log on a separate thread, because an engine with a full disk blocks until space is freed. */

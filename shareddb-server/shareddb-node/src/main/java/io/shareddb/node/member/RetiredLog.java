@@ -30,7 +30,7 @@ public record RetiredLog(NodeLayout layout) {
             delete();
             DurableFiles.createDirectories(retiredDirectory);
         }
-        for (Path directory : new Path[] {layout.log(), layout.archive()}) {
+        for (Path directory : new Path[] {layout.log(), layout.history()}) {
             Path target = retiredDirectory.resolve(directory.getFileName());
             if (!Files.exists(directory)) {
                 continue;

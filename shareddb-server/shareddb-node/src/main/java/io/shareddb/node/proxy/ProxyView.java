@@ -16,7 +16,7 @@ import io.shareddb.engine.role.RoleView;
 import io.shareddb.engine.spi.EngineAccount;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.ReadDemand;
-import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.history.LogHistory;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.position.TransactionId;
 import io.shareddb.log.transport.MemberAddress;
@@ -108,7 +108,7 @@ public final class ProxyView implements ProxyHost {
     public CompletionStage<Void> adoptVariables(Duration timeout) {
         return member.get()
                 .map(joined -> joined.role()
-                        .adoptVariables(joined.archive().committed().position(), timeout))
+                        .adoptVariables(joined.history().committed().position(), timeout))
                 .orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 
@@ -186,10 +186,10 @@ public final class ProxyView implements ProxyHost {
     }
 
     @Override
-    public Optional<LogArchive> archive() {
+    public Optional<LogHistory> transactions() {
         return member.get()
-                .map(ClusterMember::archive)
-                .filter(archive -> archive.committed().epoch() != 0);
+                .map(ClusterMember::history)
+                .filter(history -> history.committed().epoch() != 0);
     }
 
     @Override
@@ -218,7 +218,7 @@ public final class ProxyView implements ProxyHost {
                 .flatMap(peer -> Optional.ofNullable(peer.lastKnown()).stream())
                 .flatMap(status -> Optional.ofNullable(status.engine()).stream())
                 .findFirst()
-                .map(engine -> new RemoteServer(witness.archive().committed().family(), engine.version())));
+                .map(engine -> new RemoteServer(witness.history().committed().family(), engine.version())));
     }
 
     @Override
@@ -241,14 +241,14 @@ public final class ProxyView implements ProxyHost {
     @Override
     public boolean isCommitted(TransactionId transaction) {
         return member.get()
-                .filter(joined -> joined.archive().isCommitted(transaction))
+                .filter(joined -> joined.history().isCommitted(transaction))
                 .isPresent();
     }
 
     @Override
     public CompletionStage<Boolean> whenCommitted(TransactionId transaction) {
         return member.get()
-                .map(joined -> joined.archive().whenCommitted(transaction))
+                .map(joined -> joined.history().whenCommitted(transaction))
                 .orElseGet(() -> CompletableFuture.completedFuture(false));
     }
 
@@ -261,7 +261,7 @@ public final class ProxyView implements ProxyHost {
     @Override
     public long decidingEpoch() {
         return member.get()
-                .map(joined -> joined.role().view().decidingEpoch(localId, joined.archive()))
+                .map(joined -> joined.role().view().decidingEpoch(localId, joined.history()))
                 .orElse(0L);
     }
 
@@ -269,7 +269,7 @@ public final class ProxyView implements ProxyHost {
         @Override
         public long committedSeq() {
             return member.get()
-                    .map(joined -> joined.archive().committed().seq())
+                    .map(joined -> joined.history().committed().seq())
                     .orElse(0L);
         }
 
@@ -277,7 +277,7 @@ public final class ProxyView implements ProxyHost {
         public EnginePosition position() {
             return member.get()
                     .orElseThrow(() -> new IllegalStateException(member.notJoinedMessage()))
-                    .archive()
+                    .history()
                     .committed()
                     .position();
         }
@@ -296,12 +296,12 @@ public final class ProxyView implements ProxyHost {
 
         @Override
         public CompletionStage<Void> whenCommitted(long seq) {
-            return member.call(joined -> joined.archive().whenSeq(seq));
+            return member.call(joined -> joined.history().whenSeq(seq));
         }
 
         @Override
         public void expedite(ReadDemand demand) {
-            member.get().ifPresent(joined -> joined.archive().expedite(demand));
+            member.get().ifPresent(joined -> joined.history().expedite(demand));
         }
 
         @Override

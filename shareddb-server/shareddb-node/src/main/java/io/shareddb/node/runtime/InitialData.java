@@ -87,7 +87,7 @@ final class InitialData implements AutoCloseable {
 
     private void startIfWritable(ClusterMember member, RoleView view) {
         if (view.writable() && member.startedEmpty() && state.compareAndSet(State.WAITING, State.RUNNING)) {
-            long seq = member.archive().committed().seq();
+            long seq = member.history().committed().seq();
             executor.execute(() -> loadIfPristine(seq));
         }
     }

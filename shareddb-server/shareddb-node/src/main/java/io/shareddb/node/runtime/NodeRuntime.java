@@ -126,7 +126,7 @@ public final class NodeRuntime implements AutoCloseable {
         this.layout = new NodeLayout(initialConfig.dataDirectory());
         var unused = FormatFile.read(layout); // Refuses another format before the lock changes a file.
         Folders.makePrivate(layout.directory());
-        for (Path part : List.of(layout.data(), layout.log(), layout.archive(), layout.dumps())) {
+        for (Path part : List.of(layout.data(), layout.log(), layout.history(), layout.dumps())) {
             Folders.tryRestrict(part); // The part may be a link to another disk, or a copy on a shared volume.
         }
         closer.register("lock", PidFile.acquire(layout.operatorPid()));
@@ -391,7 +391,7 @@ public final class NodeRuntime implements AutoCloseable {
 
             settings.onChange(
                     current -> joined.flowControl().setMaxLag(current.limits().flowControlLag()));
-            proxy.observe(joined.archive());
+            proxy.observe(joined.history());
             joined.tunnels().serve(ClientEndpoint.TUNNEL_SERVICE, proxy.endpoint()::acceptTunnel);
             joined.role().addListener(view::roleChanged);
             initialData.watch(joined);

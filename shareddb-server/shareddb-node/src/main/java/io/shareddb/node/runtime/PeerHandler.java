@@ -94,8 +94,8 @@ record PeerHandler(
     }
 
     @Override
-    public CompletionStage<Long> archiveMarker() {
-        return member.call(joined -> joined.role().archiveMarker());
+    public CompletionStage<Long> captureMarker() {
+        return member.call(joined -> joined.role().captureMarker());
     }
 
     @Override

@@ -4,7 +4,7 @@ import io.shareddb.engine.Credentials;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.mongodb.managed.ManagedMongo;
 import io.shareddb.engine.spi.EngineAccount;
-import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.history.LogHistory;
 import io.shareddb.proxy.AdminClient;
 import io.shareddb.proxy.ClientEndpoint;
 import io.shareddb.proxy.InitialLoader;
@@ -33,7 +33,7 @@ final class MongoNodeProxy implements NodeProxy {
     }
 
     @Override
-    public void observe(LogArchive archive) {
+    public void observe(LogHistory history) {
         // The proxy caches nothing that a transaction could invalidate.
     }
 

@@ -3,7 +3,7 @@ package io.shareddb.proxy.postgresql;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.spi.EngineAccount;
-import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.history.LogHistory;
 import io.shareddb.proxy.AdminClient;
 import io.shareddb.proxy.ClientEndpoint;
 import io.shareddb.proxy.InitialLoader;
@@ -33,7 +33,7 @@ final class PostgresNodeProxy implements NodeProxy {
     }
 
     @Override
-    public void observe(LogArchive archive) {
+    public void observe(LogHistory history) {
         // The WAL has no statements from which the proxy could learn.
     }
 

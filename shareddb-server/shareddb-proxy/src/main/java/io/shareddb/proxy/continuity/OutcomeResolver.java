@@ -5,9 +5,9 @@ import io.shareddb.engine.history.outcome.CommitTrace.Proof;
 import io.shareddb.engine.history.outcome.EpochGeneration;
 import io.shareddb.engine.history.outcome.WriteFence;
 import io.shareddb.log.ReadDemand;
-import io.shareddb.log.archive.LogArchive;
-import io.shareddb.log.archive.TransactionCursor;
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.LogHistory;
+import io.shareddb.log.history.TransactionCursor;
+import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.proxy.Topology;
@@ -126,11 +126,11 @@ public final class OutcomeResolver implements AutoCloseable {
 
         private void takeTurn() {
             try {
-                LogArchive archive = cluster.archive().orElseThrow();
+                LogHistory history = cluster.transactions().orElseThrow();
                 findFence();
-                archive.expedite(ReadDemand.WAITING);
-                long lastSeq = Math.min(fenceSeq, archive.committed().seq());
-                examine(archive, lastSeq);
+                history.expedite(ReadDemand.WAITING);
+                long lastSeq = Math.min(fenceSeq, history.committed().seq());
+                examine(history, lastSeq);
                 if (examinedSeq >= fenceSeq) {
                     result.complete(Finding.of(absence));
                 } else if (nanoTime.getAsLong() - startNanos >= timeout.toNanos()) {
@@ -161,11 +161,11 @@ public final class OutcomeResolver implements AutoCloseable {
             }
         }
 
-        private void examine(LogArchive archive, long lastSeq) throws InterruptedException {
+        private void examine(LogHistory history, long lastSeq) throws InterruptedException {
             if (examinedSeq >= lastSeq) {
                 return;
             }
-            try (TransactionCursor cursor = archive.read(examinedSeq + 1)) {
+            try (TransactionCursor cursor = history.read(examinedSeq + 1)) {
                 long turnNanos = nanoTime.getAsLong();
                 do {
                     TransactionRecord transaction = cursor.next(READ_TIMEOUT);

@@ -10,9 +10,9 @@ import io.shareddb.engine.history.outcome.CommitTrace.Proof;
 import io.shareddb.engine.history.outcome.EpochGeneration;
 import io.shareddb.engine.history.outcome.WriteFence;
 import io.shareddb.engine.role.RoleView;
-import io.shareddb.log.archive.ArchiveFixture;
-import io.shareddb.log.archive.Fragment;
-import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.history.Fragment;
+import io.shareddb.log.history.HistoryFixture;
+import io.shareddb.log.history.LogHistory;
 import io.shareddb.log.simulation.VirtualTime;
 import io.shareddb.log.transport.MemberAddress;
 import io.shareddb.proxy.CommittedHistory;
@@ -55,18 +55,18 @@ class OutcomeResolverTest {
     private final FakeTopology cluster = new FakeTopology();
     private final OutcomeResolver resolver = new OutcomeResolver(cluster, new VirtualExecutor(), time::nanos);
     private final Map<Long, Proof> evidence = new HashMap<>();
-    private ArchiveFixture log;
+    private HistoryFixture log;
 
     @BeforeEach
     void openLog(@TempDir Path directory) {
-        log = new ArchiveFixture(directory);
+        log = new HistoryFixture(directory);
         log.openEpoch(LOST.epoch(), "");
-        cluster.archive = Optional.of(log.archive);
+        cluster.history = Optional.of(log.history);
     }
 
     @AfterEach
     void closeLog() {
-        log.archive.close();
+        log.history.close();
     }
 
     @Test
@@ -232,7 +232,7 @@ class OutcomeResolverTest {
 
     @Test
     void outcomeIsUnknownWithoutALog() {
-        cluster.archive = Optional.empty();
+        cluster.history = Optional.empty();
         cluster.reportFence(NEXT, 0);
         assertThat(search(0)).isCompletedWithValue(Finding.of(Proof.MISSING));
     }
@@ -304,7 +304,7 @@ class OutcomeResolverTest {
     }
 
     private final class FakeTopology implements Topology {
-        private Optional<LogArchive> archive = Optional.empty();
+        private Optional<LogHistory> history = Optional.empty();
         private CompletableFuture<WriteFence> fence = CompletableFuture.failedFuture(new IOException("no leader"));
         private int fenceRequests;
 
@@ -318,8 +318,8 @@ class OutcomeResolverTest {
         }
 
         @Override
-        public Optional<LogArchive> archive() {
-            return archive;
+        public Optional<LogHistory> transactions() {
+            return history;
         }
 
         @Override

@@ -6,8 +6,8 @@ import io.shareddb.api.admin.backup.store.ObjectStore;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.RebuildPoint;
-import io.shareddb.log.archive.LogExcerpt;
-import io.shareddb.log.archive.LogMark.Relation;
+import io.shareddb.log.history.LogExcerpt;
+import io.shareddb.log.position.LogMark.Relation;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -142,7 +142,7 @@ final class ArchiveGate {
             }
             String key = ArchiveStore.folder(refusal.generation + 1) + ArchiveStore.OWNER;
             Owner owner = new Owner(
-                    host.membership().clusterId(), host.archive().committed().family(), host.millis());
+                    host.membership().clusterId(), host.history().committed().family(), host.millis());
             objects.putIfAbsent(
                     key, store.target().withSignature(key, ClusterJson.mapper().writeValueAsBytes(owner)));
             if (refusal.reason == Reason.UNPROVEN) {

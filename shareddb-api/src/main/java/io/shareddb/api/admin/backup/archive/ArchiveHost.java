@@ -2,8 +2,8 @@ package io.shareddb.api.admin.backup.archive;
 
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.engine.EngineKind;
-import io.shareddb.log.archive.LogArchive;
-import io.shareddb.log.archive.LogMark;
+import io.shareddb.log.history.LogHistory;
+import io.shareddb.log.position.LogMark;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -21,7 +21,7 @@ public interface ArchiveHost {
         return Optional.empty();
     }
 
-    LogArchive archive();
+    LogHistory history();
 
     /** Compares a mark with this node's log. Unlike a direct read of the log, this call may be interrupted. */
     LogMark.Relation relationTo(LogMark mark) throws InterruptedException;

@@ -2,7 +2,7 @@ package io.shareddb.api.admin.backup.archive;
 
 import io.shareddb.api.admin.backup.archive.ArchiveGate.Permit;
 import io.shareddb.api.admin.backup.archive.ArchiveStore.Head;
-import io.shareddb.log.archive.LogExporter;
+import io.shareddb.log.history.LogExporter;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.FailureText;
 import java.io.IOException;
@@ -173,7 +173,7 @@ final class Archiver implements AutoCloseable {
             permit.renewOwner();
         }
         if (exporter == null) {
-            exporter = host.archive()
+            exporter = host.history()
                     .export(permit.last
                             .map(last -> intact
                                     ? last.span().lastIndex() + 1

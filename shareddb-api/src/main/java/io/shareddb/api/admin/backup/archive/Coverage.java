@@ -6,7 +6,7 @@ import io.shareddb.api.admin.backup.archive.Archiver.Confirmed;
 import io.shareddb.api.admin.backup.archive.Survey.Base;
 import io.shareddb.api.admin.backup.store.Backup;
 import io.shareddb.api.admin.backup.store.TargetStore.Inventory;
-import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.history.LogHistory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -71,7 +71,7 @@ record Coverage(
                 .filter(since ->
                         backups.stream().anyMatch(backup -> backup.time().toEpochMilli() < since))
                 .count();
-        long localIndex = host.archive().committed().logIndex(); // A later mark belongs to another history.
+        long localIndex = host.history().committed().logIndex(); // A later mark belongs to another history.
         long awaitedIndex = survey.seeds().stream()
                 .mapToLong(seed -> seed.mark().index())
                 .filter(index -> index > head.mark().index() && index <= localIndex)
@@ -99,7 +99,7 @@ record Coverage(
 
     /** Returns false if the family's own history has a gap after the backup, as MongoDB's can. */
     static boolean leadsToPresent(Backup backup, ArchiveHost host) {
-        LogArchive history = host.archive();
+        LogHistory history = host.history();
         return history.parsePosition(Objects.requireNonNull(backup.source()).position())
                 .filter(position -> position.leadsTo(history.committed().position()))
                 .isPresent();

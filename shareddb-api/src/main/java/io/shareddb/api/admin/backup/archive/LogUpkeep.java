@@ -6,7 +6,7 @@ import io.shareddb.api.admin.backup.archive.ArchiveStore.Head;
 import io.shareddb.api.admin.backup.archive.ArchiveStore.Owner;
 import io.shareddb.api.admin.backup.store.Backup;
 import io.shareddb.engine.backup.TaskContext;
-import io.shareddb.log.archive.LogMark;
+import io.shareddb.log.position.LogMark;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;

@@ -11,12 +11,12 @@ import io.shareddb.engine.history.search.TransactionHistory;
 import io.shareddb.engine.snapshot.ProgressInput;
 import io.shareddb.engine.spi.EngineInstallation;
 import io.shareddb.log.LogCorruptException;
-import io.shareddb.log.archive.ImportedLog;
-import io.shareddb.log.archive.LogArchive;
-import io.shareddb.log.archive.LogExcerpt;
-import io.shareddb.log.archive.LogExcerpt.Moment;
-import io.shareddb.log.archive.LogExcerpt.Span;
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.ImportedLog;
+import io.shareddb.log.history.LogExcerpt;
+import io.shareddb.log.history.LogExcerpt.Moment;
+import io.shareddb.log.history.LogExcerpt.Span;
+import io.shareddb.log.history.LogHistory;
+import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.DurableFiles;
 import io.shareddb.log.io.Estimate;
@@ -155,7 +155,7 @@ public final class Rebuild {
                 return false;
             }
             Optional<HistoryRange> replay =
-                    names.isEmpty() ? Optional.empty() : Optional.of(range(history.archive(), backup, plan.contents()));
+                    names.isEmpty() ? Optional.empty() : Optional.of(range(history.history(), backup, plan.contents()));
             try {
                 install(backup, download(backup), replay, installer);
                 return true;
@@ -236,7 +236,7 @@ public final class Rebuild {
         return store.decode(point.generation(), excerpt, stored);
     }
 
-    private HistoryRange range(LogArchive history, Backup backup, RebuildSource.Contents contents)
+    private HistoryRange range(LogHistory history, Backup backup, RebuildSource.Contents contents)
             throws InterruptedException {
         String from = Objects.requireNonNull(backup.source()).position();
         EnginePosition start = history.parsePosition(from).orElseThrow();

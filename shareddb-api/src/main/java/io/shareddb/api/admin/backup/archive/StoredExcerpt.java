@@ -1,7 +1,7 @@
 package io.shareddb.api.admin.backup.archive;
 
-import io.shareddb.log.archive.LogExcerpt.Span;
-import io.shareddb.log.archive.LogMark;
+import io.shareddb.log.history.LogExcerpt.Span;
+import io.shareddb.log.position.LogMark;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

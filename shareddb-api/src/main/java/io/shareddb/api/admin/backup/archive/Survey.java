@@ -2,8 +2,8 @@ package io.shareddb.api.admin.backup.archive;
 
 import io.shareddb.api.admin.backup.archive.ArchiveStore.DamagedObjectException;
 import io.shareddb.api.admin.backup.store.Backup;
-import io.shareddb.log.archive.LogExcerpt.Span;
-import io.shareddb.log.archive.LogMark;
+import io.shareddb.log.history.LogExcerpt.Span;
+import io.shareddb.log.position.LogMark;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Comparator;

@@ -3,7 +3,7 @@ package io.shareddb.api.admin.backup.store;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.backup.TableChecksum;
-import io.shareddb.log.archive.LogMark;
+import io.shareddb.log.position.LogMark;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.ZoneOffset;

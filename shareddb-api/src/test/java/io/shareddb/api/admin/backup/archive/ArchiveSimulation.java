@@ -13,11 +13,11 @@ import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.RebuildPoint;
 import io.shareddb.engine.spi.EngineInstallation;
 import io.shareddb.log.NodeId;
-import io.shareddb.log.archive.CommitPoint;
-import io.shareddb.log.archive.LogArchive;
-import io.shareddb.log.archive.LogMark;
-import io.shareddb.log.archive.TransactionCursor;
+import io.shareddb.log.history.CommitPoint;
+import io.shareddb.log.history.LogHistory;
+import io.shareddb.log.history.TransactionCursor;
 import io.shareddb.log.position.FakeCodec;
+import io.shareddb.log.position.LogMark;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -133,7 +133,7 @@ final class ArchiveSimulation implements AutoCloseable {
             case 8 ->
                 cause("log retention", () -> {
                     history.openEpoch();
-                    history.log.archive.compact(Long.MAX_VALUE, Long.MAX_VALUE);
+                    history.log.history.compact(Long.MAX_VALUE, Long.MAX_VALUE);
                 });
             case 9 ->
                 cause("old disks", () -> {
@@ -338,7 +338,7 @@ final class ArchiveSimulation implements AutoCloseable {
         StringBuilder data = new StringBuilder(new String(seed.backup().readAllBytes(), StandardCharsets.UTF_8));
         if (seed.replay().isPresent()) {
             long seq = data.chars().filter(character -> character == ';').count();
-            try (TransactionCursor cursor = seed.replay().get().archive().read(seq + 1)) {
+            try (TransactionCursor cursor = seed.replay().get().history().read(seq + 1)) {
                 for (; seq < seed.replay().get().toSeq(); seq++) {
                     Objects.requireNonNull(cursor.next(Duration.ZERO))
                             .events()
@@ -351,7 +351,7 @@ final class ArchiveSimulation implements AutoCloseable {
 
     @Override
     public void close() {
-        histories.forEach(history -> history.log.archive.close());
+        histories.forEach(history -> history.log.history.close());
     }
 
     /** One process, with the threads that access the target. */
@@ -371,7 +371,7 @@ final class ArchiveSimulation implements AutoCloseable {
         }
 
         void backUp() {
-            CommitPoint state = archive().committed();
+            CommitPoint state = history().committed();
             if (faultsPerMille > 0 && random.nextBoolean()) {
                 commit(history);
             }
@@ -408,13 +408,13 @@ final class ArchiveSimulation implements AutoCloseable {
         }
 
         @Override
-        public LogArchive archive() {
-            return history.log.archive;
+        public LogHistory history() {
+            return history.log.history;
         }
 
         @Override
         public LogMark.Relation relationTo(LogMark mark) throws InterruptedException {
-            return archive().relationTo(mark);
+            return history().relationTo(mark);
         }
 
         @Override

@@ -5,11 +5,11 @@ import io.shareddb.api.admin.backup.store.BackupCodec;
 import io.shareddb.api.admin.monitor.ArchiveStatus;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.engine.EngineKind;
-import io.shareddb.log.archive.ArchiveFixture;
-import io.shareddb.log.archive.Fragment;
-import io.shareddb.log.archive.LogArchive;
-import io.shareddb.log.archive.LogMark;
+import io.shareddb.log.history.Fragment;
+import io.shareddb.log.history.HistoryFixture;
+import io.shareddb.log.history.LogHistory;
 import io.shareddb.log.position.FakeCodec;
+import io.shareddb.log.position.LogMark;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -39,7 +39,7 @@ final class FakeArchiveHost implements ArchiveHost {
     ContinuousArchive continuous;
 
     private final TargetFixture target;
-    private final ArchiveFixture log;
+    private final HistoryFixture log;
     private String origin = "a";
     private long epoch = 1;
     private long batches;
@@ -47,7 +47,7 @@ final class FakeArchiveHost implements ArchiveHost {
     FakeArchiveHost(TargetFixture target, Membership membership, Path directory) {
         this.target = target;
         this.membership = membership;
-        this.log = new ArchiveFixture(directory);
+        this.log = new HistoryFixture(directory);
         this.continuous = newArchive();
         log.openEpoch(epoch, "");
     }
@@ -91,7 +91,7 @@ final class FakeArchiveHost implements ArchiveHost {
     }
 
     private void append(boolean first, boolean last, int bytes) {
-        String id = first ? origin + "-" + (archive().committed().seq() + 1) : "";
+        String id = first ? origin + "-" + (history().committed().seq() + 1) : "";
         long millis = first ? target.now().toEpochMilli() : 0;
         log.appendBatch(epoch, ++batches, new Fragment(first, last, id, millis, ByteBuffer.allocate(bytes)));
     }
@@ -108,7 +108,7 @@ final class FakeArchiveHost implements ArchiveHost {
     void compactLog() {
         log.openEpoch(++epoch, position()); // Compaction needs a checkpoint, which each new epoch gets.
         batches = 0;
-        archive().compact(Long.MAX_VALUE, Long.MAX_VALUE);
+        history().compact(Long.MAX_VALUE, Long.MAX_VALUE);
     }
 
     /** Puts a gap in the engine's own log before the next transaction. */
@@ -117,7 +117,7 @@ final class FakeArchiveHost implements ArchiveHost {
     }
 
     String position() {
-        return archive().committed().position().text();
+        return history().committed().position().text();
     }
 
     ArchiveStatus status() {
@@ -139,13 +139,13 @@ final class FakeArchiveHost implements ArchiveHost {
     }
 
     @Override
-    public LogArchive archive() {
-        return log.archive;
+    public LogHistory history() {
+        return log.history;
     }
 
     @Override
     public LogMark.Relation relationTo(LogMark mark) throws InterruptedException {
-        return archive().relationTo(mark);
+        return history().relationTo(mark);
     }
 
     @Override

@@ -3,7 +3,7 @@ package io.shareddb.api.admin.backup.archive;
 import io.shareddb.api.admin.backup.store.Backup;
 import io.shareddb.api.admin.backup.store.BackupCodec;
 import io.shareddb.api.admin.backup.store.TargetStore;
-import io.shareddb.log.archive.CommitPoint;
+import io.shareddb.log.history.CommitPoint;
 import io.shareddb.log.io.Sha256;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -20,7 +20,7 @@ import java.util.Locale;
 record FakeBackup(Backup manifest, ByteArrayOutputStream file) {
     static FakeBackup of(int number, String suffix, ArchiveHost node, BackupCodec codec, String text)
             throws IOException {
-        return of(number, suffix, node, node.archive().committed(), codec, text);
+        return of(number, suffix, node, node.history().committed(), codec, text);
     }
 
     /** Returns a backup of {@code state} that ends now. */
@@ -36,7 +36,7 @@ record FakeBackup(Backup manifest, ByteArrayOutputStream file) {
                 cluster,
                 "MariaDB 10.11.5",
                 state.position().text(),
-                node.archive().committed().mark().text(),
+                node.history().committed().mark().text(),
                 codec.keyId(cluster));
         return new FakeBackup(
                 new Backup(

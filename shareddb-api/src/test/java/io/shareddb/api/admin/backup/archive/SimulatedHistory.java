@@ -1,8 +1,8 @@
 package io.shareddb.api.admin.backup.archive;
 
 import io.shareddb.cluster.member.Membership;
-import io.shareddb.log.archive.ArchiveFixture;
-import io.shareddb.log.archive.Fragment;
+import io.shareddb.log.history.Fragment;
+import io.shareddb.log.history.HistoryFixture;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** The committed log of a simulated cluster, and an independent record of its transactions. Not thread-safe. */
 final class SimulatedHistory {
     final Membership membership;
-    final ArchiveFixture log;
+    final HistoryFixture log;
     final List<Commit> commits = new ArrayList<>();
     private final List<Consumer<SimulatedHistory>> steps = new ArrayList<>();
     private long epoch;
@@ -26,7 +26,7 @@ final class SimulatedHistory {
 
     SimulatedHistory(Membership membership, Path directory) {
         this.membership = membership;
-        this.log = new ArchiveFixture(directory);
+        this.log = new HistoryFixture(directory);
     }
 
     /** Returns the same cluster on disks that lack the last steps. */
@@ -44,7 +44,7 @@ final class SimulatedHistory {
     void openEpoch() {
         apply(history -> {
             history.log.openEpoch(
-                    ++history.epoch, history.log.archive.committed().position().text());
+                    ++history.epoch, history.log.history.committed().position().text());
             history.batches = 0;
             history.unfinished = null;
         });

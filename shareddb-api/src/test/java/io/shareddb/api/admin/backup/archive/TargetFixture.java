@@ -8,7 +8,7 @@ import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.RebuildPoint;
 import io.shareddb.log.NodeId;
-import io.shareddb.log.archive.LogMark;
+import io.shareddb.log.position.LogMark;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -96,7 +96,7 @@ final class TargetFixture implements AutoCloseable {
                 suffix,
                 node,
                 node.codec,
-                "backup of " + node.archive().committed().seq());
+                "backup of " + node.history().committed().seq());
         backup.upload(unguarded(node.codec), directory);
         return backup.manifest();
     }
@@ -147,6 +147,6 @@ final class TargetFixture implements AutoCloseable {
 
     @Override
     public void close() {
-        nodes.forEach(node -> node.archive().close());
+        nodes.forEach(node -> node.history().close());
     }
 }

@@ -9,11 +9,11 @@ import io.shareddb.engine.backup.BackupEngine;
 import io.shareddb.engine.backup.TableChecksum;
 import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.mongodb.managed.ManagedMongo;
-import io.shareddb.engine.mongodb.oplog.ArchiveBarrier;
+import io.shareddb.engine.mongodb.oplog.CaptureBarrier;
 import io.shareddb.engine.mongodb.oplog.OplogPosition;
 import io.shareddb.engine.mongodb.process.Mongod;
 import io.shareddb.engine.mongodb.process.RawCursor;
-import io.shareddb.log.archive.TransactionArchive;
+import io.shareddb.log.history.ReadableHistory;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -35,7 +35,7 @@ import org.bson.BsonValue;
  *
  * @see <a href="https://www.mongodb.com/docs/manual/reference/read-concern-snapshot/">Read concern "snapshot"</a>
  */
-public record MongoBackups(ManagedMongo engine, TransactionArchive archive) implements BackupEngine {
+public record MongoBackups(ManagedMongo engine, ReadableHistory history) implements BackupEngine {
     private static final String HISTORY_WINDOW = "minSnapshotHistoryWindowInSeconds";
     private static final int MAX_DUMP_SECONDS = 7 * 24 * 3600;
     private static final int FIRST_MAJOR_WITH_CAPPED_SNAPSHOTS = 8;
@@ -49,11 +49,11 @@ public record MongoBackups(ManagedMongo engine, TransactionArchive archive) impl
     }
 
     @Override
-    public void awaitArchived() {
-        new ArchiveBarrier(engine.server(), archive).await();
+    public void awaitCaptured() {
+        new CaptureBarrier(engine.server(), history).await();
     }
 
-    /** The caller checks that the position is in the archive, and so detects a rollback. */
+    /** The caller checks that the position is in the history, and so detects a rollback. */
     @Override
     public Dump dump(Destination destination, TaskContext task, DoubleConsumer progress) throws IOException {
         Mongod server = engine.server();
@@ -71,7 +71,7 @@ public record MongoBackups(ManagedMongo engine, TransactionArchive archive) impl
 
     private Dump write(Mongod server, OutputStream out, TaskContext task, DoubleConsumer progress) throws IOException {
         Storage storage = new Storage(server.client());
-        ArchiveBarrier barrier = new ArchiveBarrier(server, archive);
+        CaptureBarrier barrier = new CaptureBarrier(server, history);
         OplogPosition position = barrier.await();
         while (!engine.administer().awaitApplied(position, Duration.ofSeconds(1))) {
             task.report("Waiting for the engine to catch up");

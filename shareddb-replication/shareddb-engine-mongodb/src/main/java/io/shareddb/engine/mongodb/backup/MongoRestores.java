@@ -9,7 +9,7 @@ import io.shareddb.engine.backup.RestoreException.Outcome;
 import io.shareddb.engine.backup.ScratchInstance;
 import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.mongodb.managed.ManagedMongo;
-import io.shareddb.engine.mongodb.oplog.ArchiveBarrier;
+import io.shareddb.engine.mongodb.oplog.CaptureBarrier;
 import io.shareddb.engine.mongodb.process.Commands;
 import io.shareddb.engine.mongodb.process.KeyFile;
 import io.shareddb.engine.mongodb.process.Mongod;
@@ -84,7 +84,7 @@ public record MongoRestores(RestoreEngine.Cluster cluster) implements RestoreEng
                     throws IOException {
                 return restore(
                         Storage.call(this::request),
-                        new ArchiveBarrier(server, cluster.archive()),
+                        new CaptureBarrier(server, cluster.history()),
                         afterStaging,
                         beforeCommit);
             }
@@ -98,7 +98,7 @@ public record MongoRestores(RestoreEngine.Cluster cluster) implements RestoreEng
 
     private RestoreResult restore(
             RestoreDiff.Request request,
-            ArchiveBarrier barrier,
+            CaptureBarrier barrier,
             TaskContext.Listener afterStaging,
             TaskContext.Listener beforeCommit)
             throws RestoreException {
@@ -107,7 +107,7 @@ public record MongoRestores(RestoreEngine.Cluster cluster) implements RestoreEng
         try {
             journal.begin();
             RestoreDiff early = stage(request, Map.of());
-            barrier.await(); // The archive catches up with the copies while clients can still write.
+            barrier.await(); // The history catches up with the copies while clients can still write.
             afterStaging.onProgress("Copied the collections");
             cluster.fence().closeFor(request.only());
             abortClientWrites(request.live(), request.only());
@@ -115,7 +115,7 @@ public record MongoRestores(RestoreEngine.Cluster cluster) implements RestoreEng
             journal.prepare(diff.steps());
             abortClientWrites(request.live(), request.only()); // A request may have been on its way to the engine.
             barrier.await();
-            long undoSeq = cluster.archive().committed().seq();
+            long undoSeq = cluster.history().committed().seq();
             beforeCommit.onProgress("Replacing the collections");
             outcome = Outcome.UNKNOWN;
             journal.commit();
@@ -128,7 +128,7 @@ public record MongoRestores(RestoreEngine.Cluster cluster) implements RestoreEng
             barrier.await();
             RestorePreview changes = diff.preview();
             return new RestoreResult(
-                    undoSeq, cluster.archive().committed().seq(), changes.tables(), changes.definitions());
+                    undoSeq, cluster.history().committed().seq(), changes.tables(), changes.definitions());
         } catch (IOException | RuntimeException e) {
             if (outcome != Outcome.INCOMPLETE && !(outcome == Outcome.NOT_APPLIED && discard(journal))) {
                 cluster.fence().setUnfinished(true);

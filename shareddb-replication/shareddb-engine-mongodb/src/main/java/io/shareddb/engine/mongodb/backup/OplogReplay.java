@@ -7,10 +7,10 @@ import io.shareddb.engine.backup.ScratchInstance;
 import io.shareddb.engine.backup.TaskContext;
 import io.shareddb.engine.mongodb.oplog.OplogPosition;
 import io.shareddb.engine.mongodb.process.Commands;
-import io.shareddb.log.archive.PositionResolution;
-import io.shareddb.log.archive.TransactionArchive;
-import io.shareddb.log.archive.TransactionCursor;
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.PositionResolution;
+import io.shareddb.log.history.ReadableHistory;
+import io.shareddb.log.history.TransactionCursor;
+import io.shareddb.log.history.TransactionRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -24,7 +24,7 @@ import org.bson.BsonValue;
 import org.bson.RawBsonDocument;
 
 /**
- * Applies archived oplog entries to a scratch server. The server starts from the exact state before the first entry, so
+ * Applies captured oplog entries to a scratch server. The server starts from the exact state before the first entry, so
  * every operation must succeed. Single-use. Reads the log's files, so its thread must not be interrupted.
  */
 final class OplogReplay {
@@ -48,17 +48,17 @@ final class OplogReplay {
     }
 
     void run(ScratchInstance.HistoryRange range, LongConsumer progress) throws IOException, InterruptedException {
-        TransactionArchive archive = range.archive();
+        ReadableHistory history = range.history();
         OplogPosition from = OplogPosition.parse(range.from());
-        PositionResolution start = archive.resolve(from);
+        PositionResolution start = history.resolve(from);
         if (start.diverged() || start.dropped() || !from.leadsTo(range.to())) {
-            throw new IOException("the archived oplog has a gap before transaction " + range.toSeq());
+            throw new IOException("the captured oplog has a gap before transaction " + range.toSeq());
         }
-        long firstSeq = start.nextSeq() <= range.toSeq() && mayContinueTransaction(archive, start.nextSeq())
-                ? lastComplete(archive, start.nextSeq() - 1) + 1
+        long firstSeq = start.nextSeq() <= range.toSeq() && mayContinueTransaction(history, start.nextSeq())
+                ? lastComplete(history, start.nextSeq() - 1) + 1
                 : start.nextSeq();
-        long lastSeq = lastComplete(archive, range.toSeq());
-        try (TransactionCursor cursor = archive.read(firstSeq)) {
+        long lastSeq = lastComplete(history, range.toSeq());
+        try (TransactionCursor cursor = history.read(firstSeq)) {
             for (long seq = firstSeq; seq <= lastSeq; seq++) {
                 apply(next(cursor));
                 progress.accept(seq);
@@ -68,9 +68,9 @@ final class OplogReplay {
     }
 
     /** Avoids a needless read before the backup's position, where the history may have been deleted. */
-    private static boolean mayContinueTransaction(TransactionArchive archive, long seq)
+    private static boolean mayContinueTransaction(ReadableHistory history, long seq)
             throws IOException, InterruptedException {
-        try (TransactionCursor cursor = archive.read(seq)) {
+        try (TransactionCursor cursor = history.read(seq)) {
             BsonDocument entry = next(cursor);
             return entry.containsKey("prevOpTime")
                     && entry.getDocument("prevOpTime").getTimestamp("ts").getValue() != 0;
@@ -81,9 +81,9 @@ final class OplogReplay {
      * Moves a point within a large transaction to the entry before that transaction. The engine reserves the timestamps
      * of a transaction's entries together, so no other entry lies between them.
      */
-    private static long lastComplete(TransactionArchive archive, long seq) throws IOException, InterruptedException {
+    private static long lastComplete(ReadableHistory history, long seq) throws IOException, InterruptedException {
         for (long candidate = seq; candidate > 0; candidate--) {
-            try (TransactionCursor cursor = archive.read(candidate)) {
+            try (TransactionCursor cursor = history.read(candidate)) {
                 BsonDocument entry = next(cursor);
                 if (!entry.getString("op").getValue().equals("c")
                         || !entry.getDocument("o").containsKey("partialTxn")) {

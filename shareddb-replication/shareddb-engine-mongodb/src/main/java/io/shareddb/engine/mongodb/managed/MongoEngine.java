@@ -4,12 +4,12 @@ import io.shareddb.engine.Credentials;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineInfo;
 import io.shareddb.engine.ReplicaSetEngine;
-import io.shareddb.engine.mongodb.oplog.ArchiveBarrier;
+import io.shareddb.engine.mongodb.oplog.CaptureBarrier;
 import io.shareddb.engine.mongodb.oplog.OplogPosition;
 import io.shareddb.engine.mongodb.process.Mongod;
 import io.shareddb.engine.mongodb.process.MongodProgram;
 import io.shareddb.log.Members;
-import io.shareddb.log.archive.TransactionArchive;
+import io.shareddb.log.history.ReadableHistory;
 import io.shareddb.log.io.Estimate;
 import io.shareddb.log.position.EnginePosition;
 import java.time.Duration;
@@ -145,9 +145,9 @@ final class MongoEngine implements ReplicaSetEngine {
     }
 
     @Override
-    public void archiveMarker(TransactionArchive archive) {
+    public void captureMarker(ReadableHistory history) {
         commit(new Document("appendOplogNote", 1).append("data", new Document("msg", "reseed")), LEADER_READ_TIMEOUT);
-        new ArchiveBarrier(server, archive).await();
+        new CaptureBarrier(server, history).await();
     }
 
     @Override

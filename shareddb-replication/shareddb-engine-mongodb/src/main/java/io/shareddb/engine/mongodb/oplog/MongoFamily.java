@@ -3,7 +3,7 @@ package io.shareddb.engine.mongodb.oplog;
 import io.shareddb.engine.EngineFamily;
 import io.shareddb.engine.EngineState;
 import io.shareddb.engine.mongodb.process.MongodProgram;
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.position.TransactionId;
 

@@ -7,9 +7,9 @@ import io.shareddb.engine.mongodb.process.Mongod;
 import io.shareddb.engine.mongodb.process.RawCursor;
 import io.shareddb.engine.role.CaptureSession;
 import io.shareddb.engine.spi.EngineReplication;
-import io.shareddb.log.archive.EpochWriter;
-import io.shareddb.log.archive.Fragment;
-import io.shareddb.log.archive.OpenEpochRequest;
+import io.shareddb.log.history.EpochWriter;
+import io.shareddb.log.history.Fragment;
+import io.shareddb.log.history.OpenEpochRequest;
 import io.shareddb.log.io.DaemonThreads;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Archives the primary's oplog in the cluster's log, for point-in-time restores. Commits do not wait for the archive.
+ * Captures the primary's oplog in the cluster's log, for point-in-time restores. Commits do not wait for the history.
  * The capture reads only entries that a majority has, so no rollback can affect them. Thread-safe.
  */
 public final class OplogCapture implements CaptureSession, EpochWriter.Listener<Object> {
@@ -52,13 +52,13 @@ public final class OplogCapture implements CaptureSession, EpochWriter.Listener<
         this.epoch = epoch;
         this.onFailure = onFailure;
         this.writer =
-                new EpochWriter<>(context.log(), context.archive(), this, 1, EpochWriter.DEFAULT_MAX_QUEUED_BYTES);
+                new EpochWriter<>(context.log(), context.history(), this, 1, EpochWriter.DEFAULT_MAX_QUEUED_BYTES);
     }
 
     @Override
     public CompletionStage<Void> openEpoch() {
         OplogPosition base =
-                OplogPosition.parse(context.archive().committed().position().text());
+                OplogPosition.parse(context.history().committed().position().text());
         return writer.open(new OpenEpochRequest(
                         epoch,
                         System.currentTimeMillis(),
@@ -84,13 +84,13 @@ public final class OplogCapture implements CaptureSession, EpochWriter.Listener<
         }
     }
 
-    /** Returns the chain to append to. Begins a new one with {@code first} unless that entry is the archive's last. */
+    /** Returns the chain to append to. Begins a new one with {@code first} unless that entry is the history's last. */
     private long resume(OplogPosition base, RawBsonDocument first) throws InterruptedException {
         if (OplogPosition.of(base.chain(), first).equals(base)) {
             return base.chain();
         }
         if (base.chain() > 0) {
-            log.warn("the oplog does not continue the archive at {}; later states need a new backup", base.text());
+            log.warn("the oplog does not continue the history at {}; later states need a new backup", base.text());
         }
         boolean complete = base.chain() == 0
                 && first.getString("op").getValue().equals("n")

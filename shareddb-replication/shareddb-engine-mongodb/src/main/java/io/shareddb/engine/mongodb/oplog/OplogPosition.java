@@ -7,7 +7,7 @@ import org.bson.BsonInt32;
 import org.bson.BsonTimestamp;
 
 /**
- * An archived oplog entry, and the position after it. The text is {@code chain-term-seconds.increment}. Immutable.
+ * A captured oplog entry, and the position after it. The text is {@code chain-term-seconds.increment}. Immutable.
  *
  * @param chain the number of the gapless run of entries, from 1; a replay must not cross into another chain
  * @param term the replica set's election term, or 0 for the entry that initiated the set
@@ -16,7 +16,7 @@ public record OplogPosition(long chain, long term, BsonTimestamp timestamp) impl
     /** The position before the first entry, whose text is empty. */
     public static final OplogPosition START = new OplogPosition(0, 0, new BsonTimestamp());
 
-    /** The chain that begins with the empty replica set. An archive that lacks this beginning skips the number. */
+    /** The chain that begins with the empty replica set. A history that lacks this beginning skips the number. */
     static final long INITIAL_CHAIN = 1;
 
     /** Returns the position of an oplog entry or an optime. */

@@ -1,4 +1,4 @@
-/** Positions in the oplog, and the capture that archives it in the cluster's log. */
+/** Positions in the oplog, and the capture that captures it in the cluster's log. */
 @ApiStatus.Internal
 @NullMarked
 package io.shareddb.engine.mongodb.oplog;

@@ -11,10 +11,10 @@ import io.shareddb.engine.role.StageTimings;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.Position;
 import io.shareddb.log.ReplicatedLog;
-import io.shareddb.log.archive.EpochWriter;
-import io.shareddb.log.archive.Fragment;
-import io.shareddb.log.archive.LogArchive;
-import io.shareddb.log.archive.OpenEpochRequest;
+import io.shareddb.log.history.EpochWriter;
+import io.shareddb.log.history.Fragment;
+import io.shareddb.log.history.LogHistory;
+import io.shareddb.log.history.OpenEpochRequest;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.io.SocketConnector;
 import io.shareddb.log.position.EnginePosition;
@@ -99,13 +99,13 @@ public final class Capture implements AutoCloseable {
             CaptureConfig config,
             EventLoopGroup group,
             ReplicatedLog replicatedLog,
-            LogArchive archive,
+            LogHistory history,
             Consumer<Throwable> onTerminated) {
         this.config = config;
         this.loop = group.next();
         this.onTerminated = onTerminated;
         this.writer = new EpochWriter<>(
-                replicatedLog, archive, new CommitListener(), config.maxInFlight(), config.maxQueuedBytes());
+                replicatedLog, history, new CommitListener(), config.maxInFlight(), config.maxQueuedBytes());
     }
 
     /**

@@ -3,7 +3,7 @@ package io.shareddb.engine.mysql.capture;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
-import io.shareddb.log.archive.EpochWriter;
+import io.shareddb.log.history.EpochWriter;
 import java.net.SocketAddress;
 import java.time.Clock;
 import java.time.Duration;

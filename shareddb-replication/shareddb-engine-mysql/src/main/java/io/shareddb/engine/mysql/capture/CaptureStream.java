@@ -10,7 +10,7 @@ import io.shareddb.engine.mysql.capture.StreamDecoder.EventSink;
 import io.shareddb.engine.mysql.flavor.TransactionFramer;
 import io.shareddb.engine.mysql.flavor.TransactionFramer.EventRole;
 import io.shareddb.engine.role.StageTimings;
-import io.shareddb.log.archive.Fragment;
+import io.shareddb.log.history.Fragment;
 import io.shareddb.protocol.binlog.EventHeader;
 import io.shareddb.protocol.binlog.EventType;
 import java.io.IOException;

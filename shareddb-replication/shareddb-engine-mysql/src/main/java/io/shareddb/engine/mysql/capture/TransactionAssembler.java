@@ -2,7 +2,7 @@ package io.shareddb.engine.mysql.capture;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.shareddb.log.archive.Fragment;
+import io.shareddb.log.history.Fragment;
 import io.shareddb.log.position.TransactionId;
 import io.shareddb.protocol.binlog.EventHeader;
 import java.nio.ByteBuffer;

@@ -4,7 +4,7 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.history.changes.ChangeStream;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.mysql.sql.LoggedSql;
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.protocol.binlog.Checksum;
 import io.shareddb.protocol.binlog.EventType;
 import io.shareddb.protocol.binlog.row.RowColumn;

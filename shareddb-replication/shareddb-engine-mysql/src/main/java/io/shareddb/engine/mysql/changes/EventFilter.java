@@ -1,7 +1,7 @@
 package io.shareddb.engine.mysql.changes;
 
 import io.shareddb.engine.mysql.sql.LoggedSql;
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.protocol.binlog.EventType;
 import io.shareddb.protocol.wire.MalformedPacketException;
 import java.util.HashSet;

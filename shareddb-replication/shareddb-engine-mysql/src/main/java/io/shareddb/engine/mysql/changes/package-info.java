@@ -1,5 +1,5 @@
 /**
- * Streams the transaction history to readers outside the cluster. This package only reads the archive and never delays
+ * Streams the transaction history to readers outside the cluster. This package only reads the history and never delays
  * its compaction.
  */
 @ApiStatus.Internal

@@ -10,10 +10,10 @@ import io.shareddb.engine.mysql.history.LoggedDdl;
 import io.shareddb.engine.mysql.history.TransactionDecoder;
 import io.shareddb.engine.mysql.relay.RelayGate;
 import io.shareddb.engine.mysql.sql.DdlScopeParser;
-import io.shareddb.log.archive.LogArchive;
-import io.shareddb.log.archive.TransactionArchive;
-import io.shareddb.log.archive.TransactionCursor;
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.LogHistory;
+import io.shareddb.log.history.ReadableHistory;
+import io.shareddb.log.history.TransactionCursor;
+import io.shareddb.log.history.TransactionRecord;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
  *
  * @param gate the gate of the relay from which the engine replicates
  */
-public record MySqlChecksummer(MySqlProcess process, LogArchive archive, RelayGate gate) implements Checksummer {
+public record MySqlChecksummer(MySqlProcess process, LogHistory history, RelayGate gate) implements Checksummer {
     @Override
     public void pause() {
         gate.hold(ReadView.LEASE);
@@ -41,18 +41,18 @@ public record MySqlChecksummer(MySqlProcess process, LogArchive archive, RelayGa
 
     @Override
     public ConsistentRead connect() throws IOException {
-        return new ReadView(process.flavor(), process.access(), archive, gate);
+        return new ReadView(process.flavor(), process.access(), history, gate);
     }
 
     @Override
     public List<DatabaseObject> findChanged(
             List<DatabaseObject> objects, List<DatabaseObject> nonTransactional, long seq) throws InterruptedException {
-        return LaterChanges.findAffected(objects, nonTransactional, archive, seq);
+        return LaterChanges.findAffected(objects, nonTransactional, history, seq);
     }
 
     @Override
     public void addDdlListener(ObjLongConsumer<DdlScope> listener) {
-        archive.addObserver(
+        history.addObserver(
                 LoggedDdl.observer(ddl -> listener.accept(DdlScopeParser.parse(ddl.database(), ddl.sql()), ddl.seq())));
     }
 
@@ -77,14 +77,11 @@ public record MySqlChecksummer(MySqlProcess process, LogArchive archive, RelayGa
          * @param nonTransactional the objects for which row changes count as well
          */
         static List<DatabaseObject> findAffected(
-                List<DatabaseObject> objects,
-                List<DatabaseObject> nonTransactional,
-                TransactionArchive archive,
-                long seq)
+                List<DatabaseObject> objects, List<DatabaseObject> nonTransactional, ReadableHistory history, long seq)
                 throws InterruptedException {
             Set<DatabaseObject> changed = new HashSet<>();
-            long endSeq = archive.committed().seq();
-            try (TransactionCursor cursor = archive.read(seq + 1)) {
+            long endSeq = history.committed().seq();
+            try (TransactionCursor cursor = history.read(seq + 1)) {
                 for (long lastReadSeq = seq; lastReadSeq < endSeq && changed.size() < objects.size(); lastReadSeq++) {
                     TransactionRecord next = cursor.next(Duration.ofSeconds(5));
                     if (next == null) {

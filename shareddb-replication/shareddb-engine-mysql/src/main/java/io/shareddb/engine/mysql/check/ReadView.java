@@ -15,7 +15,7 @@ import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.mysql.relay.RelayGate;
-import io.shareddb.log.archive.TransactionArchive;
+import io.shareddb.log.history.ReadableHistory;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -41,7 +41,7 @@ final class ReadView implements ConsistentRead {
 
     private final SqlEngine engine;
     private final EngineAccess access;
-    private final TransactionArchive archive;
+    private final ReadableHistory history;
     private final RelayGate gate;
     private final BulkConnection innodbConnection; // Reads only InnoDB tables, which support savepoints.
     private final BulkConnection auxiliaryConnection;
@@ -51,9 +51,9 @@ final class ReadView implements ConsistentRead {
     private record ActiveScan(String connectionId, long sinceNanos) {}
 
     /** Connects to the engine without starting the read. */
-    ReadView(MySqlFlavor flavor, EngineAccess access, TransactionArchive archive, RelayGate gate) throws IOException {
+    ReadView(MySqlFlavor flavor, EngineAccess access, ReadableHistory history, RelayGate gate) throws IOException {
         this.access = access;
-        this.archive = archive;
+        this.history = history;
         this.gate = gate;
         engine = (SqlEngine) flavor.administer(access);
         innodbConnection = engine.connectReader();
@@ -84,8 +84,8 @@ final class ReadView implements ConsistentRead {
         long startNanos = System.nanoTime();
         do {
             Optional<Long> seq = engine.beginRead(
-                            innodbConnection, () -> archive.committed().position())
-                    .map(archive::resolve)
+                            innodbConnection, () -> history.committed().position())
+                    .map(history::resolve)
                     .filter(resolved -> !resolved.diverged() && resolved.nextSeq() > minSeq)
                     .map(resolved -> resolved.nextSeq() - 1);
             if (seq.isPresent()) {
@@ -107,7 +107,7 @@ final class ReadView implements ConsistentRead {
                             "the engine did not reach seq " + seq + " in " + CATCH_UP_TIMEOUT.toSeconds() + " s");
                 }
                 TimeUnit.MILLISECONDS.sleep(1);
-            } while (archive.committed().seq() < seq || !engine.awaitApplied(archive.positionAt(seq), POLL_INTERVAL));
+            } while (history.committed().seq() < seq || !engine.awaitApplied(history.positionAt(seq), POLL_INTERVAL));
             innodbConnection.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT");
             advance(seq); // Fails if a later transaction has passed the gate.
         } finally {

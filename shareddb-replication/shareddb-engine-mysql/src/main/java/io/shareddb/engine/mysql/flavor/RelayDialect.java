@@ -1,7 +1,7 @@
 package io.shareddb.engine.mysql.flavor;
 
 import io.netty.buffer.ByteBuf;
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.log.position.EnginePosition;
 import java.util.List;
 

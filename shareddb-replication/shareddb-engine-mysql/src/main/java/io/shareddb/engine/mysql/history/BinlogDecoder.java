@@ -8,7 +8,7 @@ import io.shareddb.engine.history.changes.TransactionOverview;
 import io.shareddb.engine.mysql.catalog.TableName;
 import io.shareddb.engine.mysql.changes.BinlogChangeStream;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.protocol.binlog.row.TableMapEvent;
 import io.shareddb.protocol.wire.MalformedPacketException;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.shareddb.engine.mysql.history;
 
 import io.netty.buffer.ByteBuf;
 import io.shareddb.engine.mysql.changes.EventCursor;
-import io.shareddb.log.archive.LogArchive.CommitObserver;
+import io.shareddb.log.history.LogHistory.CommitObserver;
 import io.shareddb.protocol.binlog.Checksum;
 import io.shareddb.protocol.binlog.EventType;
 import io.shareddb.protocol.binlog.QueryEvent;

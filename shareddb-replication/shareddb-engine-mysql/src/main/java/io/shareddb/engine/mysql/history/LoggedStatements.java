@@ -2,7 +2,7 @@ package io.shareddb.engine.mysql.history;
 
 import io.netty.buffer.ByteBuf;
 import io.shareddb.engine.mysql.changes.EventCursor;
-import io.shareddb.log.archive.LogArchive.CommitObserver;
+import io.shareddb.log.history.LogHistory.CommitObserver;
 import io.shareddb.protocol.binlog.EventType;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +27,7 @@ public final class LoggedStatements implements CommitObserver {
 
     /**
      * Returns the sequence number of the last observed transaction that may have changed accounts or privileges, or 0
-     * if there was none. The value is updated before the archive publishes the commit.
+     * if there was none. The value is updated before the history publishes the commit.
      */
     public long accountsSeq() {
         return accountsSeq;

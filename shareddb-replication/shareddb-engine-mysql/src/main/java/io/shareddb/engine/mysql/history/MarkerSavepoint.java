@@ -3,7 +3,7 @@ package io.shareddb.engine.mysql.history;
 import io.shareddb.engine.history.changes.CommitMarker;
 import io.shareddb.engine.history.outcome.CommitTrace.Proof;
 import io.shareddb.engine.mysql.changes.EventCursor;
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.protocol.binlog.EventType;
 import java.util.Optional;
 import java.util.regex.Matcher;

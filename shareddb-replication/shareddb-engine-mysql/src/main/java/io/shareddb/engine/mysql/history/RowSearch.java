@@ -1,7 +1,7 @@
 package io.shareddb.engine.mysql.history;
 
 import io.netty.buffer.ByteBuf;
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.protocol.binlog.Checksum;
 import io.shareddb.protocol.binlog.row.RowsEvent;
 import io.shareddb.protocol.binlog.row.TableMapEvent;

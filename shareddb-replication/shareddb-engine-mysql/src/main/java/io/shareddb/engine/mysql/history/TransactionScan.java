@@ -7,7 +7,7 @@ import io.shareddb.engine.history.changes.TransactionOverview.LoggedStatement;
 import io.shareddb.engine.history.changes.TransactionOverview.TableCounts;
 import io.shareddb.engine.mysql.changes.EventCursor;
 import io.shareddb.engine.mysql.sql.LoggedSql;
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.protocol.binlog.Checksum;
 import io.shareddb.protocol.binlog.EventHeader;
 import io.shareddb.protocol.binlog.EventType;

@@ -3,7 +3,7 @@ package io.shareddb.engine.mysql.history;
 import io.netty.buffer.ByteBuf;
 import io.shareddb.engine.mysql.changes.EventCursor;
 import io.shareddb.engine.mysql.sql.SqlTokens;
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.protocol.binlog.Checksum;
 import io.shareddb.protocol.binlog.EventHeader;
 import io.shareddb.protocol.binlog.EventType;

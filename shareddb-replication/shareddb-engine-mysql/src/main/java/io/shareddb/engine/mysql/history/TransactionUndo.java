@@ -11,7 +11,7 @@ import io.shareddb.engine.sql.Undo.Conflict;
 import io.shareddb.engine.sql.Undo.OnConflict;
 import io.shareddb.engine.sql.Undo.RefusedException;
 import io.shareddb.engine.sql.Undo.Result;
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.protocol.binlog.row.RowsEvent.Kind;
 import io.shareddb.protocol.binlog.row.TableMapEvent;
 import java.nio.ByteBuffer;

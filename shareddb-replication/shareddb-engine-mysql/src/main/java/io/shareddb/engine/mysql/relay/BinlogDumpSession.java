@@ -5,11 +5,11 @@ import io.netty.channel.Channel;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.flavor.RelayDialect;
-import io.shareddb.log.archive.CommitPoint;
-import io.shareddb.log.archive.PositionResolution;
-import io.shareddb.log.archive.TransactionArchive;
-import io.shareddb.log.archive.TransactionCursor;
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.CommitPoint;
+import io.shareddb.log.history.PositionResolution;
+import io.shareddb.log.history.ReadableHistory;
+import io.shareddb.log.history.TransactionCursor;
+import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.log.io.Pacer;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.protocol.packet.ErrPacket;
@@ -48,7 +48,7 @@ final class BinlogDumpSession implements Runnable {
     /** The commit of a larger transaction is cheap compared with its row changes. */
     private static final int MAX_MERGEABLE_BYTES = 16 << 10;
 
-    private final TransactionArchive archive;
+    private final ReadableHistory history;
     private final ReplicaProgress progress;
     private final RelayDialect dialect;
     private final RelayConfig config;
@@ -74,14 +74,14 @@ final class BinlogDumpSession implements Runnable {
      * @param heartbeat the longest time that the engine tolerates without events; zero for no limit
      */
     BinlogDumpSession(
-            TransactionArchive archive,
+            ReadableHistory history,
             ReplicaProgress progress,
             RelayDialect dialect,
             RelayConfig config,
             Channel channel,
             EnginePosition startPosition,
             Duration heartbeat) {
-        this.archive = archive;
+        this.history = history;
         this.progress = progress;
         this.dialect = dialect;
         this.config = config;
@@ -121,7 +121,7 @@ final class BinlogDumpSession implements Runnable {
                     "streaming the binlog to the engine: position='{}' from seq={}",
                     startPosition.text(),
                     resolution.nextSeq());
-            try (TransactionCursor cursor = archive.read(resolution.nextSeq())) {
+            try (TransactionCursor cursor = history.read(resolution.nextSeq())) {
                 stream(cursor, new EventStream(out, dialect), out);
             }
         } catch (IOException | InterruptedException e) {
@@ -139,8 +139,8 @@ final class BinlogDumpSession implements Runnable {
     private @Nullable PositionResolution resolveStart() throws InterruptedException {
         long deadline = System.nanoTime() + config.maxWait().toNanos();
         while (isOpen()) {
-            CommitPoint committed = archive.committed();
-            PositionResolution resolution = archive.resolve(startPosition);
+            CommitPoint committed = history.committed();
+            PositionResolution resolution = history.resolve(startPosition);
             boolean mayBeAhead = resolution.diverged() && resolution.nextSeq() > committed.seq();
             if (!resolution.diverged() && !resolution.dropped()) {
                 return resolution;
@@ -157,7 +157,7 @@ final class BinlogDumpSession implements Runnable {
     }
 
     private void awaitNextCommit(long seq) throws InterruptedException {
-        CompletableFuture<Void> nextCommit = archive.whenSeq(seq + 1).toCompletableFuture();
+        CompletableFuture<Void> nextCommit = history.whenSeq(seq + 1).toCompletableFuture();
         try {
             nextCommit.get(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
@@ -207,8 +207,8 @@ final class BinlogDumpSession implements Runnable {
      */
     private @Nullable TransactionRecord awaitBatch(TransactionCursor cursor) throws IOException, InterruptedException {
         // The interval is shorter than the leader's, so a batch that the leader has delayed is not delayed again.
-        Duration interval = Duration.ofNanos(archive.batchInterval().toNanos() * 4 / 5);
-        archive.awaitBatch(Duration.ofNanos(pacer.delayNanos(interval, System.nanoTime())));
+        Duration interval = Duration.ofNanos(history.batchInterval().toNanos() * 4 / 5);
+        history.awaitBatch(Duration.ofNanos(pacer.delayNanos(interval, System.nanoTime())));
         TransactionRecord first = awaitNext(cursor);
         pacer.record(interval, System.nanoTime());
         return first;
@@ -333,7 +333,7 @@ final class BinlogDumpSession implements Runnable {
 
     /** Sends the initial events even if there is no transaction to send yet, so that the engine learns its position. */
     private void startWithoutTransaction(EventStream events) throws IOException {
-        long currentEpoch = archive.committed().epoch();
+        long currentEpoch = history.committed().epoch();
         if (!started && currentEpoch != 0) {
             beforeTransaction(currentEpoch, events);
         }
@@ -342,7 +342,7 @@ final class BinlogDumpSession implements Runnable {
     private void beforeTransaction(long newEpoch, EventStream events) throws IOException {
         if (newEpoch != epoch || events.position() >= config.maxFileBytes()) {
             epoch = newEpoch;
-            events.rotate(archive.formatOf(newEpoch));
+            events.rotate(history.formatOf(newEpoch));
         }
         if (!started) {
             started = true;

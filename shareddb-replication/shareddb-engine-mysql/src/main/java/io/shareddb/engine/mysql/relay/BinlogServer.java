@@ -18,7 +18,7 @@ import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.mysql.flavor.RelayDialect;
 import io.shareddb.engine.mysql.flavor.ReplicaSession;
-import io.shareddb.log.archive.TransactionArchive;
+import io.shareddb.log.history.ReadableHistory;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.EventLoops;
 import io.shareddb.log.position.EnginePosition;
@@ -64,7 +64,7 @@ public final class BinlogServer implements AutoCloseable {
 
     private final RelayConfig config;
     private final RelayDialect dialect;
-    private final TransactionArchive archive;
+    private final ReadableHistory history;
     private final ReplicaProgress progress;
     private final SecureRandom random;
     private final Credentials account;
@@ -89,14 +89,14 @@ public final class BinlogServer implements AutoCloseable {
     public BinlogServer(
             RelayConfig config,
             MySqlFlavor flavor,
-            TransactionArchive archive,
+            ReadableHistory history,
             ReplicaProgress progress,
             EventLoopGroup group,
             SecureRandom random)
             throws IOException {
         this.config = config;
         this.dialect = flavor.relay();
-        this.archive = archive;
+        this.history = history;
         this.progress = progress;
         this.random = random;
         this.account = new Credentials("relay-" + randomHex(4), randomHex(SECRET_BYTES));
@@ -164,7 +164,7 @@ public final class BinlogServer implements AutoCloseable {
 
     private void startDump(ChannelHandlerContext ctx, EnginePosition from, Duration heartbeat) {
         BinlogDumpSession session =
-                new BinlogDumpSession(archive, progress, dialect, config, ctx.channel(), from, heartbeat);
+                new BinlogDumpSession(history, progress, dialect, config, ctx.channel(), from, heartbeat);
         BinlogDumpSession previous;
         synchronized (this) {
             previous = current;

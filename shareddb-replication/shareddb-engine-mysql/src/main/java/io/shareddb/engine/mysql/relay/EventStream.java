@@ -6,7 +6,7 @@ import io.shareddb.engine.mysql.changes.EventCursor;
 import io.shareddb.engine.mysql.flavor.RelayDialect;
 import io.shareddb.engine.mysql.sql.ClientCharset;
 import io.shareddb.engine.mysql.sql.HiddenSql;
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.protocol.binlog.Checksum;
 import io.shareddb.protocol.binlog.EventHeader;

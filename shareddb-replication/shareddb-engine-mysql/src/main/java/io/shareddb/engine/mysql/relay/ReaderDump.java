@@ -3,10 +3,10 @@ package io.shareddb.engine.mysql.relay;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.shareddb.engine.history.changes.ArchiveTail;
+import io.shareddb.engine.history.changes.HistoryTail;
 import io.shareddb.engine.mysql.flavor.RelayDialect;
-import io.shareddb.log.archive.LogArchive;
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.LogHistory;
+import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.protocol.capability.ServerStatus;
 import io.shareddb.protocol.packet.EofPacket;
@@ -25,21 +25,21 @@ public final class ReaderDump implements Runnable {
     private static final Logger log = LoggerFactory.getLogger(ReaderDump.class);
     private static final int MAX_UNSENT_BYTES = 640 << 10;
 
-    private final LogArchive archive;
+    private final LogHistory history;
     private final RelayDialect dialect;
     private final Channel channel;
     private final ReaderRequest request;
     private final boolean includeAccounts;
 
     /**
-     * Creates a dump of an archive that has at least one epoch.
+     * Creates a dump of a history that has at least one epoch.
      *
      * @param channel accepts framed packets; this dump must be its only writer from now on
      * @param includeAccounts whether the reader may see account statements, which contain passwords
      */
     public ReaderDump(
-            LogArchive archive, RelayDialect dialect, Channel channel, ReaderRequest request, boolean includeAccounts) {
-        this.archive = archive;
+            LogHistory history, RelayDialect dialect, Channel channel, ReaderRequest request, boolean includeAccounts) {
+        this.history = history;
         this.dialect = dialect;
         this.channel = channel;
         this.request = request;
@@ -68,7 +68,7 @@ public final class ReaderDump implements Runnable {
     /** Streams the events, and returns the payload that ends the stream. */
     private Payload respond(PacketStream out) throws IOException, InterruptedException {
         try {
-            stream(ReaderStart.of(request, archive, dialect), out);
+            stream(ReaderStart.of(request, history, dialect), out);
             return new EofPacket(0, ServerStatus.AUTOCOMMIT);
         } catch (SqlException e) {
             return e.error();
@@ -79,12 +79,12 @@ public final class ReaderDump implements Runnable {
     }
 
     private void stream(ReaderStart start, PacketStream out) throws IOException, InterruptedException {
-        ReaderEventWriter events = new ReaderEventWriter(out, archive, dialect, request, start, includeAccounts);
-        long lastSeq = request.follow() ? Long.MAX_VALUE : archive.committed().seq();
+        ReaderEventWriter events = new ReaderEventWriter(out, history, dialect, request, start, includeAccounts);
+        long lastSeq = request.follow() ? Long.MAX_VALUE : history.committed().seq();
         long seq = start.seq() - 1;
         long startNanos = System.nanoTime();
         long lastSentNanos = startNanos;
-        try (ArchiveTail tail = new ArchiveTail(archive, start.seq())) {
+        try (HistoryTail tail = new HistoryTail(history, start.seq())) {
             events.open();
             while (channel.isActive() && (seq < lastSeq || events.isSeeking())) {
                 TransactionRecord next = tail.next(out::flush);
@@ -99,9 +99,9 @@ public final class ReaderDump implements Runnable {
                     lastSentNanos = now;
                 }
                 if (events.isSeeking()
-                        && seq >= archive.committed().seq()
+                        && seq >= history.committed().seq()
                         && now - startNanos > ReaderStart.CATCH_UP_TIMEOUT.toNanos()) {
-                    throw ReaderStart.aheadError(archive);
+                    throw ReaderStart.aheadError(history);
                 }
             }
         }

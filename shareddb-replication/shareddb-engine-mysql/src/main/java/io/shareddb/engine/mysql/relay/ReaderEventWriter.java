@@ -5,8 +5,8 @@ import io.netty.buffer.Unpooled;
 import io.shareddb.engine.mysql.changes.EventCursor;
 import io.shareddb.engine.mysql.changes.EventFilter;
 import io.shareddb.engine.mysql.flavor.RelayDialect;
-import io.shareddb.log.archive.TransactionArchive;
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.ReadableHistory;
+import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.protocol.binlog.Checksum;
 import io.shareddb.protocol.binlog.EventHeader;
 import io.shareddb.protocol.binlog.EventType;
@@ -31,7 +31,7 @@ final class ReaderEventWriter {
     private static final int CHECKSUM_BYTES = 4;
 
     private final PacketStream out;
-    private final TransactionArchive archive;
+    private final ReadableHistory history;
     private final RelayDialect dialect;
     private final ReaderRequest request;
     private final ReaderStart start;
@@ -53,13 +53,13 @@ final class ReaderEventWriter {
      */
     ReaderEventWriter(
             PacketStream out,
-            TransactionArchive archive,
+            ReadableHistory history,
             RelayDialect dialect,
             ReaderRequest request,
             ReaderStart start,
             boolean includeAccounts) {
         this.out = out;
-        this.archive = archive;
+        this.history = history;
         this.dialect = dialect;
         this.request = request;
         this.start = start;
@@ -70,7 +70,7 @@ final class ReaderEventWriter {
 
     /** Writes the events with which every stream begins. */
     void open() throws IOException {
-        writeFileHeader(archive.committed().epoch(), request.checksum());
+        writeFileHeader(history.committed().epoch(), request.checksum());
         if (start.executed().filter(executed -> !executed.text().isEmpty()).isPresent()) {
             dialect.writeStartEvent(start.executed().get(), scratch.clear());
             if (scratch.isReadable()) {
@@ -161,7 +161,7 @@ final class ReaderEventWriter {
         epoch = formatEpoch;
         new RotateEvent(resumePosition, file).writeArtificial(scratch.clear(), dialect.serverId(), rotateChecksum);
         send(scratch);
-        send(EventStream.detachedFormat(archive.formatOf(epoch), dialect));
+        send(EventStream.detachedFormat(history.formatOf(epoch), dialect));
     }
 
     /** Writes the current and all remaining events, and returns whether the filter admitted all of them. */

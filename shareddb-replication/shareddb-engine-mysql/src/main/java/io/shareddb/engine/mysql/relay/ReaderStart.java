@@ -1,11 +1,11 @@
 package io.shareddb.engine.mysql.relay;
 
-import io.shareddb.engine.history.changes.ArchiveTail;
+import io.shareddb.engine.history.changes.HistoryTail;
 import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.flavor.RelayDialect;
-import io.shareddb.log.archive.CommitPoint;
-import io.shareddb.log.archive.LogArchive;
-import io.shareddb.log.archive.PositionResolution;
+import io.shareddb.log.history.CommitPoint;
+import io.shareddb.log.history.LogHistory;
+import io.shareddb.log.history.PositionResolution;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.SqlException;
@@ -25,21 +25,21 @@ record ReaderStart(String file, long seq, long position, Optional<EnginePosition
     static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
 
     /** Resolves the start of {@code request}. Blocks on file I/O, and fails with {@link SqlException}. */
-    static ReaderStart of(ReaderRequest request, LogArchive archive, RelayDialect dialect) throws InterruptedException {
+    static ReaderStart of(ReaderRequest request, LogHistory history, RelayDialect dialect) throws InterruptedException {
         if (request.gtids().isPresent()) {
             EnginePosition executed = parse(request.gtids().get(), dialect);
-            long seq = firstMissing(executed, archive, dialect);
+            long seq = firstMissing(executed, history, dialect);
             return new ReaderStart(BinlogFile.name(seq), seq, BinlogFile.START_POSITION, Optional.of(executed));
         }
-        String file = request.file().isEmpty() ? BinlogFile.name(archive.firstSeq()) : request.file();
+        String file = request.file().isEmpty() ? BinlogFile.name(history.firstSeq()) : request.file();
         long seq = BinlogFile.firstSeq(file)
                 .orElseThrow(() ->
                         fatalError("unknown binlog file (expected: a name from SHOW BINARY LOGS, or a GTID position)"));
-        if (seq < archive.firstSeq()) {
-            throw purgedError(archive);
+        if (seq < history.firstSeq()) {
+            throw purgedError(history);
         }
-        if (!ArchiveTail.await(archive, seq - 1, CATCH_UP_TIMEOUT)) {
-            throw aheadError(archive);
+        if (!HistoryTail.await(history, seq - 1, CATCH_UP_TIMEOUT)) {
+            throw aheadError(history);
         }
         return new ReaderStart(file, seq, Math.max(BinlogFile.START_POSITION, request.position()), Optional.empty());
     }
@@ -52,15 +52,15 @@ record ReaderStart(String file, long seq, long position, Optional<EnginePosition
         }
     }
 
-    private static long firstMissing(EnginePosition executed, LogArchive archive, RelayDialect dialect)
+    private static long firstMissing(EnginePosition executed, LogHistory history, RelayDialect dialect)
             throws InterruptedException {
         long deadline = System.nanoTime() + CATCH_UP_TIMEOUT.toNanos();
         while (true) {
-            CommitPoint committed = archive.committed();
+            CommitPoint committed = history.committed();
             PositionResolution resolution =
-                    archive.resolve(dialect.withoutOtherSources(executed, committed.position()));
+                    history.resolve(dialect.withoutOtherSources(executed, committed.position()));
             if (resolution.dropped()) {
-                throw purgedError(archive);
+                throw purgedError(history);
             }
             if (!resolution.diverged()) {
                 return resolution.nextSeq();
@@ -69,24 +69,24 @@ record ReaderStart(String file, long seq, long position, Optional<EnginePosition
                 throw fatalError("the GTID position is not in the transaction history of this cluster");
             }
             Duration remaining = Duration.ofNanos(deadline - System.nanoTime());
-            if (remaining.isNegative() || !ArchiveTail.await(archive, committed.seq() + 1, remaining)) {
-                throw aheadError(archive);
+            if (remaining.isNegative() || !HistoryTail.await(history, committed.seq() + 1, remaining)) {
+                throw aheadError(history);
             }
         }
     }
 
-    private static SqlException purgedError(LogArchive archive) {
-        return fatalError("the transaction history of this node starts at transaction " + archive.firstSeq()
+    private static SqlException purgedError(LogHistory history) {
+        return fatalError("the transaction history of this node starts at transaction " + history.firstSeq()
                 + ", and the reader needs earlier ones; try another node, or start from a new dump");
     }
 
     /** Returns the error for a reader that is ahead of this node. Replicas retry after this error. */
-    static SqlException aheadError(LogArchive archive) {
+    static SqlException aheadError(LogHistory history) {
         return new SqlException(new ErrPacket(
                 EngineErrors.OPTION_PREVENTS_STATEMENT,
                 "HY000",
                 "the position is not in the transaction history of this node, which ends at transaction "
-                        + archive.committed().seq() + "; try again, or use another node"));
+                        + history.committed().seq() + "; try again, or use another node"));
     }
 
     /** Returns an error that makes replicas stop instead of retrying. */

@@ -1,4 +1,4 @@
-/** Acts as a binlog server that streams transactions from the archive to a follower's engine. */
+/** Acts as a binlog server that streams transactions from the history to a follower's engine. */
 @ApiStatus.Internal
 @NullMarked
 package io.shareddb.engine.mysql.relay;

@@ -13,9 +13,9 @@ import io.shareddb.engine.mysql.dump.RowScan;
 import io.shareddb.engine.mysql.dump.Schema;
 import io.shareddb.engine.mysql.dump.SchemaObject;
 import io.shareddb.engine.mysql.history.TransactionDecoder;
-import io.shareddb.log.archive.TransactionArchive;
-import io.shareddb.log.archive.TransactionCursor;
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.ReadableHistory;
+import io.shareddb.log.history.TransactionCursor;
+import io.shareddb.log.history.TransactionRecord;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -37,7 +37,7 @@ final class LogRollback implements RestoreEngine.Plan {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
 
     private final RestoreTarget target;
-    private final TransactionArchive archive;
+    private final ReadableHistory history;
     private final TaskContext taskContext;
     private final RestoreDiff diff;
     private long readSeq;
@@ -46,7 +46,7 @@ final class LogRollback implements RestoreEngine.Plan {
     /** Creates a rollback to the state after transaction {@code seq}. */
     LogRollback(RestoreTarget target, long seq, RestoreScope scope, TaskContext taskContext) {
         this.target = target;
-        this.archive = target.cluster().archive();
+        this.history = target.cluster().history();
         this.taskContext = taskContext;
         this.readSeq = seq;
         Schema schema = Schema.read(target.engine().administration(), scope::includesDatabase);
@@ -113,7 +113,7 @@ final class LogRollback implements RestoreEngine.Plan {
      * log's files for other readers too.
      */
     private void readToEnd(LogInverse inverse) throws IOException {
-        long endSeq = archive.committed().seq();
+        long endSeq = history.committed().seq();
         while (readSeq < endSeq) {
             taskContext.report("reading the transaction history");
             try {
@@ -127,7 +127,7 @@ final class LogRollback implements RestoreEngine.Plan {
     }
 
     private void readBatch(LogInverse inverse, long endSeq) {
-        try (TransactionCursor cursor = archive.read(readSeq + 1)) {
+        try (TransactionCursor cursor = history.read(readSeq + 1)) {
             for (long stopBytes = readBytes + BATCH_BYTES; readSeq < endSeq && readBytes < stopBytes; readSeq++) {
                 TransactionRecord next = cursor.next(READ_TIMEOUT);
                 if (next == null || next.seq() != readSeq + 1) {

@@ -29,7 +29,7 @@ record RestoreTarget(EngineAccess engine, StatementPolicy policy, RestoreEngine.
     }
 
     long committedSeq() {
-        return cluster.archive().committed().seq();
+        return cluster.history().committed().seq();
     }
 
     /** Returns the definer of objects that a dump creates without a {@code DEFINER} clause. */

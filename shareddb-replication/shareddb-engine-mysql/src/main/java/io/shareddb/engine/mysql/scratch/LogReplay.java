@@ -15,9 +15,9 @@ import io.shareddb.engine.mysql.history.TransactionDecoder;
 import io.shareddb.engine.mysql.relay.BinlogServer;
 import io.shareddb.engine.mysql.relay.RelayConfig;
 import io.shareddb.engine.mysql.relay.ReplicaProgress;
-import io.shareddb.log.archive.TransactionArchive;
-import io.shareddb.log.archive.TransactionCursor;
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.ReadableHistory;
+import io.shareddb.log.history.TransactionCursor;
+import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.EventLoops;
 import io.shareddb.log.position.EnginePosition;
@@ -71,7 +71,7 @@ public record LogReplay(HistoryRange range) {
         BoundedApplier applier = new BoundedApplier(engine, range.toSeq());
         EventLoopGroup loop = EventLoops.start(1, "replay");
         try (BinlogServer relay = new BinlogServer(
-                RelayConfig.onLoopback(), flavor, range.archive(), applier, loop, new SecureRandom())) {
+                RelayConfig.onLoopback(), flavor, range.history(), applier, loop, new SecureRandom())) {
             engine.follow(relay.address(), flavor.parsePosition(range.from()));
             try (AdminSession session = AdminSession.open(access.administration())) {
                 session.execute("SET GLOBAL innodb_flush_log_at_trx_commit=0");
@@ -98,10 +98,10 @@ public record LogReplay(HistoryRange range) {
      * reads one transaction beyond the target.
      */
     private Map<String, String> replayEventStates(Map<String, String> states, EnginePosition start) {
-        TransactionArchive archive = range.archive();
-        long last = Math.min(range.toSeq() + 1, archive.committed().seq());
-        long first = archive.resolve(start).nextSeq();
-        try (TransactionCursor cursor = archive.read(first)) {
+        ReadableHistory history = range.history();
+        long last = Math.min(range.toSeq() + 1, history.committed().seq());
+        long first = history.resolve(start).nextSeq();
+        try (TransactionCursor cursor = history.read(first)) {
             for (long seq = first; seq <= last; seq++) {
                 TransactionRecord next = Objects.requireNonNull(cursor.next(READ_TIMEOUT), "a committed transaction");
                 TransactionDecoder.read(next, MAX_RECORD_BYTES, (table, change) -> {

@@ -8,7 +8,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFlavor;
 import io.shareddb.engine.role.StageTimings;
-import io.shareddb.log.archive.Fragment;
+import io.shareddb.log.history.Fragment;
 import java.nio.ByteBuffer;
 import java.time.Clock;
 import org.jspecify.annotations.Nullable;

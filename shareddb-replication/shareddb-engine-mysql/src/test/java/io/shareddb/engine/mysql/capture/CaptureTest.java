@@ -8,8 +8,8 @@ import io.shareddb.engine.Credentials;
 import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFlavor;
 import io.shareddb.log.InMemoryReplicatedLog;
 import io.shareddb.log.NodeId;
-import io.shareddb.log.archive.LeadershipListener;
-import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.history.LeadershipListener;
+import io.shareddb.log.history.LogHistory;
 import io.shareddb.log.io.EventLoops;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -46,8 +46,8 @@ class CaptureTest {
 
     private Capture capture(int port) {
         InMemoryReplicatedLog log = new InMemoryReplicatedLog(Runnable::run);
-        LogArchive archive = new LogArchive(directory, List.of(FLAVOR), log, new NoOpListener());
-        log.start(archive);
+        LogHistory history = new LogHistory(directory, List.of(FLAVOR), log, new NoOpListener());
+        log.start(history);
         CaptureConfig config = new CaptureConfig(
                 FLAVOR,
                 List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)),
@@ -56,7 +56,7 @@ class CaptureTest {
                 2,
                 1 << 20,
                 Clock.systemUTC());
-        return new Capture(config, group, log, archive, failures::add);
+        return new Capture(config, group, log, history, failures::add);
     }
 
     private void assertConnectFails(Capture capture, String message) throws Exception {

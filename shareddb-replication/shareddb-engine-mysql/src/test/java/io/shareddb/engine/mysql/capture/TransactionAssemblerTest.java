@@ -6,7 +6,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFlavor;
-import io.shareddb.log.archive.Fragment;
+import io.shareddb.log.history.Fragment;
 import io.shareddb.protocol.binlog.EventHeader;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;

@@ -10,8 +10,8 @@ import io.shareddb.engine.mysql.catalog.Catalog;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.spi.ExistingData;
 import io.shareddb.log.InMemoryReplicatedLog;
-import io.shareddb.log.archive.ArchiveFixture;
-import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.history.HistoryFixture;
+import io.shareddb.log.history.LogHistory;
 import io.shareddb.log.io.EventLoops;
 import io.shareddb.testing.Tags;
 import java.nio.file.Path;
@@ -61,13 +61,13 @@ class ExistingContentIT {
 
             assertThat(problems(session, ExistingData.KEEP)).doesNotContain("replication clients");
             EventLoopGroup group = EventLoops.start(1, "replica");
-            try (LogArchive archive = new ArchiveFixture(directory.resolve("archive")).archive;
+            try (LogHistory history = new HistoryFixture(directory.resolve("history")).history;
                     Capture replica = new Capture(
                             CaptureConfig.of(
                                     engine.process().flavor(), engine.process().access()),
                             group,
                             new InMemoryReplicatedLog(Runnable::run),
-                            archive,
+                            history,
                             failure -> {})) {
                 replica.connect(engine.process().flavor().parsePosition(""))
                         .toCompletableFuture()

@@ -9,8 +9,8 @@ import io.shareddb.engine.history.outcome.TrackedTransaction;
 import io.shareddb.engine.history.outcome.TransactionToken;
 import io.shareddb.engine.history.search.TransactionHistory;
 import io.shareddb.log.NodeId;
-import io.shareddb.log.archive.ArchiveFixture;
-import io.shareddb.log.archive.Fragment;
+import io.shareddb.log.history.Fragment;
+import io.shareddb.log.history.HistoryFixture;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,7 +36,7 @@ class CommitOutcomesTest {
     Path directory;
 
     private final List<TrackedTransaction> revoked = new ArrayList<>();
-    private ArchiveFixture fixture;
+    private HistoryFixture fixture;
     private CommitOutcomes outcomes;
     private long seq;
     private LongSupplier writableEpoch = () -> 1;
@@ -44,14 +44,14 @@ class CommitOutcomesTest {
 
     @BeforeEach
     void open() {
-        fixture = new ArchiveFixture(directory);
+        fixture = new HistoryFixture(directory);
         fixture.openEpoch(1, "");
         outcomes = outcomesOf("n1", SEARCH_TIMEOUT);
     }
 
     @AfterEach
     void close() {
-        fixture.archive.close();
+        fixture.history.close();
     }
 
     @Test
@@ -174,8 +174,8 @@ class CommitOutcomesTest {
             commitOthers(1);
         }
         commit(longRunning);
-        fixture.archive.compact(1_400, Long.MAX_VALUE);
-        int lastDropped = (int) fixture.archive.firstSeq() - 1;
+        fixture.history.compact(1_400, Long.MAX_VALUE);
+        int lastDropped = (int) fixture.history.firstSeq() - 1;
 
         assertThat(stateOf(byAfterSeq.get(lastDropped - 1))).isEqualTo(State.UNKNOWN);
         assertThat(stateOf(byAfterSeq.get(lastDropped))).isEqualTo(State.ROLLED_BACK);
@@ -209,8 +209,8 @@ class CommitOutcomesTest {
     private CommitOutcomes outcomesOf(String node, Duration searchTimeout) {
         return new CommitOutcomes(
                 new NodeId(node),
-                fixture.archive,
-                new TransactionHistory(fixture.archive, new BinlogDecoder(Optional.empty()), null, searchTimeout),
+                fixture.history,
+                new TransactionHistory(fixture.history, new BinlogDecoder(Optional.empty()), null, searchTimeout),
                 new CommitOutcomes.Leader(() -> writableEpoch.getAsLong(), () -> barrier.get()),
                 Runnable::run);
     }

@@ -15,8 +15,8 @@ import io.shareddb.engine.history.search.HistoryIndex;
 import io.shareddb.engine.history.search.TransactionHistory;
 import io.shareddb.engine.history.search.TransactionHistory.HistoryPage;
 import io.shareddb.log.NodeId;
-import io.shareddb.log.archive.ArchiveFixture;
-import io.shareddb.log.archive.Fragment;
+import io.shareddb.log.history.Fragment;
+import io.shareddb.log.history.HistoryFixture;
 import io.shareddb.protocol.binlog.Checksum;
 import io.shareddb.protocol.binlog.EventHeader;
 import io.shareddb.protocol.binlog.EventType;
@@ -52,19 +52,19 @@ class IndexedHistoryTest {
     Path directory;
 
     private final BinlogDecoder decoder = new BinlogDecoder(Optional.empty());
-    private ArchiveFixture fixture;
+    private HistoryFixture fixture;
     private long seq;
     private long batches;
 
     @BeforeEach
     void open() {
-        fixture = new ArchiveFixture(directory);
+        fixture = new HistoryFixture(directory);
         fixture.openEpoch(1, "");
     }
 
     @AfterEach
     void close() {
-        fixture.archive.close();
+        fixture.history.close();
     }
 
     @Test
@@ -92,7 +92,7 @@ class IndexedHistoryTest {
     }
 
     private void assertSearchResults(HistoryIndex index) throws InterruptedException {
-        TransactionHistory history = new TransactionHistory(fixture.archive, decoder, index, SEARCH_TIMEOUT);
+        TransactionHistory history = new TransactionHistory(fixture.history, decoder, index, SEARCH_TIMEOUT);
         assertThat(searchAllPages(history, filter("d.r", ""), 3)).isEqualTo(newestFirst(i -> i % 1024 == 0));
         assertThat(searchAllPages(history, filter("d.t", ""), 1000)).isEqualTo(newestFirst(i -> i % 1024 != 0));
         assertThat(searchAllPages(history, filter("d.t", "97"), 4)).isEqualTo(newestFirst(i -> i % 1000 == 97));
@@ -108,7 +108,7 @@ class IndexedHistoryTest {
             commit(insert("t", i % 7, 1));
         }
         assertThat(searchAllPages(
-                        new TransactionHistory(fixture.archive, decoder, null, Duration.ZERO), filter("d.t", "1"), 50))
+                        new TransactionHistory(fixture.history, decoder, null, Duration.ZERO), filter("d.t", "1"), 50))
                 .containsExactly(15L, 8L, 1L);
     }
 
@@ -120,7 +120,7 @@ class IndexedHistoryTest {
         }
         commit(events, insert("h", 0, 1_000_000), insert("r", 5, 1), query(MarkerSavepoint.sql(MARKER)));
         HistoryIndex index = index();
-        TransactionHistory history = new TransactionHistory(fixture.archive, decoder, index, SEARCH_TIMEOUT);
+        TransactionHistory history = new TransactionHistory(fixture.history, decoder, index, SEARCH_TIMEOUT);
         for (int blocks : List.of(1, 0)) {
             assertThat(searchAllPages(history, filter("d.t", "299999"), 1)).containsExactly(1L);
             assertThat(searchAllPages(history, filter("d.h", ""), 1)).containsExactly(1L);
@@ -134,8 +134,8 @@ class IndexedHistoryTest {
     void unacknowledgedCommitIsPendingUntilTheNextEpoch() {
         CommitOutcomes outcomes = new CommitOutcomes(
                 new NodeId("n1"),
-                fixture.archive,
-                new TransactionHistory(fixture.archive, decoder, null, SEARCH_TIMEOUT),
+                fixture.history,
+                new TransactionHistory(fixture.history, decoder, null, SEARCH_TIMEOUT),
                 new CommitOutcomes.Leader(() -> 1, () -> CompletableFuture.completedFuture(seq)),
                 Runnable::run);
         Function<TrackedTransaction, String> stateOf = transaction -> outcomes.resolve(transaction.token())
@@ -171,7 +171,7 @@ class IndexedHistoryTest {
         ChangeStream stream = decoder.openStream("d.t");
         for (long next = 1; next <= seq; next++) {
             stream.decode(
-                    TransactionHistory.find(fixture.archive, next, SEARCH_TIMEOUT)
+                    TransactionHistory.find(fixture.history, next, SEARCH_TIMEOUT)
                             .orElseThrow(),
                     listener);
         }
@@ -209,7 +209,7 @@ class IndexedHistoryTest {
     }
 
     private HistoryIndex index() throws IOException {
-        return new HistoryIndex(directory.resolve("history"), fixture.archive, decoder);
+        return new HistoryIndex(directory.resolve("history"), fixture.history, decoder);
     }
 
     private static int update(HistoryIndex index) throws IOException, InterruptedException {

@@ -7,10 +7,10 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.shareddb.engine.history.changes.CommitMarker;
 import io.shareddb.engine.history.outcome.CommitTrace.Proof;
-import io.shareddb.log.archive.ArchiveFixture;
-import io.shareddb.log.archive.Fragment;
-import io.shareddb.log.archive.LogArchive;
-import io.shareddb.log.archive.TransactionCursor;
+import io.shareddb.log.history.Fragment;
+import io.shareddb.log.history.HistoryFixture;
+import io.shareddb.log.history.LogHistory;
+import io.shareddb.log.history.TransactionCursor;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,12 +27,12 @@ class MarkerSavepointTest {
         ByteBuf events = rows ? IndexedHistoryTest.insert("t", 1, 1) : Unpooled.buffer();
         events.writeBytes(
                 IndexedHistoryTest.query(MarkerSavepoint.sql(marked ? MARKER : new CommitMarker("b".repeat(32)))));
-        ArchiveFixture log = new ArchiveFixture(directory);
+        HistoryFixture log = new HistoryFixture(directory);
         log.openEpoch(1, "");
         log.appendBatch(1, 1, new Fragment(true, true, "0-1-1", 5000, events.nioBuffer()));
 
-        try (LogArchive archive = log.archive;
-                TransactionCursor cursor = archive.read(1)) {
+        try (LogHistory history = log.history;
+                TransactionCursor cursor = history.read(1)) {
             assertThat(MarkerSavepoint.examine(requireNonNull(cursor.next(Duration.ZERO)), MARKER))
                     .isEqualTo(expected);
         }

@@ -10,9 +10,9 @@ import io.netty.buffer.Unpooled;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFlavor;
 import io.shareddb.log.NodeId;
-import io.shareddb.log.archive.EpochWriter;
-import io.shareddb.log.archive.Fragment;
-import io.shareddb.log.archive.OpenEpochRequest;
+import io.shareddb.log.history.EpochWriter;
+import io.shareddb.log.history.Fragment;
+import io.shareddb.log.history.OpenEpochRequest;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.protocol.binlog.EventHeader;
 import io.shareddb.protocol.binlog.EventType;
@@ -49,7 +49,7 @@ class BinlogServerTest {
                     awaitedPositions.add(position.text());
                     return applied.equals(position.text());
                 });
-        writer = new EpochWriter<>(fixture.log, fixture.archive, new NoOpListener());
+        writer = new EpochWriter<>(fixture.log, fixture.history, new NoOpListener());
     }
 
     @AfterEach
@@ -102,7 +102,7 @@ class BinlogServerTest {
     private void write(int number, ByteBuffer events) {
         writer.add(new Fragment(true, true, "0-101-" + number, 0, events), "t" + number);
         writer.flush();
-        await("transaction " + number, () -> fixture.archive.committed().seq() >= number);
+        await("transaction " + number, () -> fixture.history.committed().seq() >= number);
     }
 
     @Test

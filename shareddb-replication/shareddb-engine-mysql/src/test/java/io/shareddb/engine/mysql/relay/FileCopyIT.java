@@ -54,7 +54,7 @@ class FileCopyIT {
             for (int round = 0; round < 2; round++) { // the second round overwrites the first snapshot
                 Path snapshot = snapshotWhileClientsWrite(leader, follower, directory.resolve("copy" + round));
                 EnginePosition position = load(target, snapshot);
-                assertThat(position).isNotEqualTo(fixture.archive.committed().position());
+                assertThat(position).isNotEqualTo(fixture.history.committed().position());
                 assertThat(target.administration().state().readOnly()).isTrue();
                 fixture.follow(target, fixture.relay());
                 fixture.awaitApplied(target);

@@ -13,8 +13,8 @@ import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.mysql.managed.ManagedEngine;
 import io.shareddb.log.InMemoryReplicatedLog;
 import io.shareddb.log.NodeId;
-import io.shareddb.log.archive.LeadershipListener;
-import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.history.LeadershipListener;
+import io.shareddb.log.history.LogHistory;
 import io.shareddb.log.io.EventLoops;
 import io.shareddb.log.position.EnginePosition;
 import java.nio.file.Path;
@@ -46,7 +46,7 @@ final class ReplicationFixture implements AutoCloseable {
     final ExecutorService logThread = Executors.newSingleThreadExecutor();
     final EventLoopGroup group = EventLoops.start(2, "test");
     final InMemoryReplicatedLog log = new InMemoryReplicatedLog(logThread);
-    final LogArchive archive;
+    final LogHistory history;
     final AtomicReference<@Nullable Throwable> captureFailure = new AtomicReference<>();
     final List<AutoCloseable> resources = new ArrayList<>();
     private final Map<BinlogServer, AtomicReference<@Nullable TestEngine>> followers = new HashMap<>();
@@ -62,13 +62,13 @@ final class ReplicationFixture implements AutoCloseable {
     ReplicationFixture(Path directory, MySqlFlavor flavor) {
         this.directory = directory;
         this.flavor = flavor;
-        archive = new LogArchive(directory.resolve("archive"), ManagedEngine.flavors(), log, new NoOpListener());
-        log.start(archive);
+        history = new LogHistory(directory.resolve("history"), ManagedEngine.flavors(), log, new NoOpListener());
+        log.start(history);
     }
 
     TestEngine engine(Path directory) throws Exception {
         TestEngine engine = TestEngine.started(directory);
-        engine.process().setCommittedPositionSource(() -> archive.knownPosition(flavor));
+        engine.process().setCommittedPositionSource(() -> history.knownPosition(flavor));
         resources.add(engine);
         return engine;
     }
@@ -125,7 +125,7 @@ final class ReplicationFixture implements AutoCloseable {
     }
 
     BinlogServer relay(RelayConfig config, ReplicaProgress progress) throws Exception {
-        BinlogServer relay = new BinlogServer(config, flavor, archive, progress, group, new SecureRandom());
+        BinlogServer relay = new BinlogServer(config, flavor, history, progress, group, new SecureRandom());
         resources.add(relay);
         return relay;
     }
@@ -141,11 +141,11 @@ final class ReplicationFixture implements AutoCloseable {
         engine.administration().stopFollowing();
         engine.administration().prepareToLead(term);
         Capture next = new Capture(
-                CaptureConfig.of(flavor, engine.process().access()), group, log, archive, captureFailure::set);
+                CaptureConfig.of(flavor, engine.process().access()), group, log, history, captureFailure::set);
         capture = next;
         resources.add(next);
-        next.connect(archive.committed().position()).toCompletableFuture().get(10, TimeUnit.SECONDS);
-        next.open(term, new NodeId("n" + engine.port()), archive.committed().position())
+        next.connect(history.committed().position()).toCompletableFuture().get(10, TimeUnit.SECONDS);
+        next.open(term, new NodeId("n" + engine.port()), history.committed().position())
                 .toCompletableFuture()
                 .get(10, TimeUnit.SECONDS);
         engine.administration().openForWrites();
@@ -164,10 +164,10 @@ final class ReplicationFixture implements AutoCloseable {
     }
 
     void awaitApplied(TestEngine engine) {
-        await("engine to apply " + archive.committed(), () -> {
+        await("engine to apply " + history.committed(), () -> {
             EngineState state = engine.administration().state();
             assertThat(state.followError()).isEmpty();
-            return state.applied().text().equals(archive.committed().position().text());
+            return state.applied().text().equals(history.committed().position().text());
         });
     }
 
@@ -211,7 +211,7 @@ final class ReplicationFixture implements AutoCloseable {
             }
         }
         log.close();
-        archive.close();
+        history.close();
         group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(5, TimeUnit.SECONDS);
         logThread.shutdown();
         await("the log's thread to end", logThread::isTerminated);

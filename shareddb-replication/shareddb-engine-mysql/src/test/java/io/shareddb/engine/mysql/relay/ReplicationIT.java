@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.engine.mysql.TestEngine;
 import io.shareddb.engine.mysql.capture.Capture;
-import io.shareddb.log.archive.TransactionCursor;
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.TransactionCursor;
+import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.log.position.EnginePosition;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -31,7 +31,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests capture, archive and relay together, with real engines and an in-memory log. */
+/** Tests capture, history and relay together, with real engines and an in-memory log. */
 class ReplicationIT {
     private static final String ROW_OF_20_MB = "INSERT INTO shop.large VALUES (1, REPEAT('x', 20000000))";
 
@@ -58,12 +58,12 @@ class ReplicationIT {
             assertSameData(leader, follower);
             assertThat(checksums(leader)).hasSizeGreaterThan(5);
             assertThat(relay.lastSentSeq())
-                    .isEqualTo(fixture.archive.committed().seq());
+                    .isEqualTo(fixture.history.committed().seq());
             assertThat(fixture.captureFailure.get()).isNull();
             assertThat(capture.timings().log().getTotalCount())
-                    .isEqualTo(fixture.archive.committed().seq());
+                    .isEqualTo(fixture.history.committed().seq());
 
-            // An engine that joins late receives the same transactions from the archive.
+            // An engine that joins late receives the same transactions from the history.
             TestEngine late = fixture.engine(directory.resolve("c"));
             fixture.follow(late, fixture.relay());
             fixture.awaitApplied(late);
@@ -169,7 +169,7 @@ class ReplicationIT {
                 if (client % 4 == 0) {
                     run(writer, "DROP TABLE IF EXISTS shop.never");
                 }
-                EnginePosition position = fixture.archive.committed().position();
+                EnginePosition position = fixture.history.committed().position();
                 assertThat(value(
                                 query,
                                 fixture.flavor.sessions().awaitAppliedQuery(position, ReplicationFixture.TIMEOUT)))
@@ -409,7 +409,7 @@ class ReplicationIT {
 
     private static void assertNoGaps(ReplicationFixture fixture) throws Exception {
         long expected = 1;
-        try (TransactionCursor cursor = fixture.archive.read(1)) {
+        try (TransactionCursor cursor = fixture.history.read(1)) {
             TransactionRecord next = cursor.next(Duration.ZERO);
             while (next != null) {
                 assertThat(next.seq()).isEqualTo(expected);
@@ -418,7 +418,7 @@ class ReplicationIT {
                 next = cursor.next(Duration.ZERO);
             }
         }
-        assertThat(expected).isEqualTo(fixture.archive.committed().seq() + 1);
+        assertThat(expected).isEqualTo(fixture.history.committed().seq() + 1);
     }
 
     @Test

@@ -9,8 +9,8 @@ import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.engine.mysql.TestEngine;
 import io.shareddb.engine.mysql.history.BinlogChange;
 import io.shareddb.engine.mysql.history.TransactionDecoder;
-import io.shareddb.log.archive.TransactionCursor;
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.TransactionCursor;
+import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.protocol.binlog.row.RowColumn;
 import io.shareddb.protocol.binlog.row.RowsEvent;
 import io.shareddb.protocol.wire.Bytes;
@@ -155,7 +155,7 @@ class RowChangesIT {
 
     private static TransactionRecord lastTransaction(ReplicationFixture fixture) throws Exception {
         try (TransactionCursor cursor =
-                fixture.archive.read(fixture.archive.committed().seq())) {
+                fixture.history.read(fixture.history.committed().seq())) {
             return Objects.requireNonNull(cursor.next(Duration.ofSeconds(10)));
         }
     }

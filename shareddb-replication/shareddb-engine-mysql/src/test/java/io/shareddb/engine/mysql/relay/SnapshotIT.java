@@ -92,7 +92,7 @@ class SnapshotIT {
                 EnginePosition position = load(target, snapshot);
                 assertThat(target.administration().state().applied()).isEqualTo(position);
                 assertThat(target.administration().state().readOnly()).isTrue();
-                assertThat(position).isNotEqualTo(fixture.archive.committed().position());
+                assertThat(position).isNotEqualTo(fixture.history.committed().position());
                 fixture.follow(target, fixture.relay());
                 fixture.awaitApplied(target);
                 fixture.awaitApplied(follower);

@@ -20,9 +20,9 @@ import io.shareddb.engine.mysql.dump.Schema;
 import io.shareddb.engine.mysql.dump.SchemaObject;
 import io.shareddb.engine.mysql.dump.SchemaObject.Kind;
 import io.shareddb.engine.mysql.scratch.WithheldRows;
-import io.shareddb.log.archive.ArchiveFixture;
-import io.shareddb.log.archive.Fragment;
-import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.history.Fragment;
+import io.shareddb.log.history.HistoryFixture;
+import io.shareddb.log.history.LogHistory;
 import io.shareddb.protocol.binlog.EventHeader;
 import io.shareddb.protocol.binlog.EventType;
 import io.shareddb.protocol.binlog.row.RowColumn;
@@ -254,10 +254,10 @@ class RestorePlanningIT {
     @Test
     void rollbackStopsIfATableWithTriggersChangesBeforeItIsLocked() throws Exception {
         engine.execute("CREATE TRIGGER shop.changes BEFORE INSERT ON shop.t FOR EACH ROW SET NEW.n = 7");
-        ArchiveFixture log = newLog();
+        HistoryFixture log = newLog();
         TaskContext racing = new TaskContext(directory, phase -> {
             if (phase.equals("waiting for open transactions")
-                    && log.archive.committed().seq() == 0) {
+                    && log.history.committed().seq() == 0) {
                 logDeletion(log, 1);
             }
         });
@@ -268,7 +268,7 @@ class RestorePlanningIT {
     @Test
     void rollbackStopsIfTheEngineAltersARestoredValue() throws Exception {
         engine.execute("ALTER TABLE shop.t MODIFY n INT NOT NULL");
-        ArchiveFixture log = newLog();
+        HistoryFixture log = newLog();
         logDeletion(log, 1);
         logDeletion(log, 2); // In a single row, NULL causes an error instead of a warning.
 
@@ -277,19 +277,19 @@ class RestorePlanningIT {
 
     @Test
     void rollbackStopsIfTheLogLacksATransaction() throws Exception {
-        ArchiveFixture log = newLog();
+        HistoryFixture log = newLog();
         for (int seq = 1; seq <= 1_500; seq++) {
             logDeletion(log, seq);
         }
-        log.archive.compact(1_400, Long.MAX_VALUE);
+        log.history.compact(1_400, Long.MAX_VALUE);
 
         assertNotRolledBack(log, task, "dropped by retention");
     }
 
     private void assertDoesNotStart(Map<String, String> replacements, String reason) throws IOException {
         try (RewritingProxy proxy = new RewritingProxy(engine.port(), replacements);
-                LogArchive archive = newLog().archive) {
-            assertThatThrownBy(() -> RestoreTransaction.run(target(proxy, archive), task, phase -> {}, transaction -> {
+                LogHistory history = newLog().history) {
+            assertThatThrownBy(() -> RestoreTransaction.run(target(proxy, history), task, phase -> {}, transaction -> {
                         throw new AssertionError("the restore has started");
                     }))
                     .isInstanceOfSatisfying(RestoreException.class, e -> assertThat(e.outcome())
@@ -298,10 +298,10 @@ class RestorePlanningIT {
         }
     }
 
-    private static void assertNotRolledBack(ArchiveFixture log, TaskContext context, String reason) throws Exception {
+    private static void assertNotRolledBack(HistoryFixture log, TaskContext context, String reason) throws Exception {
         try (RewritingProxy proxy = new RewritingProxy(engine.port(), ON_LEADER);
-                LogArchive archive = log.archive) {
-            LogRollback rollback = new LogRollback(target(proxy, archive), 0, only("shop.t"), context);
+                LogHistory history = log.history) {
+            LogRollback rollback = new LogRollback(target(proxy, history), 0, only("shop.t"), context);
             assertThatThrownBy(() -> rollback.apply(phase -> {
                         throw new AssertionError("the rollback commits");
                     }))
@@ -311,23 +311,23 @@ class RestorePlanningIT {
         assertThat(engine.query("SELECT * FROM shop.t")).isEmpty();
     }
 
-    private static RestoreTarget target(RewritingProxy proxy, LogArchive archive) {
+    private static RestoreTarget target(RewritingProxy proxy, LogHistory history) {
         var login = new RestoreEngine.ProxyLogin(
                 proxy.address(), engine.process().access().account(), Map.of());
         return new RestoreTarget(
                 engine.process().access(),
                 engine.process().flavor().statements(),
-                new RestoreEngine.Cluster(engine::process, login, new RestoreFence(), archive, "root"));
+                new RestoreEngine.Cluster(engine::process, login, new RestoreFence(), history, "root"));
     }
 
-    private static ArchiveFixture newLog() throws IOException {
-        ArchiveFixture log = new ArchiveFixture(Files.createTempDirectory(directory, "log"));
+    private static HistoryFixture newLog() throws IOException {
+        HistoryFixture log = new HistoryFixture(Files.createTempDirectory(directory, "log"));
         log.openEpoch(1, "");
         return log;
     }
 
     /** Logs the deletion of the row {@code (seq, NULL)} from {@code shop.t}. */
-    private static void logDeletion(ArchiveFixture log, int seq) {
+    private static void logDeletion(HistoryFixture log, int seq) {
         Bytes table = Bytes.hex("0100000000000000" + "0473686f7000" + "017400" // id, flags, names
                 + "0203030002" + "010100" + "0405026964016e" + "080100"); // types, signs, columns, key
         ByteBuf row = Bytes.hex("0100000000000100" + "020302").toByteBuf();

@@ -81,7 +81,7 @@ public final class PostgresRestores implements RestoreEngine {
         WalCapture capture = engine.capture().orElseThrow(() -> new IOException("this node is not the leader"));
         // The timeline cannot change for as long as the capture stays open.
         Timeline current =
-                WalPosition.of(cluster.archive().committed().position()).timeline();
+                WalPosition.of(cluster.history().committed().position()).timeline();
         AtomicReference<RestoreException.Outcome> outcome = new AtomicReference<>(RestoreException.Outcome.NOT_APPLIED);
         try (ScratchServer image = source.copyAfter(current, taskContext)) {
             capture.requireOpen();
@@ -96,7 +96,7 @@ public final class PostgresRestores implements RestoreEngine {
                         outcome.set(RestoreException.Outcome.UNKNOWN);
                     }
                 });
-                return cluster.archive().committed().seq();
+                return cluster.history().committed().seq();
             } finally {
                 capture.fail(new EngineException("a restore replaces the database"));
                 cluster.fence().setApplying(false);
@@ -131,7 +131,7 @@ public final class PostgresRestores implements RestoreEngine {
     /** Waits for the first WAL after the image, which shows that a leader runs on the restored data. */
     private void awaitNextLeader(long imageSeq) throws RestoreException {
         try {
-            cluster.archive().whenSeq(imageSeq + 1).toCompletableFuture().get();
+            cluster.history().whenSeq(imageSeq + 1).toCompletableFuture().get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new RestoreException(RestoreException.Outcome.APPLIED, new IOException("this node is stopping", e));

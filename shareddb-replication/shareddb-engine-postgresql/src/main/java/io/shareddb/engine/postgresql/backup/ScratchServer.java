@@ -27,8 +27,8 @@ import io.shareddb.engine.postgresql.wal.WalPiece;
 import io.shareddb.engine.postgresql.wal.WalPosition;
 import io.shareddb.engine.snapshot.ProgressInput;
 import io.shareddb.engine.spi.EngineInstallation;
-import io.shareddb.log.archive.TransactionCursor;
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.TransactionCursor;
+import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.io.Folders;
@@ -175,8 +175,8 @@ public final class ScratchServer implements ScratchInstance {
     private WalPosition copyFromLog(HistoryRange range, LongConsumer progress)
             throws IOException, InterruptedException {
         WalPosition end = position;
-        long firstSeq = range.archive().resolve(end).nextSeq();
-        try (TransactionCursor cursor = range.archive().read(firstSeq)) {
+        long firstSeq = range.history().resolve(end).nextSeq();
+        try (TransactionCursor cursor = range.history().read(firstSeq)) {
             for (long seq = firstSeq; seq <= range.toSeq(); seq++) {
                 TransactionRecord transaction = cursor.next(READ_TIMEOUT);
                 if (transaction == null) {

@@ -6,9 +6,9 @@ import io.shareddb.engine.postgresql.wal.WalDirectory;
 import io.shareddb.engine.postgresql.wal.WalParser;
 import io.shareddb.engine.postgresql.wal.WalPiece;
 import io.shareddb.engine.postgresql.wal.WalPosition;
-import io.shareddb.log.archive.LogArchive;
-import io.shareddb.log.archive.TransactionCursor;
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.LogHistory;
+import io.shareddb.log.history.TransactionCursor;
+import io.shareddb.log.history.TransactionRecord;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -16,12 +16,12 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /** Looks up WAL in the committed history. Methods block and read the log's files. Thread-safe. */
-record CommittedWal(LogArchive archive) {
+record CommittedWal(LogHistory history) {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /** Returns the end of the history. Does not block. */
     WalPosition end() {
-        return WalPosition.of(archive.committed().position());
+        return WalPosition.of(history.committed().position());
     }
 
     /** Returns the next transaction, and waits for it if necessary. */
@@ -40,34 +40,34 @@ record CommittedWal(LogArchive archive) {
 
     /** Returns a transaction, or empty if the log does not have it yet or no longer has it. */
     Optional<TransactionRecord> transaction(long seq) throws IOException {
-        if (seq < archive.firstSeq() || seq > archive.committed().seq()) {
+        if (seq < history.firstSeq() || seq > history.committed().seq()) {
             return Optional.empty();
         }
-        try (TransactionCursor cursor = archive.read(seq)) {
+        try (TransactionCursor cursor = history.read(seq)) {
             return Optional.of(next(cursor));
         }
     }
 
     /** Returns whether the log still has all WAL after {@code position}. */
     boolean reachesBackTo(WalPosition position) {
-        return position.contains(WalPosition.of(archive.positionAt(archive.firstSeq() - 1)));
+        return position.contains(WalPosition.of(history.positionAt(history.firstSeq() - 1)));
     }
 
-    /** Passes on the log's WAL of {@code history} from {@code fromLsn} to at least {@code toLsn}. */
-    void copy(TimelineHistory history, long fromLsn, long toLsn, WalPiece.Sink sink) throws IOException {
-        long first = archive.firstSeq();
-        for (long last = archive.committed().seq(); first < last; ) {
+    /** Passes on the log's WAL of {@code timelines} from {@code fromLsn} to at least {@code toLsn}. */
+    void copy(TimelineHistory timelines, long fromLsn, long toLsn, WalPiece.Sink sink) throws IOException {
+        long first = history.firstSeq();
+        for (long last = history.committed().seq(); first < last; ) {
             long middle = (first + last) >>> 1;
-            if (WalPosition.of(archive.positionAt(middle)).contains(history.positionAt(fromLsn))) {
+            if (WalPosition.of(history.positionAt(middle)).contains(timelines.positionAt(fromLsn))) {
                 last = middle;
             } else {
                 first = middle + 1;
             }
         }
-        try (TransactionCursor cursor = archive.read(first)) {
+        try (TransactionCursor cursor = history.read(first)) {
             for (long lsn = fromLsn; lsn < toLsn; ) {
                 WalPiece piece = WalPiece.open(next(cursor)).orElse(null);
-                if (piece != null && history.passesThrough(piece.end())) {
+                if (piece != null && timelines.passesThrough(piece.end())) {
                     piece.copyTo(fromLsn, sink);
                     lsn = piece.end().lsn();
                 }
@@ -77,8 +77,8 @@ record CommittedWal(LogArchive archive) {
 
     /** Returns the point at which the history left the timeline of {@code position}, if it was ever on it. */
     Optional<WalPosition> forkOf(WalPosition position) {
-        long seq = archive.resolve(position).nextSeq() - 1;
-        return Optional.of(WalPosition.of(archive.positionAt(seq)))
+        long seq = history.resolve(position).nextSeq() - 1;
+        return Optional.of(WalPosition.of(history.positionAt(seq)))
                 .filter(fork -> fork.timeline().equals(position.timeline()));
     }
 
@@ -89,7 +89,7 @@ record CommittedWal(LogArchive archive) {
      * @throws DivergedException if the bytes differ
      */
     void compare(WalDirectory wal, WalPosition position) throws IOException {
-        long nextSeq = archive.resolve(position).nextSeq();
+        long nextSeq = history.resolve(position).nextSeq();
         for (long seq = nextSeq - 1; seq <= nextSeq; seq++) {
             Optional<TransactionRecord> transaction = transaction(seq);
             Optional<WalPiece> piece = transaction.isPresent() ? WalPiece.open(transaction.get()) : Optional.empty();

@@ -8,7 +8,7 @@ import io.shareddb.engine.postgresql.wal.WalDirectory;
 import io.shareddb.engine.postgresql.wal.WalPosition;
 import io.shareddb.engine.role.CaptureSession;
 import io.shareddb.engine.spi.EngineReplication;
-import io.shareddb.log.archive.OpenEpochRequest;
+import io.shareddb.log.history.OpenEpochRequest;
 import io.shareddb.log.io.DaemonThreads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -47,7 +47,7 @@ final class Leadership implements CaptureSession {
         this.engine = engine;
         this.setup = setup;
         this.context = context;
-        this.committed = new CommittedWal(context.archive());
+        this.committed = new CommittedWal(context.history());
         this.capture = capture;
         this.wal = new WalDirectory(setup.home().data());
         this.dataLock = dataLock;
@@ -79,7 +79,7 @@ final class Leadership implements CaptureSession {
     private void lead() throws IOException {
         WalPosition own = engine.replayed();
         // An adopted database starts the history at its own position.
-        WalPosition base = context.archive().committed().epoch() == 0 ? own : committed.end();
+        WalPosition base = context.history().committed().epoch() == 0 ? own : committed.end();
         if (!own.contains(base) || !wal.history(own.timeline().number()).passesThrough(base)) {
             throw new DivergedException("the engine is at " + own + ", which does not continue " + base);
         }

@@ -96,7 +96,7 @@ public final class ManagedPostgres implements EngineProcess, DataDirectory, Post
     public void attach(EngineReplication.Context replicationContext) {
         context = replicationContext;
         files = Optional.of(
-                new ReplicaFiles(home, socket, new CommittedWal(replicationContext.archive()), this::current));
+                new ReplicaFiles(home, socket, new CommittedWal(replicationContext.history()), this::current));
     }
 
     @Override
@@ -198,7 +198,7 @@ public final class ManagedPostgres implements EngineProcess, DataDirectory, Post
     public WalPosition writeBackup(OutputStream out, BaseBackup.Progress progress) throws IOException {
         PostgresEngine source = current();
         try (BaseBackup backup = BaseBackup.start(socket, home.data(), progress)) {
-            return backup.writeArchive(out, source::requireCommitted);
+            return backup.writeTar(out, source::requireCommitted);
         }
     }
 

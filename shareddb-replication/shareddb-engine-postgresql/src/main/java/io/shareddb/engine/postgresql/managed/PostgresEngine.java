@@ -101,7 +101,7 @@ final class PostgresEngine implements RelayEngine {
         this.home = home;
         this.settings = settings;
         this.context = context;
-        this.committed = new CommittedWal(context.archive());
+        this.committed = new CommittedWal(context.history());
         this.wal = new WalDirectory(home.data());
         this.slotCopies = new SlotCopies(home.data(), committed);
     }
@@ -158,13 +158,13 @@ final class PostgresEngine implements RelayEngine {
                 + " WHERE NOT EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = '" + WalCapture.NAME + "')");
         synchronized (this) {
             requireNotKilled();
-            TimelineHistory history = wal.tag(replayed().timeline().number() + 1);
-            if (!history.fork().equals(replayed())) {
+            TimelineHistory timelines = wal.tag(replayed().timeline().number() + 1);
+            if (!timelines.fork().equals(replayed())) {
                 throw new EngineException(
-                        "the engine was promoted at " + history.fork() + " (expected: " + replayed() + ")");
+                        "the engine was promoted at " + timelines.fork() + " (expected: " + replayed() + ")");
             }
-            ownTimeline = history.timeline();
-            return history;
+            ownTimeline = timelines.timeline();
+            return timelines;
         }
     }
 

@@ -4,7 +4,7 @@ import io.shareddb.engine.EngineFamily;
 import io.shareddb.engine.EngineState;
 import io.shareddb.engine.postgresql.process.Programs;
 import io.shareddb.engine.postgresql.wal.WalPosition;
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.position.TransactionId;
 

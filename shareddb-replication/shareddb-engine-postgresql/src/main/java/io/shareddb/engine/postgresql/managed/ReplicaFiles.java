@@ -13,7 +13,7 @@ import io.shareddb.engine.snapshot.PhysicalReplica;
 import io.shareddb.engine.snapshot.ProgressInput;
 import io.shareddb.engine.snapshot.SnapshotProgress;
 import io.shareddb.engine.snapshot.SnapshotSource;
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.log.io.Folders;
 import io.shareddb.log.position.EnginePosition;
 import java.io.DataInputStream;
@@ -66,7 +66,7 @@ final class ReplicaFiles implements PhysicalReplica {
                     OutputStream compressed =
                             new ZstdOutputStream(CloseShieldOutputStream.wrap(out), 1).setChecksum(true)) {
                 new DataOutputStream(compressed).writeLong(backup.estimatedBytes());
-                return backup.writeArchive(compressed, source::requireCommitted);
+                return backup.writeTar(compressed, source::requireCommitted);
             }
         };
     }

@@ -9,7 +9,7 @@ import io.shareddb.engine.postgresql.wal.WalDirectory;
 import io.shareddb.engine.postgresql.wal.WalPiece;
 import io.shareddb.engine.postgresql.wal.WalPosition;
 import io.shareddb.engine.snapshot.PhysicalReplica;
-import io.shareddb.log.archive.TransactionCursor;
+import io.shareddb.log.history.TransactionCursor;
 import io.shareddb.log.io.Folders;
 import java.io.Closeable;
 import java.io.IOException;
@@ -50,7 +50,7 @@ record Rewind(ServerHome home, CommittedWal committed) {
         wal.truncate(fork);
         WalPosition end = fork;
         try (TransactionCursor cursor =
-                committed.archive().read(committed.archive().resolve(fork).nextSeq())) {
+                committed.history().read(committed.history().resolve(fork).nextSeq())) {
             while (!end.contains(consistent)) {
                 WalPiece piece = WalPiece.open(CommittedWal.next(cursor))
                         .orElseThrow(() -> new IOException("a restore has replaced the database"));

@@ -79,7 +79,7 @@ final class RunningServer {
         relay = new WalRelay(
                 context.nodeName(),
                 home.socket(RELAY_PORT),
-                context.archive(),
+                context.history(),
                 home.data(),
                 home.programs().version(),
                 position);

@@ -29,7 +29,7 @@ final class EmbeddedPrograms {
     /** Returns the root of the unpacked installation. */
     static Path unpack(EngineConfig config) {
         return EngineFiles.call("cannot unpack the embedded PostgreSQL", () -> {
-            JarURLConnection archive = findArchive(config);
+            JarURLConnection archive = findJarEntry(config);
             Path target = config.cache()
                     .resolve("postgresql-"
                             + Long.toHexString(archive.getJarEntry().getCrc()));
@@ -42,7 +42,7 @@ final class EmbeddedPrograms {
         });
     }
 
-    private static JarURLConnection findArchive(EngineConfig config) throws IOException {
+    private static JarURLConnection findJarEntry(EngineConfig config) throws IOException {
         String system = System.getProperty("os.name").toLowerCase(Locale.ROOT);
         String processor =
                 System.getProperty("os.arch").replace("amd64", "x86_64").replace("aarch64", "arm_64");

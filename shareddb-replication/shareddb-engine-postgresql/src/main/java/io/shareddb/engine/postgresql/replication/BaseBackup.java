@@ -174,7 +174,7 @@ public final class BaseBackup extends BulkInputStream {
     }
 
     /** Writes an archive for {@link #extract} to {@code out}, which stays the caller's, and returns its position. */
-    public WalPosition writeArchive(OutputStream out, EndCheck endCheck) throws IOException {
+    public WalPosition writeTar(OutputStream out, EndCheck endCheck) throws IOException {
         TarArchiveInputStream source = new TarArchiveInputStream(observed);
         BufferedOutputStream buffered =
                 new BufferedOutputStream(out, 64 << 10); // The tar writer emits 512 bytes at a time.
@@ -204,7 +204,7 @@ public final class BaseBackup extends BulkInputStream {
         return endWalAt(finish(), data);
     }
 
-    /** Extracts the result of {@link #writeArchive} into an empty directory, and reads {@code in} to its end. */
+    /** Extracts the result of {@link #writeTar} into an empty directory, and reads {@code in} to its end. */
     public static WalPosition extract(InputStream in, Path data) throws IOException {
         Tar.extractData(in, data);
         in.transferTo(OutputStream.nullOutputStream());

@@ -2,7 +2,7 @@ package io.shareddb.engine.postgresql.replication;
 
 import io.shareddb.engine.EngineVersion;
 import io.shareddb.engine.postgresql.wal.WalDirectory;
-import io.shareddb.log.archive.TransactionArchive;
+import io.shareddb.log.history.ReadableHistory;
 
 /**
  * The engine that a relay serves, and the source of its WAL.
@@ -12,7 +12,7 @@ import io.shareddb.log.archive.TransactionArchive;
  */
 record Standby(
         String threadName,
-        TransactionArchive archive,
+        ReadableHistory history,
         WalDirectory wal,
         long systemId,
         EngineVersion version,

@@ -19,9 +19,9 @@ import io.shareddb.engine.postgresql.wire.FrontendMessages;
 import io.shareddb.engine.postgresql.wire.Message;
 import io.shareddb.engine.role.StageTimings;
 import io.shareddb.engine.spi.EngineReplication;
-import io.shareddb.log.archive.EpochWriter;
-import io.shareddb.log.archive.Fragment;
-import io.shareddb.log.archive.OpenEpochRequest;
+import io.shareddb.log.history.EpochWriter;
+import io.shareddb.log.history.Fragment;
+import io.shareddb.log.history.OpenEpochRequest;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.transport.DomainSockets;
 import java.io.IOException;
@@ -81,7 +81,7 @@ public final class WalCapture implements AutoCloseable {
     public WalCapture(EngineReplication.Context context, StageTimings timings) {
         this.loop = context.logLoop().next();
         this.timings = timings;
-        this.writer = new EpochWriter<>(context.log(), context.archive(), new CommitListener());
+        this.writer = new EpochWriter<>(context.log(), context.history(), new CommitListener());
     }
 
     /** Returns a stage that completes when this capture is closed, and fails if the capture ends for another reason. */
@@ -97,14 +97,14 @@ public final class WalCapture implements AutoCloseable {
     }
 
     /** Starts to capture the WAL of the engine's current timeline from its fork, without waiting. */
-    public void stream(Path socket, TimelineHistory history) {
+    public void stream(Path socket, TimelineHistory timelines) {
 
         loop.execute(() -> {
             if (ended.isDone()) {
                 return;
             }
-            acknowledgedLsn = history.fork().lsn();
-            receiver = new Receiver(socket, history);
+            acknowledgedLsn = timelines.fork().lsn();
+            receiver = new Receiver(socket, timelines);
         });
     }
 
@@ -179,14 +179,14 @@ public final class WalCapture implements AutoCloseable {
      * @param end the end of the standby's WAL
      */
     public void appendFiles(WalDirectory wal, long startLsn, WalPosition end) throws IOException {
-        TimelineHistory history = wal.history(end.timeline().number());
+        TimelineHistory timelines = wal.history(end.timeline().number());
         for (long lsn = startLsn; lsn < end.lsn(); ) {
-            int timeline = history.positionAt(lsn + 1).timeline().number();
+            int timeline = timelines.positionAt(lsn + 1).timeline().number();
             long endLsn = timeline == end.timeline().number()
                     ? end.lsn()
                     : wal.history(timeline + 1).fork().lsn();
             PieceAssembler assembler = new PieceAssembler(wal.history(timeline), lsn, this::add);
-            wal.copy(history, lsn, endLsn, (chunkLsn, bytes, length) -> {
+            wal.copy(timelines, lsn, endLsn, (chunkLsn, bytes, length) -> {
                 await(writer::isWritable);
                 assembler.add(chunkLsn, ByteBuffer.wrap(bytes, 0, length));
             });
@@ -296,7 +296,7 @@ public final class WalCapture implements AutoCloseable {
 
     /** The replication connection. Event loop only. */
     private final class Receiver extends ByteToMessageDecoder {
-        private final TimelineHistory history;
+        private final TimelineHistory timelines;
         private final Channel channel;
         private final Map<Long, Horizon> horizons = new HashMap<>();
         private long retainedXid = Long.MAX_VALUE; // The slot may have a value from before a restart.
@@ -306,9 +306,9 @@ public final class WalCapture implements AutoCloseable {
         private @Nullable PieceAssembler assembler; // Null until the stream has been requested.
         private boolean flushScheduled;
 
-        Receiver(Path socket, TimelineHistory history) {
-            this.history = history;
-            this.receivedLsn = history.fork().lsn();
+        Receiver(Path socket, TimelineHistory timelines) {
+            this.timelines = timelines;
+            this.receivedLsn = timelines.fork().lsn();
             this.channel = DomainSockets.connect(loop, socket, this)
                     .addListener(connected -> {
                         if (!connected.isSuccess()) {
@@ -340,7 +340,7 @@ public final class WalCapture implements AutoCloseable {
         }
 
         private void startStream() {
-            assembler = new PieceAssembler(history, receivedLsn, (fragment, endLsn) -> {
+            assembler = new PieceAssembler(timelines, receivedLsn, (fragment, endLsn) -> {
                 if (!add(fragment, endLsn)) {
                     channel.config().setAutoRead(writer.isWritable());
                 }
@@ -348,7 +348,7 @@ public final class WalCapture implements AutoCloseable {
             channel.writeAndFlush(FrontendMessages.query(
                     channel.alloc().buffer(),
                     "START_REPLICATION SLOT " + NAME + " PHYSICAL " + WalPosition.formatLsn(receivedLsn) + " TIMELINE "
-                            + history.timeline().number()));
+                            + timelines.timeline().number()));
             sendFeedback();
         }
 

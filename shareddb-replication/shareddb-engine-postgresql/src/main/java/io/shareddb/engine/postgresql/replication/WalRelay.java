@@ -5,7 +5,7 @@ import io.shareddb.engine.postgresql.server.UnixSocket;
 import io.shareddb.engine.postgresql.wal.ControlFile;
 import io.shareddb.engine.postgresql.wal.WalDirectory;
 import io.shareddb.engine.postgresql.wal.WalPosition;
-import io.shareddb.log.archive.TransactionArchive;
+import io.shareddb.log.history.ReadableHistory;
 import io.shareddb.log.io.DaemonThreads;
 import io.shareddb.log.io.FailureText;
 import java.io.IOException;
@@ -39,14 +39,14 @@ public final class WalRelay implements AutoCloseable {
     public WalRelay(
             String nodeName,
             Path socket,
-            TransactionArchive archive,
+            ReadableHistory history,
             Path data,
             EngineVersion version,
             WalPosition position)
             throws IOException {
         this.standby = new Standby(
                 nodeName + "-relay",
-                archive,
+                history,
                 new WalDirectory(data),
                 ControlFile.read(data).systemId(),
                 version,

@@ -6,8 +6,8 @@ import io.shareddb.engine.postgresql.wal.TimelineHistory;
 import io.shareddb.engine.postgresql.wal.WalParser;
 import io.shareddb.engine.postgresql.wal.WalPiece;
 import io.shareddb.engine.postgresql.wal.WalPosition;
-import io.shareddb.log.archive.TransactionCursor;
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.TransactionCursor;
+import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.io.Pacer;
 import java.io.EOFException;
@@ -29,7 +29,7 @@ final class WalSender implements Runnable {
 
     private final Standby standby;
     private final MessageSocket socket;
-    private final TimelineHistory history;
+    private final TimelineHistory timelines;
     private final Consumer<String> onFailure;
     private final Pacer pacer = new Pacer(BURST_BATCHES, System.nanoTime());
     private final ByteBuffer unsent = ByteBuffer.allocate(BUFFER_BYTES + WalParser.PAGE_BYTES);
@@ -37,10 +37,14 @@ final class WalSender implements Runnable {
 
     /** Creates a sender that starts at {@code startLsn}, which is always the start of a segment. */
     WalSender(
-            Standby standby, MessageSocket socket, TimelineHistory history, long startLsn, Consumer<String> onFailure) {
+            Standby standby,
+            MessageSocket socket,
+            TimelineHistory timelines,
+            long startLsn,
+            Consumer<String> onFailure) {
         this.standby = standby;
         this.socket = socket;
-        this.history = history;
+        this.timelines = timelines;
         this.nextLsn = startLsn;
         this.onFailure = onFailure;
     }
@@ -63,10 +67,10 @@ final class WalSender implements Runnable {
             standby.wal().copySegmentPrefix(held, this::write);
         }
         try (TransactionCursor cursor =
-                standby.archive().read(standby.archive().resolve(held).nextSeq())) {
+                standby.history().read(standby.history().resolve(held).nextSeq())) {
             while (true) {
                 Optional<WalPiece> piece = WalPiece.open(next(cursor));
-                if (piece.isPresent() && piece.get().end().timeline().equals(history.timeline())) {
+                if (piece.isPresent() && piece.get().end().timeline().equals(timelines.timeline())) {
                     piece.get().copyTo(nextLsn, this::write);
                     continue;
                 }
@@ -78,7 +82,7 @@ final class WalSender implements Runnable {
     }
 
     private void endTimeline(WalPiece first) throws IOException {
-        WalPosition end = history.positionAt(nextLsn);
+        WalPosition end = timelines.positionAt(nextLsn);
         standby.wal()
                 .store(first.history()
                         .filter(next -> next.fork().equals(end))
@@ -95,8 +99,8 @@ final class WalSender implements Runnable {
         }
         flush();
         // The interval is shorter than the leader's, so a batch that the leader has delayed is not delayed again.
-        Duration interval = Duration.ofNanos(standby.archive().batchInterval().toNanos() * 4 / 5);
-        standby.archive().awaitBatch(Duration.ofNanos(pacer.delayNanos(interval, System.nanoTime())));
+        Duration interval = Duration.ofNanos(standby.history().batchInterval().toNanos() * 4 / 5);
+        standby.history().awaitBatch(Duration.ofNanos(pacer.delayNanos(interval, System.nanoTime())));
         while ((next = cursor.next(isReplaying() ? STATUS_INTERVAL : IDLE_TIMEOUT)) == null) {
             requestStatus();
         }
@@ -106,7 +110,7 @@ final class WalSender implements Runnable {
 
     private void awaitReplay() throws IOException, InterruptedException {
         flush();
-        while (!standby.progress().await(history.positionAt(nextLsn), STATUS_INTERVAL)) {
+        while (!standby.progress().await(timelines.positionAt(nextLsn), STATUS_INTERVAL)) {
             requestStatus();
         }
     }

@@ -1,8 +1,8 @@
 package io.shareddb.engine.postgresql.wal;
 
 import io.shareddb.engine.postgresql.tar.Tar;
-import io.shareddb.log.archive.Fragment;
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.Fragment;
+import io.shareddb.log.history.TransactionRecord;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

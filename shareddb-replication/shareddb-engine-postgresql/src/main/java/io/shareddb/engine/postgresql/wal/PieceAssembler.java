@@ -1,6 +1,6 @@
 package io.shareddb.engine.postgresql.wal;
 
-import io.shareddb.log.archive.Fragment;
+import io.shareddb.log.history.Fragment;
 import java.nio.ByteBuffer;
 
 /**

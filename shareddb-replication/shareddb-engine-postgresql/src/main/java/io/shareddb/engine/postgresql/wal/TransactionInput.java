@@ -1,6 +1,6 @@
 package io.shareddb.engine.postgresql.wal;
 
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.log.io.BulkInputStream;
 import java.nio.ByteBuffer;
 import java.util.Iterator;

@@ -1,6 +1,6 @@
 package io.shareddb.engine.postgresql.wal;
 
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.TransactionRecord;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -7,8 +7,8 @@ import io.shareddb.engine.role.StageTimings;
 import io.shareddb.engine.spi.EngineReplication;
 import io.shareddb.log.InMemoryReplicatedLog;
 import io.shareddb.log.NodeId;
-import io.shareddb.log.archive.ArchiveFixture;
-import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.history.HistoryFixture;
+import io.shareddb.log.history.LogHistory;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -19,13 +19,13 @@ class WalCaptureTest {
     @SuppressWarnings("NullAway") // The capture reads no engine configuration.
     void endOfTheCaptureConfirmsNoWalThatLacksAQuorum(@TempDir Path directory) {
         EmbeddedChannel channel = new EmbeddedChannel();
-        try (LogArchive archive = new ArchiveFixture(directory).archive) {
+        try (LogHistory history = new HistoryFixture(directory).history) {
             var context = new EngineReplication.Context(
                     "n1",
                     new NodeId("n1"),
                     null,
                     new InMemoryReplicatedLog(Runnable::run),
-                    archive,
+                    history,
                     channel.eventLoop());
             WalCapture capture = new WalCapture(context, new StageTimings());
             CompletableFuture<Boolean> waiting = capture.whenAcknowledged(100);

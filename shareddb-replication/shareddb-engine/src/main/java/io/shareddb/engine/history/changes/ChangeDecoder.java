@@ -1,6 +1,6 @@
 package io.shareddb.engine.history.changes;
 
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.TransactionRecord;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;

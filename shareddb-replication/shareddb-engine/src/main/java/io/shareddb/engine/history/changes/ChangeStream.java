@@ -1,6 +1,6 @@
 package io.shareddb.engine.history.changes;
 
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.TransactionRecord;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.shareddb.engine.history.outcome;
 import io.shareddb.engine.history.changes.CommitMarker;
 import io.shareddb.engine.history.search.TransactionHistory;
 import io.shareddb.log.NodeId;
-import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.history.LogHistory;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.Map;
@@ -36,8 +36,8 @@ public final class CommitOutcomes {
     private static final int BARRIER_TIMEOUT_SECONDS = 2;
 
     private final NodeId localNode;
-    private final LogArchive archive;
-    private final TransactionHistory history;
+    private final LogHistory history;
+    private final TransactionHistory transactions;
     private final Leader leader;
     private final Executor searchExecutor;
     private final SecureRandom random = new SecureRandom();
@@ -56,10 +56,14 @@ public final class CommitOutcomes {
 
     /** Creates an instance. The threads of {@code searchExecutor} read the log, and must not be interrupted. */
     public CommitOutcomes(
-            NodeId localNode, LogArchive archive, TransactionHistory history, Leader leader, Executor searchExecutor) {
+            NodeId localNode,
+            LogHistory history,
+            TransactionHistory transactions,
+            Leader leader,
+            Executor searchExecutor) {
         this.localNode = localNode;
-        this.archive = archive;
         this.history = history;
+        this.transactions = transactions;
         this.leader = leader;
         this.searchExecutor = searchExecutor;
     }
@@ -82,16 +86,16 @@ public final class CommitOutcomes {
         TransactionToken token = TransactionToken.of(
                 localNode,
                 epoch,
-                history.lastSeq(),
+                transactions.lastSeq(),
                 new CommitMarker(HexFormat.of().formatHex(id)));
-        TrackedTransaction transaction = new TrackedTransaction(token, archive, rollBack, () -> tracked.remove(token));
+        TrackedTransaction transaction = new TrackedTransaction(token, history, rollBack, () -> tracked.remove(token));
         tracked.put(token, transaction);
         return Optional.of(transaction);
     }
 
     private Optional<EpochGeneration> writableGeneration() {
         // Read first: writes stop before a new generation.
-        EpochGeneration generation = EpochGeneration.current(archive);
+        EpochGeneration generation = EpochGeneration.current(history);
         return Optional.of(generation)
                 .filter(current -> current.epoch() > 0
                         && current.epoch() == leader.writableEpoch().getAsLong());
@@ -128,15 +132,15 @@ public final class CommitOutcomes {
     }
 
     private CommitOutcome search(TransactionToken token, long lastSeq, boolean decided) {
-        if (archive.leaderOf(token.epoch()).filter(token::isIssuedBy).isEmpty() || token.afterSeq() > lastSeq) {
+        if (history.leaderOf(token.epoch()).filter(token::isIssuedBy).isEmpty() || token.afterSeq() > lastSeq) {
             return CommitOutcome.unknown(
                     "the commit token is damaged, belongs to another cluster, or is older than the Raft log");
         }
-        long oldestSeq = history.firstSeq();
+        long oldestSeq = transactions.firstSeq();
         long from = Math.max(oldestSeq, Objects.requireNonNullElse(resumeSeqs.remove(token), token.afterSeq() + 1));
         TransactionHistory.MarkerSearch search;
         try {
-            search = history.findMarker(token.marker(), from, lastSeq);
+            search = transactions.findMarker(token.marker(), from, lastSeq);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return CommitOutcome.pending("the leader is stopping");

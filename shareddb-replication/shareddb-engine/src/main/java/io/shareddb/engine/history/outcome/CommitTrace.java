@@ -1,6 +1,6 @@
 package io.shareddb.engine.history.outcome;
 
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.TransactionRecord;
 import java.util.function.Function;
 
 /**

@@ -1,6 +1,6 @@
 package io.shareddb.engine.history.outcome;
 
-import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.history.LogHistory;
 
 /**
  * One generation of an epoch. Once its leader accepts writes, no more transactions of earlier generations can reach the
@@ -10,9 +10,9 @@ public record EpochGeneration(long epoch, long number) {
     /** A value that precedes all generations. */
     public static final EpochGeneration NONE = new EpochGeneration(0, 0);
 
-    /** Returns the latest generation that {@code archive} has. */
-    public static EpochGeneration current(LogArchive archive) {
-        return archive.generation(EpochGeneration::new);
+    /** Returns the latest generation that {@code history} has. */
+    public static EpochGeneration current(LogHistory history) {
+        return history.generation(EpochGeneration::new);
     }
 
     public boolean follows(EpochGeneration other) {

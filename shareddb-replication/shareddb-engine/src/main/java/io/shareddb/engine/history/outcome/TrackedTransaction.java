@@ -1,6 +1,6 @@
 package io.shareddb.engine.history.outcome;
 
-import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.history.LogHistory;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -10,16 +10,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TrackedTransaction {
     private final TransactionToken token;
-    private final LogArchive archive;
+    private final LogHistory history;
     private final Consumer<TrackedTransaction> rollBack;
     private final Runnable untrack;
     private boolean ended;
     private @Nullable EpochGeneration commitGeneration;
 
     TrackedTransaction(
-            TransactionToken token, LogArchive archive, Consumer<TrackedTransaction> rollBack, Runnable untrack) {
+            TransactionToken token, LogHistory history, Consumer<TrackedTransaction> rollBack, Runnable untrack) {
         this.token = token;
-        this.archive = archive;
+        this.history = history;
         this.rollBack = rollBack;
         this.untrack = untrack;
     }
@@ -34,7 +34,7 @@ public final class TrackedTransaction {
      */
     public synchronized boolean beginCommit() {
         if (!ended) {
-            commitGeneration = EpochGeneration.current(archive);
+            commitGeneration = EpochGeneration.current(history);
         }
         return !ended;
     }
@@ -79,7 +79,7 @@ public final class TrackedTransaction {
     synchronized void expire(EpochGeneration writableGeneration) {
         if (commitGeneration != null
                 && !commitGeneration.equals(writableGeneration)
-                && writableGeneration.equals(EpochGeneration.current(archive))) {
+                && writableGeneration.equals(EpochGeneration.current(history))) {
             commitGeneration = null;
             release();
         }

@@ -2,8 +2,8 @@ package io.shareddb.engine.history.search;
 
 import io.shareddb.engine.history.changes.ChangeDecoder;
 import io.shareddb.engine.history.changes.TransactionOverview;
-import io.shareddb.log.archive.LogArchive;
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.LogHistory;
+import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.log.io.FailureText;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,15 +33,15 @@ public final class HistoryIndex {
     private static final Logger log = LoggerFactory.getLogger(HistoryIndex.class);
 
     private final Path directory;
-    private final LogArchive archive;
+    private final LogHistory history;
     private final ChangeDecoder decoder;
     private final NavigableMap<Long, IndexBlock> blocks = new ConcurrentSkipListMap<>();
     private @Nullable IndexBlockBuilder partialBlock;
 
     /** Opens the index in {@code directory}. The directory must be deleted whenever the log is replaced. */
-    public HistoryIndex(Path directory, LogArchive archive, ChangeDecoder decoder) throws IOException {
+    public HistoryIndex(Path directory, LogHistory history, ChangeDecoder decoder) throws IOException {
         this.directory = directory;
-        this.archive = archive;
+        this.history = history;
         this.decoder = decoder;
         if (Files.isDirectory(directory)) {
             try (Stream<Path> files = Files.list(directory)) {
@@ -58,8 +58,8 @@ public final class HistoryIndex {
      * @return whether a block was completed, in which case more work may remain
      */
     public boolean update(Runnable throttle) throws IOException, InterruptedException {
-        long lastSeq = archive.committed().seq();
-        long oldestSeq = archive.firstSeq();
+        long lastSeq = history.committed().seq();
+        long oldestSeq = history.firstSeq();
         long startSeq = oldestSeq;
         for (IndexBlock block : blocks.values()) {
             if (block.lastSeq() < oldestSeq) {
@@ -73,7 +73,7 @@ public final class HistoryIndex {
                 ? partialBlock
                 : new IndexBlockBuilder(startSeq);
         partialBlock = null;
-        try (HistoryReader reader = new HistoryReader(archive, null)) {
+        try (HistoryReader reader = new HistoryReader(history, null)) {
             while (!builder.isFull() && builder.nextSeq() < endSeq) {
                 if (builder.nextSeq() > lastSeq) {
                     partialBlock = builder;

@@ -2,9 +2,9 @@ package io.shareddb.engine.history.search;
 
 import io.shareddb.engine.history.changes.ChangeDecoder;
 import io.shareddb.engine.history.changes.TransactionOverview;
-import io.shareddb.log.archive.LogArchive;
-import io.shareddb.log.archive.TransactionCursor;
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.LogHistory;
+import io.shareddb.log.history.TransactionCursor;
+import io.shareddb.log.history.TransactionRecord;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -24,15 +24,15 @@ final class HistoryReader implements AutoCloseable {
 
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
 
-    private final LogArchive archive;
+    private final LogHistory history;
     private final @Nullable HistoryIndex index;
     private @Nullable TransactionCursor cursor;
     private @Nullable TransactionRecord current;
     private @Nullable IndexBlock loadedBlock;
     private Map<Long, TransactionOverview> overviews = Map.of();
 
-    HistoryReader(LogArchive archive, @Nullable HistoryIndex index) {
-        this.archive = archive;
+    HistoryReader(LogHistory history, @Nullable HistoryIndex index) {
+        this.history = history;
         this.index = index;
     }
 
@@ -49,7 +49,7 @@ final class HistoryReader implements AutoCloseable {
                 || seq < candidate.seq()
                 || (seq - candidate.seq() - 1) * candidate.eventBytes() > SEEK_THRESHOLD_BYTES) {
             close();
-            activeCursor = archive.read(seq);
+            activeCursor = history.read(seq);
             cursor = activeCursor;
             candidate = null;
         }
@@ -70,8 +70,8 @@ final class HistoryReader implements AutoCloseable {
 
     /** Returns the first sequence number, from {@code from} on, that is not older than {@code timestampMillis}. */
     long firstSeqSince(long from, long timestampMillis) throws InterruptedException {
-        long seq = Math.max(from, archive.seqBefore(timestampMillis) + 1);
-        long last = archive.committed().seq();
+        long seq = Math.max(from, history.seqBefore(timestampMillis) + 1);
+        long last = history.committed().seq();
         while (seq <= last && timestampMillis(seq) < timestampMillis) {
             seq++;
         }

@@ -4,9 +4,9 @@ import io.shareddb.engine.history.changes.ChangeDecoder;
 import io.shareddb.engine.history.changes.CommitMarker;
 import io.shareddb.engine.history.changes.TransactionOverview;
 import io.shareddb.engine.history.changes.TransactionOverview.TableCounts;
-import io.shareddb.log.archive.LogArchive;
-import io.shareddb.log.archive.TransactionCursor;
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.LogHistory;
+import io.shareddb.log.history.TransactionCursor;
+import io.shareddb.log.history.TransactionRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -32,7 +32,7 @@ public final class TransactionHistory {
      */
     private static final int MAX_CHART_TRANSACTIONS = 20_000;
 
-    private final LogArchive archive;
+    private final LogHistory history;
     private final ChangeDecoder decoder;
     private final Duration timeout;
 
@@ -54,10 +54,10 @@ public final class TransactionHistory {
      * @param timeout the time limit for one query
      */
     public TransactionHistory(
-            LogArchive archive, ChangeDecoder decoder, @Nullable HistoryIndex index, Duration timeout) {
+            LogHistory history, ChangeDecoder decoder, @Nullable HistoryIndex index, Duration timeout) {
         this.decoder = decoder;
         this.index = index;
-        this.archive = archive;
+        this.history = history;
         this.timeout = timeout;
     }
 
@@ -70,12 +70,12 @@ public final class TransactionHistory {
      * empty.
      */
     public long firstSeq() {
-        return archive.firstSeq();
+        return history.firstSeq();
     }
 
     /** Returns the sequence number of the newest transaction, or 0 if there is none. */
     public long lastSeq() {
-        return archive.committed().seq();
+        return history.committed().seq();
     }
 
     /**
@@ -83,24 +83,24 @@ public final class TransactionHistory {
      * briefly for a transaction that has not reached this node yet.
      */
     public Optional<TransactionRecord> find(long seq) throws InterruptedException {
-        archive.awaitRecentCommit(seq);
-        return find(archive, seq, timeout);
+        history.awaitRecentCommit(seq);
+        return find(history, seq, timeout);
     }
 
-    /** Returns a transaction of {@code archive}, like {@link #find(long)}. This lookup needs no decoder. */
-    public static Optional<TransactionRecord> find(LogArchive archive, long seq, Duration timeout)
+    /** Returns a transaction of {@code history}, like {@link #find(long)}. This lookup needs no decoder. */
+    public static Optional<TransactionRecord> find(LogHistory history, long seq, Duration timeout)
             throws InterruptedException {
-        if (seq < archive.firstSeq() || seq > archive.committed().seq()) {
+        if (seq < history.firstSeq() || seq > history.committed().seq()) {
             return Optional.empty();
         }
-        try (TransactionCursor cursor = archive.read(seq)) {
+        try (TransactionCursor cursor = history.read(seq)) {
             return Optional.ofNullable(cursor.next(timeout));
         }
     }
 
     /** Returns the format description of the epoch in which {@code transaction} was captured. */
     public ByteBuffer formatOf(TransactionRecord transaction) {
-        return archive.formatOf(transaction.epoch());
+        return history.formatOf(transaction.epoch());
     }
 
     /**
@@ -115,10 +115,10 @@ public final class TransactionHistory {
         long deadline = System.nanoTime() + timeout.toNanos();
         Candidates candidates = new Candidates(index, IndexTerms.forFilter(filter, decoder));
         List<TransactionOverview> found = new ArrayList<>();
-        long oldest = Math.max(firstSeq(), archive.seqBefore(fromMillis) + 1);
+        long oldest = Math.max(firstSeq(), history.seqBefore(fromMillis) + 1);
         long end = Math.min(beforeSeq, lastSeq() + 1);
         long examined = 0;
-        try (HistoryReader reader = new HistoryReader(archive, index)) {
+        try (HistoryReader reader = new HistoryReader(history, index)) {
             // The log can only be read forward, so the search moves backward in batches. The first batch ignores the
             // deadline.
             for (int batchSize = 1;
@@ -180,7 +180,7 @@ public final class TransactionHistory {
         long deadline = System.nanoTime() + timeout.toNanos();
         Candidates candidates = new Candidates(index, List.of(IndexTerms.marker(marker)));
         long seq = from;
-        try (HistoryReader reader = new HistoryReader(archive, index)) {
+        try (HistoryReader reader = new HistoryReader(history, index)) {
             while (seq <= to && (seq == from || !isExpired(deadline))) {
                 long next = candidates.atOrAfter(seq);
                 if (next == seq) {
@@ -200,15 +200,15 @@ public final class TransactionHistory {
      * (since 1970), or {@link #lastSeq} plus one if there is none.
      */
     public long firstSeqSince(long timestampMillis) throws InterruptedException {
-        try (HistoryReader reader = new HistoryReader(archive, index)) {
+        try (HistoryReader reader = new HistoryReader(history, index)) {
             return reader.firstSeqSince(firstSeq(), timestampMillis);
         }
     }
 
-    /** Searches {@code archive} like {@link #firstSeqSince(long)}. This lookup needs no decoder. */
-    public static long firstSeqSince(LogArchive archive, long timestampMillis) throws InterruptedException {
-        try (HistoryReader reader = new HistoryReader(archive, null)) {
-            return reader.firstSeqSince(archive.firstSeq(), timestampMillis);
+    /** Searches {@code history} like {@link #firstSeqSince(long)}. This lookup needs no decoder. */
+    public static long firstSeqSince(LogHistory history, long timestampMillis) throws InterruptedException {
+        try (HistoryReader reader = new HistoryReader(history, null)) {
+            return reader.firstSeqSince(history.firstSeq(), timestampMillis);
         }
     }
 
@@ -220,13 +220,13 @@ public final class TransactionHistory {
      */
     public List<HistoryBucket> chart(long fromMillis, long toMillis, int bucketCount, Optional<String> table)
             throws InterruptedException {
-        long total = archive.seqBefore(toMillis) - archive.seqBefore(fromMillis);
+        long total = history.seqBefore(toMillis) - history.seqBefore(fromMillis);
         int sampleSize = total <= MAX_CHART_TRANSACTIONS ? Integer.MAX_VALUE : MAX_CHART_TRANSACTIONS / bucketCount;
         HistoryFilter filter = new HistoryFilter(table, Optional.empty(), Optional.empty());
         List<HistoryBucket> buckets = new ArrayList<>(bucketCount);
         long deadline = System.nanoTime() + timeout.toNanos();
-        try (HistoryReader boundaryReader = new HistoryReader(archive, index);
-                HistoryReader reader = new HistoryReader(archive, index)) {
+        try (HistoryReader boundaryReader = new HistoryReader(history, index);
+                HistoryReader reader = new HistoryReader(history, index)) {
             long begin = boundaryReader.firstSeqSince(firstSeq(), fromMillis);
             boolean readAll = lastSeq() - begin < bucketCount;
             for (int i = 0; i < bucketCount; i++) {

@@ -75,7 +75,7 @@ final class AutocommitWrapper {
                 && !state.mayExpireTransactions()
                 && !state.tracked().reportsCommits()
                 && state.commitsPlainly()
-                && session.cluster().archive().isPresent();
+                && session.cluster().transactions().isPresent();
     }
 
     /** Returns the command that ends the transaction. The caller owns it. */

@@ -56,7 +56,7 @@ abstract class BackendPath {
     abstract ResponseListener newResponseListener(Execution execution, ClientCommand request, Backend backend);
 
     final Optional<EpochGeneration> currentGeneration() {
-        return session.cluster().archive().map(EpochGeneration::current);
+        return session.cluster().transactions().map(EpochGeneration::current);
     }
 
     /** Sends the command to {@code backend}, after {@link #beginStep} has returned false. */

@@ -106,7 +106,7 @@ final class Continuity {
         }
         writeGeneration = journal.entries().isComplete()
                         && response.request().statement().changesRows()
-                ? session.cluster().archive().map(EpochGeneration::current).orElse(EpochGeneration.NONE)
+                ? session.cluster().transactions().map(EpochGeneration::current).orElse(EpochGeneration.NONE)
                 : EpochGeneration.NONE;
     }
 

@@ -55,8 +55,10 @@ final class TransactionJournal {
 
     private void noteGeneration() {
         if (journal.isComplete()) {
-            generation =
-                    session.cluster().archive().map(EpochGeneration::current).orElse(EpochGeneration.NONE);
+            generation = session.cluster()
+                    .transactions()
+                    .map(EpochGeneration::current)
+                    .orElse(EpochGeneration.NONE);
         }
     }
 

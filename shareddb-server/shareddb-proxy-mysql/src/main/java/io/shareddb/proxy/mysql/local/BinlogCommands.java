@@ -3,7 +3,7 @@ package io.shareddb.proxy.mysql.local;
 import io.netty.buffer.ByteBuf;
 import io.shareddb.engine.mysql.relay.ReaderDump;
 import io.shareddb.engine.mysql.relay.ReaderRequest;
-import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.history.LogHistory;
 import io.shareddb.protocol.command.ComRegisterReplica;
 import io.shareddb.protocol.command.Command;
 import io.shareddb.protocol.packet.ErrPacket;
@@ -96,13 +96,13 @@ public final class BinlogCommands {
     private void dump(Command command, boolean includeAccounts, long checkedSeq) {
         BinlogSettings settings = session.state().binlog();
         Optional<String> unsupported = settings.unsupportedReason();
-        Optional<LogArchive> archive = cluster.archive();
+        Optional<LogHistory> history = cluster.transactions();
         Optional<LocalEngine> engine = session.engine().lastKnown();
         if (unsupported.isPresent()) {
             session.client().reply(new ErrPacket(1236, "HY000", unsupported.get()));
             return;
         }
-        if (archive.isEmpty()
+        if (history.isEmpty()
                 || engine.isEmpty()
                 || cluster.readRefusalDuration().isPresent()) {
             session.client().reply(UNAVAILABLE);
@@ -110,7 +110,7 @@ public final class BinlogCommands {
         }
         ReaderRequest request = settings.toRequest(command);
         ReaderDump dump = new ReaderDump(
-                archive.get(), engine.get().flavor().relay(), session.channel(), request, includeAccounts);
+                history.get(), engine.get().flavor().relay(), session.channel(), request, includeAccounts);
         if (!startReader.test(dump)) {
             session.client().reply(TOO_MANY_READERS);
             return;

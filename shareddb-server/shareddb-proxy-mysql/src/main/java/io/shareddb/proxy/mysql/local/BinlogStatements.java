@@ -1,8 +1,8 @@
 package io.shareddb.proxy.mysql.local;
 
 import io.shareddb.engine.mysql.relay.BinlogFile;
-import io.shareddb.log.archive.CommitPoint;
-import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.history.CommitPoint;
+import io.shareddb.log.history.LogHistory;
 import io.shareddb.protocol.packet.ColumnDefinition;
 import io.shareddb.protocol.packet.TextResult;
 import io.shareddb.protocol.packet.TextRow;
@@ -46,8 +46,8 @@ public final class BinlogStatements {
         if (statement instanceof BinlogStatement.Settings settings) {
             session.state().binlog(session.state().binlog().with(settings));
         }
-        Optional<LogArchive> archive = session.cluster().archive();
-        if (!(statement instanceof Query query) || archive.isEmpty() || !isAnsweredLocally(query)) {
+        Optional<LogHistory> history = session.cluster().transactions();
+        if (!(statement instanceof Query query) || history.isEmpty() || !isAnsweredLocally(query)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         return accounts.privileges(session.account().orElseThrow())
@@ -55,7 +55,7 @@ public final class BinlogStatements {
                         granted -> Collections.disjoint(granted, MONITOR_PRIVILEGES)
                                         && !(query == Query.REPLICA_STATUS && granted.contains("SLAVE MONITOR"))
                                 ? Optional.<TextResult>empty()
-                                : Optional.of(buildResult(query, archive.get())),
+                                : Optional.of(buildResult(query, history.get())),
                         binlogReaders.lookups())
                 .exceptionally(failure -> Optional.empty())
                 .thenApplyAsync(
@@ -77,9 +77,9 @@ public final class BinlogStatements {
     }
 
     /** Builds the result of the query. Reads files and may be called from any thread. */
-    private TextResult buildResult(Query query, LogArchive archive) {
-        long firstSeq = archive.firstSeq();
-        CommitPoint commitPoint = archive.committed();
+    private TextResult buildResult(Query query, LogHistory history) {
+        long firstSeq = history.firstSeq();
+        CommitPoint commitPoint = history.committed();
         return switch (query) {
             case STATUS -> status(commitPoint);
             case REPLICA_STATUS ->
@@ -94,9 +94,9 @@ public final class BinlogStatements {
                                 .toList());
             case SELECT_PURGED ->
                 TextResult.of(
-                        "@@global.gtid_purged", archive.positionAt(firstSeq - 1).text());
+                        "@@global.gtid_purged", history.positionAt(firstSeq - 1).text());
             case SHOW_PURGED ->
-                variable("gtid_purged", archive.positionAt(firstSeq - 1).text());
+                variable("gtid_purged", history.positionAt(firstSeq - 1).text());
             case SLAVE_UPDATES -> variable("log_slave_updates", "ON");
             case REPLICA_UPDATES -> variable("log_replica_updates", "ON");
         };

@@ -16,7 +16,7 @@ import io.shareddb.engine.mysql.managed.ManagedEngine;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.ReadDemand;
-import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.history.LogHistory;
 import io.shareddb.log.transport.MemberAddress;
 import io.shareddb.proxy.CommittedHistory;
 import io.shareddb.proxy.ProxyHost;
@@ -56,10 +56,10 @@ final class HostedClusterAccess implements ClusterAccess {
         });
     }
 
-    /** Starts to look for DDL and account changes in the transactions that {@code archive} commits. */
-    void observe(LogArchive archive) {
-        archive.addObserver(statements);
-        unobservedSeq = archive.committed().seq();
+    /** Starts to look for DDL and account changes in the transactions that {@code history} commits. */
+    void observe(LogHistory history) {
+        history.addObserver(statements);
+        unobservedSeq = history.committed().seq();
     }
 
     @Override
@@ -210,8 +210,8 @@ final class HostedClusterAccess implements ClusterAccess {
     }
 
     @Override
-    public Optional<LogArchive> archive() {
-        return host.archive();
+    public Optional<LogHistory> transactions() {
+        return host.transactions();
     }
 
     @Override

@@ -5,7 +5,7 @@ import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.mysql.admin.AccountReader;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.spi.EngineAccount;
-import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.history.LogHistory;
 import io.shareddb.protocol.wire.Bytes;
 import io.shareddb.proxy.AdminClient;
 import io.shareddb.proxy.ClientEndpoint;
@@ -60,8 +60,8 @@ final class MySqlNodeProxy implements NodeProxy {
     }
 
     @Override
-    public void observe(LogArchive archive) {
-        cluster.observe(archive);
+    public void observe(LogHistory history) {
+        cluster.observe(history);
     }
 
     @Override

@@ -16,10 +16,10 @@ import java.util.stream.Stream;
 public record Leadership(EpochGeneration generation, Timeline timeline) {
     /** Returns this node's current leadership, or empty unless this node accepts writes. */
     public static Optional<Leadership> of(Topology node) {
-        return node.archive()
-                .map(archive -> new Leadership(
-                        EpochGeneration.current(archive),
-                        WalPosition.of(archive.committed().position()).timeline()))
+        return node.transactions()
+                .map(history -> new Leadership(
+                        EpochGeneration.current(history),
+                        WalPosition.of(history.committed().position()).timeline()))
                 .filter(leadership -> node.role().writable());
     }
 

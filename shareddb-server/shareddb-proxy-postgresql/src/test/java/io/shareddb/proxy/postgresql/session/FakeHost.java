@@ -14,7 +14,7 @@ import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.engine.spi.EngineAccount;
 import io.shareddb.log.NodeId;
-import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.history.LogHistory;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.position.TransactionId;
 import io.shareddb.log.transport.MemberAddress;
@@ -91,7 +91,7 @@ public final class FakeHost implements ProxyHost {
     }
 
     @Override
-    public Optional<LogArchive> archive() {
+    public Optional<LogHistory> transactions() {
         if (Thread.currentThread().getName().contains("proxy-outcomes")) {
             searchReleased.join();
         }

@@ -13,7 +13,7 @@ import io.shareddb.engine.mysql.flavor.mariadb.ddl.MariaDbDdlDialect;
 import io.shareddb.engine.mysql.history.TransactionSummary;
 import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.mysql.sql.RuleBasedStatementPolicy;
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.position.TransactionId;
 import java.util.Locale;

@@ -5,7 +5,7 @@ import io.shareddb.engine.mysql.changes.EventCursor;
 import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.flavor.RelayDialect;
 import io.shareddb.engine.mysql.flavor.ReplicaSession;
-import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.history.TransactionRecord;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.protocol.auth.NativePassword;
 import io.shareddb.protocol.binlog.Checksum;
