@@ -304,6 +304,39 @@ class ImportIT {
         }
     }
 
+    @Test
+    @Tag(Tags.NIGHTLY)
+    void accountsOfTheSourceGainNoRights() throws Exception {
+        EngineBinaries binaries = EngineBinaries.find("mariadbd-10.11");
+        Path template = ExternalServer.createTemplate(binaries, directory.resolve("template"));
+        try (ExternalServer source = new ExternalServer(
+                        binaries, template, directory.resolve("source"), FreePorts.allocate(1), OPTIONS);
+                TestCluster cluster = TestCluster.builder().nodes(1).start()) {
+            source.start();
+            TestNode node = cluster.leader();
+            String function = "CREATE FUNCTION shop.f() RETURNS INT DETERMINISTIC SQL SECURITY INVOKER RETURN 1";
+            execute(source, CREATE_IMPORTER, GRANT_IMPORTER, "CREATE DATABASE shop", function);
+            assertThat(awaitExit(start("start", source, node), 1)).contains("shop.f could run with");
+            execute(source, "DROP FUNCTION shop.f");
+            Path following = start("start", source, node);
+            awaitOutput(following, "The copy is complete");
+
+            execute(
+                    source,
+                    "PREPARE p FROM \"CREATE TABLE shop.t (a INT) COMMENT 'x\\\\' SELECT user FROM mysql.user -- '\"",
+                    "SET sql_mode=NO_BACKSLASH_ESCAPES",
+                    "EXECUTE p",
+                    function);
+            String refusal = awaitExit(following, 1).strip();
+            assertThat(refusal).contains("may have read this statement differently");
+            node.execute("CREATE TABLE shop.t (a INT)");
+            String position = refusal.substring(refusal.lastIndexOf(' ') + 1);
+            assertThat(awaitExit(start("start", source, node, "--ddl-applied", position), 1))
+                    .contains("could run with");
+            assertThat(count(node, "mysql.proc WHERE db = 'shop'")).isZero();
+        }
+    }
+
     /** Returns the number of inserted rows, and fails if a lock blocks an insert for a second. */
     private static long insertUntil(AtomicBoolean stopped, ExternalServer source) throws SQLException {
         try (Connection connection = source.connect();

@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.dump.Spool;
 import io.shareddb.engine.mysql.flavor.StatementPolicy;
+import io.shareddb.engine.mysql.sql.ClientCharset;
 import io.shareddb.engine.mysql.sql.HiddenSql;
 import io.shareddb.engine.mysql.sql.Quoting;
 import io.shareddb.engine.mysql.sql.SqlTokens;
@@ -336,7 +337,7 @@ final class BinlogApplier implements AutoCloseable {
                 }
                 onSchemaChange.run(); // The comparison also checks the following decision.
                 if (!Server.SYSTEM_DATABASES.contains(databaseOf(code, query.database()))) {
-                    applyDdl(sql, query.database(), LoggedSettings.of(event, source.isMariaDb()));
+                    applyDdl(sql, query.database(), event);
                 }
             }
             statements++;
@@ -352,7 +353,7 @@ final class BinlogApplier implements AutoCloseable {
                 : defaultDatabase;
     }
 
-    private void applyDdl(String sql, String database, String settings) throws IOException {
+    private void applyDdl(String sql, String database, ByteBuf event) throws IOException {
 
         // The statement of a lost connection may still be running. Its session holds this lock until it ends.
         while (!target.value("SELECT GET_LOCK('shareddb_import', 5)").equals("1")) {
@@ -368,13 +369,10 @@ final class BinlogApplier implements AutoCloseable {
             reached = reached.at(reached.position(), Target.Ddl.UNKNOWN);
             commit();
             try {
-                if (new HiddenSql(sql, false).isForgeable()) {
-                    throw new EngineException(
-                            "the source may have read this statement differently: " + abbreviate(sql));
-                }
+                requireSafe(sql, event);
                 target.execute("SET autocommit=1"); // EXCHANGE PARTITION would otherwise wait for its own lock.
                 useDatabase(database);
-                target.execute(settings);
+                target.execute(LoggedSettings.of(event, source.isMariaDb()));
                 target.define(sql.getBytes(StandardCharsets.ISO_8859_1));
             } catch (EngineException refusal) {
                 target.resetSettings();
@@ -389,6 +387,18 @@ final class BinlogApplier implements AutoCloseable {
             commit();
         }
         target.execute("DO RELEASE_LOCK('shareddb_import')");
+    }
+
+    /** Refuses DDL with which its author could use the rights of the import's account. */
+    private void requireSafe(String sql, ByteBuf event) {
+        String text = ClientCharset.of(QueryEvent.charset(event).name()).hideTrailingBytes(sql);
+        boolean escapes = !QueryEvent.hasMode(event, QueryEvent.NO_BACKSLASH_ESCAPES);
+        boolean ansi = QueryEvent.hasMode(event, QueryEvent.ANSI_QUOTES);
+        if (new HiddenSql(sql, false).mayReachOtherObject(new SqlTokens(text, escapes, ansi), ansi)) {
+            throw new EngineException("the source may have read this statement differently: " + abbreviate(sql));
+        } else if (source.isMariaDb() && HiddenSql.definesConstantInvokerFunction(new SqlTokens(text, escapes, ansi))) {
+            throw new EngineException(abbreviate(sql) + Obstacles.INVOKER);
+        }
     }
 
     /** Selects the default database, whose name is in UTF-8 whatever the source's session has used. */

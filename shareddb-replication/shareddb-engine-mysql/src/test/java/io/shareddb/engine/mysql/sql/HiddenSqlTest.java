@@ -66,4 +66,33 @@ class HiddenSqlTest {
         assertThat(sql.revealsQuery(ClientCharset.PLAIN, true, true)).isTrue();
         assertThat(sql.revealsQuery(ClientCharset.GBK, true, false)).isTrue();
     }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "CREATE TABLE t (a INT) COMMENT 'x\\' SELECT * FROM other.t -- '",
+                "CREATE TABLE t (a INT) COMMENT 'x\\' TABLE other.t -- '",
+                "CREATE --\177\nTABLE t (a INT) COMMENT 'x\\' SELECT 1 -- '",
+                "SET STATEMENT a=1 FOR ALTER TABLE t COMMENT 'x\\', RENAME other.t -- '",
+                "RENAME TABLE a TO `é`, other.t TO b -- `",
+                "ALTER TABLE t ADD \"a\\\" INT -- \", RENAME other.t"
+            })
+    void findsOtherObjects(String sql) {
+        assertThat(new HiddenSql(sql, false).mayReachOtherObject(new SqlTokens(sql, false, true), true))
+                .isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "CREATE TABLE é (a INT COMMENT 'it\\'s a TABLE ') PARTITION BY LIST (a) (PARTITION p VALUES IN (1))",
+                "CREATE TABLE t LIKE other.t",
+                "CREATE DEFINER=`é`@`%` VIEW v AS SELECT 'it\\'s'",
+                "ALTER TABLE é RENAME COLUMN a TO b",
+                "RENAME TABLE d.a TO d.b, d.c TO d.é"
+            })
+    void acceptsHonestSchemaChanges(String sql) {
+        assertThat(new HiddenSql(sql, false).mayReachOtherObject(new SqlTokens(sql, true), false))
+                .isFalse();
+    }
 }

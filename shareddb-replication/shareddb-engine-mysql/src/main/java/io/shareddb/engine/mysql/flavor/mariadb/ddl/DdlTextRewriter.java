@@ -11,6 +11,7 @@ import io.shareddb.engine.mysql.sql.DdlParser.Rename;
 import io.shareddb.engine.mysql.sql.DdlSetting;
 import io.shareddb.engine.mysql.sql.DynamicSql;
 import io.shareddb.engine.mysql.sql.Grants;
+import io.shareddb.engine.mysql.sql.HiddenSql;
 import io.shareddb.engine.mysql.sql.MemoryTables;
 import io.shareddb.engine.mysql.sql.SqlTokens;
 import io.shareddb.engine.mysql.sql.TextTooLargeException;
@@ -110,36 +111,12 @@ final class DdlTextRewriter {
             return sql;
         }
         String normalized = VersionComments.disableSkippedByMariaDb(sql, backslashEscapes);
-        if (!session.has(Fact.SUPER) && definesConstantInvokerFunction(normalized)) {
+        if (!session.has(Fact.SUPER)
+                && HiddenSql.definesConstantInvokerFunction(new SqlTokens(normalized, backslashEscapes))) {
             refusal = Optional.of(INVOKER_REFUSAL);
         }
         String rewritten = rewriteStatements(normalized, prepared, outer);
         return rewritten.equals(normalized) ? sql : rewritten;
-    }
-
-    /**
-     * MariaDB evaluates a deterministic function while it only creates or describes a view, as in {@code REPEAT('a',
-     * f())}. An invoker's function would then run as the applier or the operator (seen with 11.4.5).
-     */
-    private boolean definesConstantInvokerFunction(String sql) {
-        SqlTokens tokens = new SqlTokens(sql, backslashEscapes);
-        while (tokens.advance() != SqlTokens.Kind.END) {
-            boolean function = false;
-            boolean constant = false;
-            boolean invoker = false;
-            for (String previous = ""; tokens.kind() != SqlTokens.Kind.END && !tokens.isSymbol(';'); tokens.advance()) {
-                function |= !invoker && (tokens.is("FUNCTION") || tokens.is("PACKAGE"));
-                constant |= tokens.is("ALTER")
-                        || tokens.is("PACKAGE")
-                        || (tokens.is("DETERMINISTIC") && !previous.equals("NOT"));
-                invoker |= tokens.is("INVOKER") && previous.equals("SECURITY");
-                previous = tokens.is("NOT") ? "NOT" : tokens.is("SECURITY") ? "SECURITY" : "";
-                if (function && constant && invoker) {
-                    return true;
-                }
-            }
-        }
-        return false;
     }
 
     private String rewriteStatements(String sql, Optional<String> prepared, Placement outer) {
