@@ -317,9 +317,25 @@ class ImportIT {
             String function = "CREATE FUNCTION shop.f() RETURNS INT DETERMINISTIC SQL SECURITY INVOKER RETURN 1";
             execute(source, CREATE_IMPORTER, GRANT_IMPORTER, "CREATE DATABASE shop", function);
             assertThat(awaitExit(start("start", source, node), 1)).contains("shop.f could run with");
-            execute(source, "DROP FUNCTION shop.f");
+            execute(source, "DROP FUNCTION shop.f", "GRANT INSERT ON shop.* TO PUBLIC");
             Path following = start("start", source, node);
             awaitOutput(following, "The copy is complete");
+
+            execute(
+                    source,
+                    "USE shop",
+                    "CREATE USER gone",
+                    "GRANT SELECT ON shop.* TO gone",
+                    "CREATE TABLE base (a INT)",
+                    "CREATE DEFINER=gone VIEW v AS SELECT a FROM base",
+                    "CREATE VIEW nested AS SELECT a FROM v",
+                    "DROP USER gone",
+                    "REVOKE INSERT ON shop.* FROM PUBLIC");
+            Poll.until(
+                    () -> "PUBLIC has lost its right: " + read(following),
+                    TIMEOUT,
+                    () -> count(node, "mysql.db WHERE db = 'shop'") == 0);
+            assertThat(count(node, "mysql.user WHERE user = 'gone'")).isZero();
 
             execute(
                     source,

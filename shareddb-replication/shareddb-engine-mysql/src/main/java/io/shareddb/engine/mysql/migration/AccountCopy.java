@@ -102,6 +102,7 @@ final class AccountCopy {
 
     /** Replaces each account that differs. Drops and describes those that the cluster cannot reproduce. */
     List<String> copy() throws IOException {
+        target.dropPlaceholders(); // Their programs can read everything.
         for (Account account : list(target, Target.ACCOUNTS)) {
             if (!accounts.contains(account)) {
                 drop(account);
@@ -112,10 +113,12 @@ final class AccountCopy {
         for (Account account : accounts) { // A role must exist before its grants, and before its members' defaults.
             List<String> statements = describe(source, account);
             wanted.put(account, statements);
-            if (!statements.isEmpty() && !account.equals(PUBLIC) && !statements.equals(describe(target, account))) {
+            if (!statements.isEmpty() && !statements.equals(describe(target, account))) {
                 target.execute("REPLACE INTO " + Target.ACCOUNTS + " VALUES " + literal(account));
                 drop(account);
-                apply(account, DEFAULT_ROLES.matcher(statements.get(0)).replaceFirst(""));
+                if (!account.equals(PUBLIC)) {
+                    apply(account, DEFAULT_ROLES.matcher(statements.get(0)).replaceFirst(""));
+                }
             }
         }
         for (Map.Entry<Account, List<String>> entry : wanted.entrySet()) {
@@ -186,6 +189,8 @@ final class AccountCopy {
     private void drop(Account account) throws IOException {
         if (!account.equals(PUBLIC)) {
             target.execute((isRole(account) ? "DROP ROLE" : "DROP USER") + " IF EXISTS " + account.quoted());
+        } else if (describe(target, PUBLIC).size() > 1) {
+            target.execute("REVOKE ALL PRIVILEGES, GRANT OPTION FROM PUBLIC");
         }
     }
 

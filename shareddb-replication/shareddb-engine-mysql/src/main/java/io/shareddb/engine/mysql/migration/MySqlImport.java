@@ -77,8 +77,9 @@ public final class MySqlImport implements LiveImport {
                         BinlogApplier applier = new BinlogApplier(source, session, state, options, () -> {})) {
                     compare(source, session, applier, false);
                     progress.accept("The copy is complete. Run 'shareddb import finish' when the lag is small.");
-                    while (true) { // A right that the source revokes must not last in the cluster.
-                        long seen = applier.statements();
+                    // A right that the source revokes must not last in the cluster.
+                    for (long copied = 0; ; copied = applier.statements()) {
+                        long seen = copied;
                         applier.applyUntil(position -> applier.statements() != seen);
                         applyFor(applier, SILENCE);
                         applyAll(source, applier);
@@ -263,7 +264,7 @@ public final class MySqlImport implements LiveImport {
                         awaitSilence(source, applier);
                     } while (comparedChanges != schemaChanges);
                 }
-                target.dropPlaceholders();
+
                 AccountCopy accounts = accounts(source, target);
                 Schema programs = source.schema(table -> false);
                 new Obstacles(source, target)
