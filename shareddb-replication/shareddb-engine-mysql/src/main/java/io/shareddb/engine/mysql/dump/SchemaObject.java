@@ -23,7 +23,8 @@ public record SchemaObject(Kind kind, String database, String name, String table
     private static final Pattern AUTO_INCREMENT_OPTION =
             Pattern.compile("(?m)^(\\) ENGINE=\\w+) AUTO_INCREMENT=(\\d+)");
     private static final Pattern IMPLIED_CHARSET = Pattern.compile(" CHARACTER SET \\w+(?= COLLATE )");
-    private static final Pattern EVENT_STATE = Pattern.compile("(?<= PRESERVE )(ENABLE|DISABLE( ON \\w+)?)");
+    private static final Pattern EVENT_STATE = Pattern.compile(
+            "^((?:`[^`]*+`|\"[^\"]*+\"|(?! PRESERVE [ED])[^`\"])*+ PRESERVE )(?:ENABLE|DISABLE( ON \\w+)?)");
 
     /** The kinds of objects, in the order in which they can be created. */
     public enum Kind {
@@ -90,7 +91,7 @@ public record SchemaObject(Kind kind, String database, String name, String table
 
     /** Returns a copy of this scheduled event that is enabled or disabled. */
     public SchemaObject withState(boolean enabled) {
-        return withSql(EVENT_STATE.matcher(sql).replaceFirst(enabled ? "ENABLE" : "DISABLE"));
+        return withSql(EVENT_STATE.matcher(sql).replaceFirst(enabled ? "$1ENABLE" : "$1DISABLE"));
     }
 
     public SchemaObject withSql(String newSql) {
