@@ -102,6 +102,7 @@ class ImportIT {
                     "CREATE PROCEDURE dumped() SELECT 1 AS \"a\\\" -- \";; CREATE DATABASE gained;; DO 1\n, 2",
                     "INSERT INTO orders VALUES (NULL, 'th\u00e9', x'00ff27', 1.2345678)",
                     "CREATE USER leaving",
+                    "CREATE DATABASE shareddb",
                     "CREATE USER named@'app.example.org'",
                     "CREATE PROCEDURE unlogged() SET sql_log_bin=0",
                     "SET GLOBAL div_precision_increment=6",
@@ -112,6 +113,7 @@ class ImportIT {
                     .contains(
                             "shop.journal must be an InnoDB table",
                             "`named`@",
+                            "the database shareddb",
                             "shop.unlogged",
                             "div_precision_increment")
                     .doesNotContain("Dumping");
@@ -120,6 +122,7 @@ class ImportIT {
                     "ALTER TABLE shop.journal ENGINE=InnoDB",
                     "DROP USER named@'app.example.org'",
                     "DROP PROCEDURE shop.unlogged",
+                    "DROP DATABASE shareddb",
                     "SET GLOBAL div_precision_increment=DEFAULT");
             entry.execute("CREATE USER app ACCOUNT LOCK", "GRANT INSERT ON *.* TO app");
             Path following = start("start", source, entry);

@@ -81,6 +81,8 @@ final class Obstacles {
                         .equals("1"),
                 "the source logs no rows",
                 "set log_bin and binlog_format=ROW");
+        EngineVersion oldest = EngineVersion.parse(source.isMariaDb() ? "10.6.9" : "8.0.26");
+        addIf(EngineVersion.parse(from).compareTo(oldest) < 0, "the source runs " + from, "upgrade it to " + oldest);
         List<String> grants = source.column("SHOW GRANTS");
         for (String privilege : PRIVILEGES) {
             String rest = "[\\w ,]* (ALL PRIVILEGES|" + privilege + ")(,[\\w ,]+)? ON ";
@@ -115,6 +117,11 @@ final class Obstacles {
                 "remove binlog_do_db and binlog_ignore_db");
         preparedTransactions()
                 .forEach(id -> found.add("the XA transaction " + id + " is prepared; run XA COMMIT or XA ROLLBACK"));
+        addIf(
+                source.catalog().databaseCollation("shareddb").isPresent()
+                        && !source.catalog().hasTable("shareddb", "audit_head"), // The source may be another cluster.
+                "the cluster reserves the name of the database shareddb",
+                "move its objects, and drop it");
         for (TableName table : source.catalog().tables()) {
             addIf(
                     table.isVersioned() || (table.isBaseTable() && !table.isTransactional()),
