@@ -143,7 +143,8 @@ final class Snapshot extends Server {
                 TableName table = reading;
                 if (table != null
                         && table.equals(previous)
-                        && !watcher.rows(SESSIONS + "state = 'Waiting for table metadata lock' AND id <> " + id
+                        && !watcher.rows(SESSIONS + "state = 'Waiting for table flush'"
+                                        + " OR state = 'Waiting for table metadata lock' AND id <> " + id
                                         + " AND LOCATE(" + Quoting.string(table.name()) + ", info)")
                                 .isEmpty()) {
                     options.progress().accept("The import gives way to a statement that locks " + table.quoted() + ".");
