@@ -264,7 +264,6 @@ public final class MySqlImport implements LiveImport {
                         awaitSilence(source, applier);
                     } while (comparedChanges != schemaChanges);
                 }
-
                 AccountCopy accounts = accounts(source, target);
                 Schema programs = source.schema(table -> false);
                 new Obstacles(source, target)

@@ -95,10 +95,13 @@ public final class HiddenSql {
         StringBuilder code = new StringBuilder(start);
         while (tokens.advance() != SqlTokens.Kind.END) {
             String token = sql.substring(tokens.begin(), tokens.mark());
-            if (token.equals("[") || (ansiQuotes && token.matches("(?s)@?\".*\\\\.*"))) {
-                return true; // A node's rewriter misreads these names.
+            if (token.equals("[")
+                    || (ambiguous && sql.startsWith("--", tokens.begin()))
+                    || (ansiQuotes && token.matches("(?s)@?\".*\\\\.*"))) {
+                return true; // A node may misread these names and comments.
             } else if (ambiguous && tokens.begin() >= startEnd) {
-                code.append(tokens.isQuoted() ? "?" : tokens.upperText()).append(' ');
+                code.append(tokens.isQuoted() ? "?" : tokens.upperText().replaceAll("[^!-~]", " "))
+                        .append(' ');
             }
         }
         return ambiguous

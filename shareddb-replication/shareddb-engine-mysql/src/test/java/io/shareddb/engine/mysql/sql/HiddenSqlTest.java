@@ -74,6 +74,8 @@ class HiddenSqlTest {
                 "CREATE TABLE t (a INT) COMMENT 'x\\' TABLE other.t -- '",
                 "CREATE --\177\nTABLE t (a INT) COMMENT 'x\\' SELECT 1 -- '",
                 "SET STATEMENT a=1 FOR ALTER TABLE t COMMENT 'x\\', RENAME other.t -- '",
+                "CREATE TABLE t (a\205 INT) COMMENT 'x\\' SELECT\240a FROM other.t -- '",
+                "CREATE TABLE t (a INT) --\240'\nSELECT 1 -- '",
                 "RENAME TABLE a TO `é`, other.t TO b -- `",
                 "ALTER TABLE t ADD \"a\\\" INT -- \", RENAME other.t"
             })
