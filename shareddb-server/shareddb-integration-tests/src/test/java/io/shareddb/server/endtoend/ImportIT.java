@@ -102,6 +102,7 @@ class ImportIT {
                     "CREATE PROCEDURE dumped() SELECT 1 AS \"a\\\" -- \";; CREATE DATABASE gained;; DO 1\n, 2",
                     "INSERT INTO orders VALUES (NULL, 'th\u00e9', x'00ff27', 1.2345678)",
                     "CREATE USER leaving",
+                    "CREATE DATABASE shareddb",
                     "CREATE USER named@'app.example.org'",
                     "CREATE PROCEDURE unlogged() SET sql_log_bin=0",
                     "SET GLOBAL div_precision_increment=6",
@@ -112,6 +113,7 @@ class ImportIT {
                     .contains(
                             "shop.journal must be an InnoDB table",
                             "`named`@",
+                            "the database shareddb",
                             "shop.unlogged",
                             "div_precision_increment")
                     .doesNotContain("Dumping");
@@ -120,6 +122,7 @@ class ImportIT {
                     "ALTER TABLE shop.journal ENGINE=InnoDB",
                     "DROP USER named@'app.example.org'",
                     "DROP PROCEDURE shop.unlogged",
+                    "DROP DATABASE shareddb",
                     "SET GLOBAL div_precision_increment=DEFAULT");
             entry.execute("CREATE USER app ACCOUNT LOCK", "GRANT INSERT ON *.* TO app");
             Path following = start("start", source, entry);
@@ -301,6 +304,55 @@ class ImportIT {
                 assertThat(Engines.column(copy.createStatement(), "SHOW GRANTS FOR analyst"))
                         .isEqualTo(Engines.column(original.createStatement(), "SHOW GRANTS FOR analyst"));
             }
+        }
+    }
+
+    @Test
+    @Tag(Tags.NIGHTLY)
+    void accountsOfTheSourceGainNoRights() throws Exception {
+        EngineBinaries binaries = EngineBinaries.find("mariadbd-10.11");
+        Path template = ExternalServer.createTemplate(binaries, directory.resolve("template"));
+        try (ExternalServer source = new ExternalServer(
+                        binaries, template, directory.resolve("source"), FreePorts.allocate(1), OPTIONS);
+                TestCluster cluster = TestCluster.builder().nodes(1).start()) {
+            source.start();
+            TestNode node = cluster.leader();
+            String function = "CREATE FUNCTION shop.f() RETURNS INT DETERMINISTIC SQL SECURITY INVOKER RETURN 1";
+            execute(source, CREATE_IMPORTER, GRANT_IMPORTER, "CREATE DATABASE shop", function);
+            assertThat(awaitExit(start("start", source, node), 1)).contains("shop.f could run with");
+            execute(source, "DROP FUNCTION shop.f", "GRANT INSERT ON shop.* TO PUBLIC");
+            Path following = start("start", source, node);
+            awaitOutput(following, "The copy is complete");
+
+            execute(
+                    source,
+                    "USE shop",
+                    "CREATE USER gone",
+                    "GRANT SELECT ON shop.* TO gone",
+                    "CREATE TABLE base (a INT)",
+                    "CREATE DEFINER=gone VIEW v AS SELECT a FROM base",
+                    "CREATE VIEW nested AS SELECT a FROM v",
+                    "DROP USER gone",
+                    "REVOKE INSERT ON shop.* FROM PUBLIC");
+            Poll.until(
+                    () -> "PUBLIC has lost its right: " + read(following),
+                    TIMEOUT,
+                    () -> count(node, "mysql.db WHERE db = 'shop'") == 0);
+            assertThat(count(node, "mysql.user WHERE user = 'gone'")).isZero();
+
+            execute(
+                    source,
+                    "PREPARE p FROM \"CREATE TABLE shop.t (a INT) COMMENT 'x\\\\' SELECT user FROM mysql.user -- '\"",
+                    "SET sql_mode=NO_BACKSLASH_ESCAPES",
+                    "EXECUTE p",
+                    function);
+            String refusal = awaitExit(following, 1).strip();
+            assertThat(refusal).contains("may have read this statement differently");
+            node.execute("CREATE TABLE shop.t (a INT)");
+            String position = refusal.substring(refusal.lastIndexOf(' ') + 1);
+            assertThat(awaitExit(start("start", source, node, "--ddl-applied", position), 1))
+                    .contains("could run with");
+            assertThat(count(node, "mysql.proc WHERE db = 'shop'")).isZero();
         }
     }
 

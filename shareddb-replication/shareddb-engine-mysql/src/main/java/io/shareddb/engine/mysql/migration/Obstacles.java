@@ -8,6 +8,8 @@ import io.shareddb.engine.mysql.dump.Schema;
 import io.shareddb.engine.mysql.dump.SchemaObject;
 import io.shareddb.engine.mysql.dump.SchemaObject.Kind;
 import io.shareddb.engine.mysql.flavor.StatementPolicy;
+import io.shareddb.engine.mysql.sql.HiddenSql;
+import io.shareddb.engine.mysql.sql.SqlTokens;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +20,9 @@ import java.util.regex.Pattern;
 
 /** Collects the reasons why the source cannot be imported, each with its object and a remedy. Not thread-safe. */
 final class Obstacles {
+    static final String INVOKER =
+            " could run with the import's rights; make it NOT DETERMINISTIC, or SQL SECURITY DEFINER";
+
     /** The settings that decide what an account may do, or what the application's statements store. */
     private static final Pattern REQUIRED = Pattern.compile("lower_case_table_names|partial_revokes|mandatory_roles"
             + "|activate_\\w*roles\\w*|sql_mode|autocommit|div_precision_increment|block_encryption_mode");
@@ -76,6 +81,8 @@ final class Obstacles {
                         .equals("1"),
                 "the source logs no rows",
                 "set log_bin and binlog_format=ROW");
+        EngineVersion oldest = EngineVersion.parse(source.isMariaDb() ? "10.6.9" : "8.0.26");
+        addIf(EngineVersion.parse(from).compareTo(oldest) < 0, "the source runs " + from, "upgrade it to " + oldest);
         List<String> grants = source.column("SHOW GRANTS");
         for (String privilege : PRIVILEGES) {
             String rest = "[\\w ,]* (ALL PRIVILEGES|" + privilege + ")(,[\\w ,]+)? ON ";
@@ -110,6 +117,11 @@ final class Obstacles {
                 "remove binlog_do_db and binlog_ignore_db");
         preparedTransactions()
                 .forEach(id -> found.add("the XA transaction " + id + " is prepared; run XA COMMIT or XA ROLLBACK"));
+        addIf(
+                source.catalog().databaseCollation("shareddb").isPresent()
+                        && !source.catalog().hasTable("shareddb", "audit_head"), // The source may be another cluster.
+                "the cluster reserves the name of the database shareddb",
+                "move its objects, and drop it");
         for (TableName table : source.catalog().tables()) {
             addIf(
                     table.isVersioned() || (table.isBaseTable() && !table.isTransactional()),
@@ -144,7 +156,14 @@ final class Obstacles {
             addIf(object.hasUnknownState(), name + " has the state of a replica", "enable it or disable it");
             boolean shifts = object.settings().contains("time_zone='SYSTEM'") && zoneDiffers("'SYSTEM'");
             addIf(shifts, name + " uses the time zone of the source's machine", "create it again in a named zone");
-            policy.findRefusal(object.sql(), !object.settings().contains("NO_BACKSLASH_ESCAPES"))
+            boolean escapes = !object.settings().contains("NO_BACKSLASH_ESCAPES");
+            SqlTokens tokens =
+                    new SqlTokens(object.sql(), escapes, object.settings().contains("ANSI_QUOTES"));
+            if (source.isMariaDb() && HiddenSql.definesConstantInvokerFunction(tokens)) {
+                found.add(name + INVOKER);
+            }
+            addIf(object.settings().contains("MSSQL"), name + " uses sql_mode=MSSQL", "create it in another mode");
+            policy.findRefusal(object.sql(), escapes)
                     .ifPresent(refusal -> found.add(
                             name + " uses " + refusal.statement() + ", which a cluster refuses; change it or drop it"));
         }
