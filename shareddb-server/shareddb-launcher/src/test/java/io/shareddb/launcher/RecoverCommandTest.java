@@ -295,7 +295,7 @@ class RecoverCommandTest {
     @Test
     void directoryOfAnUnknownFamilyIsNotChanged() throws IOException {
         createSurvivor(CLOSED_PORT);
-        Files.writeString(new NodeLayout(nodeDirectory).format(), "1 other\n");
+        Files.writeString(new NodeLayout(nodeDirectory).format(), "2 other\n");
 
         assertThat(recover("--yes", "--without-asking").err()).contains("unknown engine family");
         assertThat(isUnchanged()).isTrue();

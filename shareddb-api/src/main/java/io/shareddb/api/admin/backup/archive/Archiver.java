@@ -180,6 +180,9 @@ final class Archiver implements AutoCloseable {
                                     : last.span().firstIndex())
                             .orElse(1L));
         }
+        if (intact && exporter.firstIndex() > excerpts.get(0).span().lastIndex() + 1) {
+            throw new IOException("retention has just deleted the next part of the log");
+        }
         // An unfinished transaction has the time of its first part.
         boolean current = upload(exporter, permit, excerpts) && exporter.isBetweenTransactions() && capturedMillis > 0;
         StoredExcerpt last = excerpts.get(excerpts.size() - 1);

@@ -115,6 +115,16 @@ class ArchiveUpkeepHazardsTest {
         assertThat(node.continuous.verifyLogAfter(base, task)).isPresent();
     }
 
+    @Test
+    void logThatIsDeletedDuringARoundIsNotClaimed() throws Exception {
+        node.commit();
+        node.restart();
+        node.duringRound = node::compactLog;
+        node.stepAfter(1);
+
+        assertThat(node.status().to()).isNull();
+    }
+
     private long resolve(String at) {
         return new RebuildSource(target.store.target().objects(), node.codec, List.of(new FakeCodec()))
                 .resolve(RequestedState.parse(at).orElseThrow(), Optional.empty(), reason -> {})

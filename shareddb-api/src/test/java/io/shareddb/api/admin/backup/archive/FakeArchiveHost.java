@@ -34,6 +34,7 @@ final class FakeArchiveHost implements ArchiveHost {
     boolean backupRunning;
     boolean readyForBackup = true;
     boolean captureFails;
+    Runnable duringRound = () -> {};
     EngineKind engine = EngineKind.of("MariaDB", "10.11.9");
     Duration clockError = Duration.ZERO;
     ContinuousArchive continuous;
@@ -168,6 +169,7 @@ final class FakeArchiveHost implements ArchiveHost {
 
     @Override
     public void awaitCaptured() {
+        duringRound.run();
         if (captureFails) {
             throw new IllegalStateException("the log lags behind the engine");
         }

@@ -70,7 +70,16 @@ final class AccountCopy {
         List<String> found = new ArrayList<>(describeProblems());
         List<Account> future = new ArrayList<>(list(target, "mysql.user WHERE x509_subject = ''"));
         future.addAll(accounts);
+        List<Account> administrators = list(source, "mysql.user WHERE grant_priv = 'Y' AND create_user_priv = 'Y'");
         for (SchemaObject object : schema.objects()) {
+            Account.definerOf(object.sql())
+                    .filter(definer -> exists(definer, all)
+                            && exists(definer, future)
+                            && !exists(definer, accounts)
+                            && !exists(definer, administrators))
+                    .ifPresent(
+                            definer -> found.add("the " + object.label() + " would get the rights of the cluster's own "
+                                    + definer.quoted() + "; change the definer"));
             Account.definerOf(object.sql())
                     .filter(definer -> exists(definer, all) != exists(definer, future))
                     .ifPresent(definer ->
