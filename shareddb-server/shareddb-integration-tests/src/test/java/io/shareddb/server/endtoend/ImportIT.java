@@ -319,7 +319,11 @@ class ImportIT {
             TestNode node = cluster.leader();
             String function = "CREATE FUNCTION shop.f() RETURNS INT DETERMINISTIC SQL SECURITY INVOKER RETURN 1";
             execute(source, CREATE_IMPORTER, GRANT_IMPORTER, "CREATE DATABASE shop", function);
-            assertThat(awaitExit(start("start", source, node), 1)).contains("shop.f could run with");
+            execute(source, "CREATE USER twin", "CREATE DEFINER=twin PROCEDURE shop.p() DO 1");
+            node.execute("CREATE USER twin");
+            assertThat(awaitExit(start("start", source, node, "--skip-user=twin"), 1))
+                    .contains("shop.f could run with", "shop.p would get the rights");
+            execute(source, "DROP PROCEDURE shop.p");
             execute(source, "DROP FUNCTION shop.f", "GRANT INSERT ON shop.* TO PUBLIC");
             Path following = start("start", source, node);
             awaitOutput(following, "The copy is complete");
