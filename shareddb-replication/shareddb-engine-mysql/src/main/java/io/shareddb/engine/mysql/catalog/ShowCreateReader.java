@@ -28,6 +28,12 @@ public final class ShowCreateReader {
     private static final Pattern QUALIFIED_NAME = Pattern.compile("((?:`[^`]*+`)++)\\.((?:`[^`]*+`)++)");
     private static final Pattern EVENT_HEADER =
             Pattern.compile("(?:(?! DO )[^`'\"]|\"[^\"]*+\"" + Quoting.OR_QUOTED + ")*+");
+    private static final Pattern INTRODUCED =
+            Pattern.compile("(\\b_\\w+(?: X)?'(?s:[^'\\\\]++|''|\\\\.)*+')" + Quoting.OR_QUOTED);
+    private static final Pattern INERT = Pattern.compile("/\\*(M!\\d+ COMPRESSED| mariadb-5\\.3 )\\*/"
+            + "|\\b(\\d+\\.\\d+|(oracle|mariadb)_schema\\.)|,$" + Quoting.OR_QUOTED);
+    private static final Pattern UNSAFE = Pattern.compile("[^\\w (),.@+*/%<>=!&|^~-]|/\\*|--( |$)");
+
     private static final char REPLACEMENT_CHARACTER = 0xfffd;
 
     /**
@@ -50,7 +56,7 @@ public final class ShowCreateReader {
                 keyword.equals("TABLE") ? Map.of() : row(session, object).orElseThrow();
         String sql =
                 switch (keyword) {
-                    case "TABLE" -> escapeForeignKeys(session, quotedName, read(session, object));
+                    case "TABLE" -> readTable(session, quotedName);
                     case "SEQUENCE" -> read(session, object);
                     case "VIEW" ->
                         CharacterSet.named(AdminSession.text(row, "character_set_client")) == CharacterSet.UTF8
@@ -98,6 +104,33 @@ public final class ShowCreateReader {
 
     private static String header(String event) {
         return EVENT_HEADER.matcher(event).results().findFirst().orElseThrow().group();
+    }
+
+    /** MariaDB prints a table's literals without escapes if they have an introducer, so they can imitate any SQL. */
+    private static String readTable(AdminSession session, String quotedTable) {
+        String sql = escapeForeignKeys(session, quotedTable, read(session, "TABLE " + quotedTable));
+        if (INTRODUCED.matcher(sql).results().anyMatch(found -> found.group(1) != null)
+                && !sql.substring(0, sql.lastIndexOf("\n)")).lines().skip(1).allMatch(ShowCreateReader::isOneClause)
+                && session.value("SELECT 0 /*M! + 1 */").equals("1")) {
+            throw new EngineException("cannot copy the table " + quotedTable + ": the engine prints its literals"
+                    + " ambiguously. Define it without character set introducers");
+        }
+        return sql;
+    }
+
+    /** Returns whether a line stays within one column, key or constraint, whatever its literals really are. */
+    private static boolean isOneClause(String line) {
+        String code = INERT.matcher(line).replaceAll("x");
+        int depth = 0;
+        for (int i = 0; i < code.length() && depth >= 0; i++) {
+            char next = code.charAt(i);
+            depth += next == '(' ? 1 : next == ')' || (next == ',' && depth == 0) ? -1 : 0;
+        }
+        boolean local = !code.matches("(?i).*(\\.|references).*");
+        var literals = INTRODUCED.matcher(line).results().filter(found -> found.group(1) != null);
+        return depth == 0
+                && !UNSAFE.matcher(code).find()
+                && literals.allMatch(found -> local && found.group().matches("\\w+'[^'\\\\]*'"));
     }
 
     /** Escapes the names in foreign keys, which could otherwise add any clause or a query to the statement. */

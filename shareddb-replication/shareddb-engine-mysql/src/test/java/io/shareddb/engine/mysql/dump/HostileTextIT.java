@@ -162,6 +162,29 @@ class HostileTextIT {
     }
 
     @Test
+    void literalWithAnIntroducerCannotAddSqlToATable() throws Exception {
+        for (String definition : List.of(
+                "g BLOB DEFAULT (CONCAT(s, _binary'a'''')) SELECT CURRENT_USER() /*'))",
+                "CHECK (s <> _binary'a'''')) SELECT ((''''')",
+                "g BLOB AS (CONCAT(s, _binary'a'''')), h BLOB AS (CONCAT(''''')) VIRTUAL",
+                "g BLOB DEFAULT (CONCAT(s, _binary'a'''', NEXTVAL(other.s), '''''))",
+                "CHECK (s <> _binary'a''''''''b')",
+                "CHECK (s <> _binary'a\\\\\\\\b')")) {
+            execute("CREATE TABLE t (s BLOB, " + definition + ") COMMENT '*/ #'");
+            if (EngineUnderTest.isMySql()) {
+                assertThat(objects()).hasSize(2);
+            } else {
+                assertThatThrownBy(this::objects, definition).hasMessageContainingAll(".`t`", "ambiguously");
+            }
+            execute("DROP TABLE t");
+        }
+        execute("CREATE TABLE t (s TEXT /*M! COMPRESSED */ COMMENT 'it''s #\\n', n DECIMAL(3,1) DEFAULT 1.5, KEY (n),"
+                + " CHECK (s IN (_utf8mb4'$.\"a\" #)', _utf8mb4'', 'it''s') OR n > 0.5)) CHARSET utf8mb4"
+                + " PARTITION BY KEY (n) (PARTITION a, PARTITION b)");
+        assertThat(objects()).anyMatch(object -> object.sql().contains("_utf8mb4'"));
+    }
+
+    @Test
     void clientCannotHoldTheLocksOfTheOperator() throws Exception {
         try (BulkConnection client = BulkConnection.open(access);
                 AdminSession session = AdminSession.open(access.administration())) {
