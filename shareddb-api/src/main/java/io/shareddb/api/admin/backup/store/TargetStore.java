@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import io.shareddb.engine.backup.DumpException;
 import io.shareddb.engine.snapshot.FilesWriter;
 import io.shareddb.log.io.Sha256;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,6 +39,7 @@ import org.slf4j.LoggerFactory;
 public final class TargetStore implements BackupStore {
     private static final Logger log = LoggerFactory.getLogger(TargetStore.class);
     private static final int CHUNK_BYTES = 2 << 20;
+    private static final int SIGNATURES_PER_REQUEST = 1024;
     private static final int MAX_OBJECT_BYTES = 32 << 20;
     private static final String SIGNATURES_SUFFIX = ".hmac";
     private static final Pattern SIGNATURE_FIELD = Pattern.compile(",\"hmac\":\"([0-9a-f]{80})\"");
@@ -243,25 +245,35 @@ public final class TargetStore implements BackupStore {
     @Override
     public byte[] read(Backup backup, long offset) throws IOException {
         long start = offset - offset % CHUNK_BYTES;
-        return restOfChunk(backup, offset, objects.read(backup.file(), start, (int)
-                Math.min(CHUNK_BYTES, backup.bytes() - start)));
+        byte[] chunk = objects.read(backup.file(), start, (int) Math.min(CHUNK_BYTES, backup.bytes() - start));
+        return restOfChunk(backup, offset, chunk, signatures(backup, start, 1));
     }
 
     /** Copies a backup's file from {@code from} on. {@code progress} receives the offset after each chunk. */
     public void copy(Backup backup, long from, OutputStream out, FilesWriter.Progress progress) throws IOException {
         long start = from - from % CHUNK_BYTES;
         try (InputStream in = objects.open(backup.file(), start)) {
+            InputStream signatures = InputStream.nullInputStream();
             for (; start < backup.bytes(); start += CHUNK_BYTES) {
-                out.write(restOfChunk(backup, Math.max(from, start), in.readNBytes(CHUNK_BYTES)));
+                if (signatures.available() == 0) {
+                    signatures = signatures(backup, start, SIGNATURES_PER_REQUEST);
+                }
+                out.write(restOfChunk(backup, Math.max(from, start), in.readNBytes(CHUNK_BYTES), signatures));
                 progress.onProgress(Math.min(backup.bytes(), start + CHUNK_BYTES));
             }
         }
     }
 
+    /** Returns the signatures of up to {@code chunks} chunks, from the one at {@code start} on. */
+    private InputStream signatures(Backup backup, long start, int chunks) throws IOException {
+        long at = start / CHUNK_BYTES * SIGNATURE_BYTES;
+        return new ByteArrayInputStream(
+                signed ? objects.read(backup.file() + SIGNATURES_SUFFIX, at, chunks * SIGNATURE_BYTES) : new byte[0]);
+    }
+
     /** Authenticates the chunk that contains {@code offset}, and returns its bytes from there on. */
-    private byte[] restOfChunk(Backup backup, long offset, byte[] chunk) throws IOException {
-        long at = offset / CHUNK_BYTES * SIGNATURE_BYTES;
-        byte[] signature = signed ? objects.read(backup.file() + SIGNATURES_SUFFIX, at, SIGNATURE_BYTES) : new byte[0];
+    private byte[] restOfChunk(Backup backup, long offset, byte[] chunk, InputStream signatures) throws IOException {
+        byte[] signature = signatures.readNBytes(SIGNATURE_BYTES);
         int skipped = (int) Math.min(chunk.length, offset % CHUNK_BYTES);
         return Arrays.copyOfRange(authenticate(chunkName(backup, offset), chunk, signature), skipped, chunk.length);
     }
