@@ -47,7 +47,8 @@ import org.slf4j.LoggerFactory;
  * <pre>
  * join          adds a new node as a learner; first removes an unreachable member with the same address
  * tick          on the leader: promotes a learner, except a replica, once it has caught up and its engine
- *               follows; removes a voter that has long been unreachable, if enough voters remain
+ *               follows; demotes a voter that has restarted as a replica, and removes one that has long been
+ *               unreachable, if enough voters remain
  * remove        removes a node at an administrator's request
  * replace       removes a node whose log is unusable, so that it can rejoin under a new id
  * onPeerReport  on every node: detects that this node was removed, or left out of a recovery
@@ -82,8 +83,8 @@ public final class MembershipManager {
     private final Settings settings;
     private final Supplier<Optional<EngineKind>> engine;
     private final Consumer<String> removalListener;
-    private volatile Function<NodeId, CompletionStage<Void>> beforeRemoval =
-            node -> CompletableFuture.completedFuture(null);
+    private volatile Function<MemberChange, CompletionStage<Void>> beforeChange =
+            change -> CompletableFuture.completedFuture(null);
     private final AtomicBoolean changeInProgress = new AtomicBoolean();
     private volatile @Nullable Members reportedMembers; // The newest committed membership reported by a peer.
 
@@ -119,9 +120,9 @@ public final class MembershipManager {
         this.removalListener = removalListener;
     }
 
-    /** Sets a step that must succeed before each removal from the log. The step must not block. */
-    public void beforeRemoval(Function<NodeId, CompletionStage<Void>> step) {
-        beforeRemoval = step;
+    /** Sets a step that must succeed before each change of the log's members. The step must not block. */
+    public void beforeChange(Function<MemberChange, CompletionStage<Void>> step) {
+        beforeChange = step;
     }
 
     /** Returns the latest membership that this node knows to be committed. */
@@ -376,8 +377,7 @@ public final class MembershipManager {
         }
         MemberChange change =
                 new MemberChange(kind, node, current.get().committedMembers().index());
-        CompletionStage<Void> prepared =
-                kind == Kind.REMOVE ? beforeRemoval.apply(node) : CompletableFuture.completedFuture(null);
+        CompletionStage<Void> prepared = beforeChange.apply(change);
         return prepared.thenCompose(unused -> raftLog.changeMembers(change)).handle((members, failure) -> {
             if (failure != null) {
                 Throwable cause = Failures.unwrap(failure);
@@ -450,7 +450,22 @@ public final class MembershipManager {
                 return new MemberChange(Kind.REMOVE, id, members.index());
             }
         }
-        return null;
+        return peers.get().stream()
+                .filter(peer -> shouldDemote(peer, current))
+                .map(peer -> new MemberChange(Kind.DEMOTE, peer.member().id(), members.index()))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** A wrong setting on all nodes must not leave each commit on one disk, so two reachable voters remain. */
+    private boolean shouldDemote(PeerStatus peer, LogState current) {
+        NodeId id = peer.member().id();
+        return self.kind() == NodeKind.FULL
+                && peer.member().kind() == NodeKind.REPLICA
+                && peer.reachable()
+                && current.committedMembers().isVoter(id)
+                && hasQuorumWithout(current, id)
+                && countLiveVoters(current, id) >= Math.min(2, settings.size());
     }
 
     private static boolean isReadyForPromotion(PeerStatus peer, LogState current) {

@@ -150,7 +150,8 @@ final class SuccessorSelector {
     }
 
     /**
-     * Ranks a peer: 0 if it is ready to lead, 1 if its state is unknown or its disk is full, and 2 if it cannot lead.
+     * Ranks a peer: 0 if it is ready to lead, 2 if it cannot lead, and 1 if its state is unknown, its disk is full or
+     * it is about to lose its vote.
      */
     private static int rank(PeerStatus peer) {
         if (peer.member().kind() == NodeKind.WITNESS) {
@@ -165,7 +166,7 @@ final class SuccessorSelector {
         }
         boolean diskFull = disk != null && disk.level() == DiskLevel.REFUSE;
         return switch (peer.lastKnown().state()) {
-            case FOLLOWING, LEADING -> diskFull ? 1 : 0;
+            case FOLLOWING, LEADING -> diskFull || peer.member().kind() == NodeKind.REPLICA ? 1 : 0;
             case STARTING -> 1;
             case STALLED, RESEEDING, DRAINING, STOPPED, FAILED -> 2;
         };

@@ -67,6 +67,7 @@ final class FakeMembershipLog implements ReplicatedLog {
         switch (change.kind()) {
             case ADD -> all.add(change.node());
             case PROMOTE -> voters.add(change.node());
+            case DEMOTE -> voters.remove(change.node());
             case REMOVE -> {
                 all.remove(change.node());
                 voters.remove(change.node());

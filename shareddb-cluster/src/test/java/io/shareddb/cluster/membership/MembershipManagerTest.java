@@ -99,6 +99,22 @@ class MembershipManagerTest {
     }
 
     @Test
+    void voterThatRestartsAsAReplicaLosesItsVoteWhileTwoReachableVotersRemain() {
+        setReachable(member("b", 2, NodeKind.REPLICA), NodeState.FOLLOWING);
+        setUnreachable(c, Duration.ofSeconds(1));
+        tick(2);
+        assertThat(log.changes).isEmpty();
+
+        setReachable(c, NodeState.FOLLOWING);
+        tick(2);
+        setReachable(member("c", 3, NodeKind.REPLICA), NodeState.FOLLOWING);
+        tick(2);
+
+        assertThat(log.changes).containsExactly("DEMOTE b");
+        assertThat(log.members.all()).hasSize(3);
+    }
+
+    @Test
     void nodeWithIncompatibleEngineIsRejected() {
         reachableNodes.put(d.clusterAddress(), d);
         reportedEngine = new EngineProbeResult(EngineKind.of("MySQL", "9.7.4"), EngineContent.EMPTY, null);

@@ -15,6 +15,8 @@ public record MemberChange(Kind kind, NodeId node, long expectedIndex) {
         ADD,
         /** Makes a member a voter. The member should be up to date, or the next loss of a voter stalls the log. */
         PROMOTE,
+        /** Takes the vote from a member other than the leader. The member keeps receiving the log. */
+        DEMOTE,
         /** Removes a member. The leader cannot remove itself and must transfer its leadership first. */
         REMOVE
     }

@@ -65,6 +65,7 @@ final class MemberChanges {
                 switch (change.kind()) {
                     case ADD -> all.add(endpoint);
                     case PROMOTE -> all.contains(endpoint) && voters.add(endpoint);
+                    case DEMOTE -> !endpoint.equals(node.getLocalEndpoint()) && voters.remove(endpoint);
                     case REMOVE -> !endpoint.equals(node.getLocalEndpoint()) && all.remove(endpoint);
                 };
         if (!valid) {
@@ -110,7 +111,7 @@ final class MemberChanges {
 
     private static MembershipChangeMode mode(MemberChange.Kind kind) {
         return switch (kind) {
-            case ADD -> MembershipChangeMode.ADD_LEARNER;
+            case ADD, DEMOTE -> MembershipChangeMode.ADD_LEARNER;
             case PROMOTE -> MembershipChangeMode.ADD_OR_PROMOTE_TO_FOLLOWER;
             case REMOVE -> MembershipChangeMode.REMOVE_MEMBER;
         };

@@ -1,5 +1,6 @@
 package io.shareddb.log.raft;
 
+import io.microraft.model.message.TriggerLeaderElectionRequest;
 import static io.microraft.RaftRole.LEARNER;
 
 import io.microraft.Ordered;
@@ -260,9 +261,9 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         }
     }
 
-    /** A non-voter ignores vote responses, because MicroRaft would also count its own vote. */
+    /** A non-voter never stands for election, because MicroRaft would count its own vote. */
     private boolean isIgnored(RaftMessage message) {
-        boolean isVote = message instanceof VoteResponse || message instanceof PreVoteResponse;
+        boolean isVote = message instanceof VoteResponse || message instanceof PreVoteResponse || message instanceof TriggerLeaderElectionRequest;
         return (isVote && !isVoter()) || isPrematurePreVote(message);
     }
 

@@ -199,8 +199,22 @@ final class Replicator {
         if (!(message instanceof AppendEntriesRequest request) || !isOfThisTerm(request)) {
             return message;
         }
+        if (isBeingDemoted(target)) {
+            return null;
+        }
         Stream stream = stream(target);
         return stream == null ? withLatestEntries(target, request) : nextRequest(stream);
+    }
+
+    /**
+     * A voter receives its demotion only after the commit. It could otherwise have the longest log, and neither lead
+     * nor vote for the nodes that still need its vote.
+     */
+    private boolean isBeingDemoted(RaftEndpoint target) {
+        RaftState state = node.state();
+        return !state.isVotingMember(target)
+                && state.isKnownMember(target)
+                && state.committedGroupMembers().isVotingMember(target);
     }
 
     /**

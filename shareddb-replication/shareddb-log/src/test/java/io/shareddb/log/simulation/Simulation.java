@@ -177,7 +177,7 @@ final class Simulation {
                 .orElse(0);
     }
 
-    /** Asks a node that believes it is the leader to add, promote or remove a member. */
+    /** Asks a node that believes it is the leader to add, promote, demote or remove a member. */
     private void changeMembership() {
         if (faultsStopped) {
             return;
@@ -195,6 +195,8 @@ final class Simulation {
                 members.all().stream().filter(id -> !members.isVoter(id)).toList();
         if (!learners.isEmpty() && random.nextInt(3) > 0) {
             leader.changeMembership(MemberChange.Kind.PROMOTE, learners.get(random.nextInt(learners.size())));
+        } else if (random.nextInt(5) == 0) {
+            leader.changeMembership(MemberChange.Kind.DEMOTE, members.voters().get(random.nextInt(members.voters().size())));
         } else if (members.all().size() < MAX_MEMBERS && ids.size() < MAX_NODES && random.nextInt(5) > 0) {
             SimulatedNode newNode = addNode(new NodeId("n" + (ids.size() + 1)), members.voters());
             newNode.start();

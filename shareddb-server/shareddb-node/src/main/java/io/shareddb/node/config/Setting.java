@@ -87,7 +87,8 @@ public enum Setting {
             Group.CLUSTER,
             "full",
             "The duty of this node. A full node votes and may lead. A replica serves reads and never votes."
-                    + " A witness votes and keeps the Raft log, but has no engine. MongoDB has no witnesses.",
+                    + " A witness votes and keeps the Raft log, but has no engine. MongoDB has no witnesses."
+                    + " A restart can change a node between full and replica.",
             "full",
             "replica",
             "witness"),

@@ -283,7 +283,11 @@ public final class ClusterMember implements AutoCloseable {
         nodeHistory = openHistory(config, layout, provider.newChangeDecoder(engine));
         role.addListener(leaderlessTimer);
         leadership.role = role;
-        membershipManager.beforeRemoval(role::releaseMember);
+        membershipManager.beforeChange(change -> switch (change.kind()) {
+            case REMOVE -> role.releaseMember(change.node());
+            case DEMOTE -> role.prepareRemoval();
+            case ADD, PROMOTE -> CompletableFuture.completedFuture(null);
+        });
         // The administrator of an external engine may need its replication log.
         boolean managed = engine.filter(EngineProcess::isManaged).isPresent();
         retention = new LogRetentionAdapter(config.nodeName(), log, history, managed ? replication : Optional.empty());
@@ -558,7 +562,9 @@ public final class ClusterMember implements AutoCloseable {
     /** Starts a switchover if one is due. It does not interrupt running statements, and is tried again later. */
     private void returnToPreferredLeader() {
         Optional<LogState> leading = role.view().writable() ? Optional.of(log.state()) : Optional.empty();
-        NodeStatus self = roleStatus().withLeaderPriority(leaderPriority);
+        // A voter that has restarted as a replica can win an election, and then yields to any full node.
+        boolean replica = member(localId).orElseThrow().kind() == NodeKind.REPLICA;
+        NodeStatus self = roleStatus().withLeaderPriority(replica ? -1 : leaderPriority);
         preference.poll(System.nanoTime(), leading, self, peers()).ifPresent(node -> {
             logger.info("{} switches over to {}, which has an older engine or a higher LEADER_PRIORITY", localId, node);
             role.transferLeadership(Optional.of(node), false);

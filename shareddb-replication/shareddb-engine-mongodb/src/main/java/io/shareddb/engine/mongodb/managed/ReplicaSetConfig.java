@@ -66,8 +66,8 @@ record ReplicaSetConfig(BsonDocument document) {
     }
 
     /**
-     * Returns the configuration after one removal, addition or promotion, or empty if none is possible now. The engine
-     * allows only one voter to change at a time.
+     * Returns the configuration after one removal, addition, promotion or demotion, or empty if none is possible now.
+     * The engine allows only one voter to change at a time.
      *
      * @param healthy the hosts that have copied the data, and may therefore receive a vote
      */
@@ -89,6 +89,13 @@ record ReplicaSetConfig(BsonDocument document) {
             }
             if (wanted.isVoter(node) && !votes(member) && healthy.contains(host(node)) && hasFreeVote(members)) {
                 members.set(members.indexOf(member), member(id(member), node, cluster(), true));
+                return Optional.of(with(members));
+            }
+        }
+        for (NodeId node : wanted.all()) {
+            BsonDocument member = find(node).orElseThrow();
+            if (!wanted.isVoter(node) && votes(member)) {
+                members.set(members.indexOf(member), member(id(member), node, cluster(), false));
                 return Optional.of(with(members));
             }
         }

@@ -44,6 +44,16 @@ class ReplicaSetConfigTest {
     }
 
     @Test
+    void voteMovesToItsNewMemberBeforeTheOldOneLosesIt() {
+        Members wanted = new Members(2, ids("abc"), ids("ac"));
+        ReplicaSetConfig promoted = ReplicaSetConfig.initial("x", new Members(1, ids("abc"), ids("ab")))
+                .next(wanted, Set.of("./c.sock"))
+                .orElseThrow();
+        assertThat(promoted).hasToString("./a.sock, ./b.sock, ./c.sock");
+        assertThat(promoted.next(wanted, Set.of()).orElseThrow()).hasToString("./a.sock, ./b.sock (no vote), ./c.sock");
+    }
+
+    @Test
     void recoveryMovesTheSurvivorsToTheNewCluster() {
         ReplicaSetConfig recovered =
                 ReplicaSetConfig.initial("lost", voters("abc")).replacedBy("new", voters("b"));
