@@ -1,5 +1,6 @@
 package io.shareddb.api.peer;
 
+import io.shareddb.cluster.member.RecoveryPlan;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.shareddb.api.admin.Json;
 import io.shareddb.api.admin.remote.ForwardedRequest;
@@ -58,6 +59,8 @@ import org.slf4j.LoggerFactory;
  * POST /v1/accounts    AccountQuery → AccountResponse from the local engine; 409 if it is not running
  * POST /v1/password    PasswordRequest → PasswordResult; 409 if this node is not the leader
  * POST /v1/marker      the sequence number that covers a new marker; 409 if the engine is not a replica set's primary
+ * POST /v1/candidate   "" → Candidate; 409 if this node is a voter or reaches one
+ * POST /v1/promote     RecoveryPlan → RecoveryPlan; 409 as for /v1/candidate
  * POST /v1/management  ForwardedRequest → ForwardedResponse; a management request for this node
  * GET  /v1/snapshot    an engine snapshot as rows, or as files with ?form=files; 503 if unavailable or busy
  * </pre>
@@ -128,6 +131,8 @@ public final class ClusterServer implements AutoCloseable {
                         "POST",
                         "/v1/fence",
                         exchange -> JsonResponses.sendJson(exchange, 200, Futures.await(service.writeFence())))
+                .blocking("POST", "/v1/candidate", operation(String.class, unused -> service.candidate()))
+                .blocking("POST", "/v1/promote", operation(RecoveryPlan.class, service::promote))
                 .blocking("POST", "/v1/management", this::handleManagement)
                 .blocking("GET", "/v1/snapshot", this::sendSnapshot)
                 .handler();

@@ -1,5 +1,8 @@
 package io.shareddb.api.peer;
 
+import io.shareddb.cluster.peer.OperationException;
+import io.shareddb.cluster.member.RecoveryPlan;
+import io.shareddb.cluster.recovery.ReplicaPromotion.Candidate;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.cluster.member.Member;
@@ -68,6 +71,16 @@ public interface ClusterService extends OperationService {
      * @throws io.shareddb.engine.admin.ProblemException if the endpoint rejects the request
      */
     ForwardedResponse handleForwarded(ForwardedRequest request) throws Exception;
+
+    /** Describes this replica for a promotion. The stage fails if this node is a voter or reaches one. Blocks. */
+    default CompletionStage<Candidate> candidate() {
+        return CompletableFuture.failedFuture(new OperationException("this node is not a replica"));
+    }
+
+    /** Restarts this replica as the first node of a promotion, under the conditions of {@link #candidate}. */
+    default CompletionStage<RecoveryPlan> promote(RecoveryPlan plan) {
+        return CompletableFuture.failedFuture(new OperationException("this node is not a replica"));
+    }
 
     /** Calls {@link io.shareddb.cluster.role.Role#confirmApplied}. */
     default CompletionStage<Boolean> confirmApplied(String position) {

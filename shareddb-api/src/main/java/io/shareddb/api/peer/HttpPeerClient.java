@@ -1,5 +1,7 @@
 package io.shareddb.api.peer;
 
+import io.shareddb.cluster.member.RecoveryPlan;
+import io.shareddb.cluster.recovery.ReplicaPromotion.Candidate;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.api.admin.Json;
@@ -225,6 +227,16 @@ public final class HttpPeerClient
     /** Calls {@link ClusterService#writeFence} on the leader. */
     public CompletionStage<WriteFence> writeFence(PeerAddress leader) {
         return send(leader, "POST", "/v1/fence", new byte[0], RESPONSE_TIMEOUT, WriteFence.class);
+    }
+
+    /** Calls {@link ClusterService#candidate} on a replica. */
+    public CompletionStage<Candidate> candidate(PeerAddress replica) {
+        return send(replica, "POST", "/v1/candidate", Json.toBytes(""), OPERATION_TIMEOUT, Candidate.class);
+    }
+
+    /** Calls {@link ClusterService#promote} on a replica. */
+    public CompletionStage<RecoveryPlan> promote(PeerAddress replica, RecoveryPlan plan) {
+        return send(replica, "POST", "/v1/promote", Json.toBytes(plan), OPERATION_TIMEOUT, RecoveryPlan.class);
     }
 
     /** Forwards a management API request to the node at {@code address}. */

@@ -1,5 +1,6 @@
 package io.shareddb.cluster.member;
 
+import io.shareddb.log.Position;
 import io.shareddb.log.NodeId;
 import java.util.List;
 import java.util.Optional;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param done whether all steps are complete
  * @param discardsAfter the last transaction of the chosen node's engine if a new history starts with its
  *     data, or null if the Raft log continues
+ * @param fork set in a promotion of replicas, in which each node applies the plan by itself; otherwise null
  */
 public record RecoveryPlan(
         String former,
@@ -27,8 +29,29 @@ public record RecoveryPlan(
         long term,
         String at,
         boolean done,
-        @Nullable Long discardsAfter) {
+        @Nullable Long discardsAfter,
+ @Nullable Fork fork) {
     private static final String DOCUMENT_NAME = "recovery";
+
+    /**
+     * The point at which promoted replicas leave the former cluster's history.
+     *
+     * @param end the last entry of the chosen node's log
+     * @param lastSeq the last transaction, or null if the engines replicate by themselves
+     * @param lastCommitMillis the time of the last commit on the former leader's clock, since 1970; 0 without a commit
+     */
+    public record Fork(Position end, @Nullable Long lastSeq, long lastCommitMillis) {
+        /**
+         * Returns whether the chosen log has each entry that another node may have applied. By Raft's leader
+         * completeness, the chosen log has all entries that were committed before its last term.
+         *
+         * @param last the last entry of the other node's log
+         * @param term the highest term that the other node has seen
+         */
+        public boolean covers(Position last, long term) {
+            return last.term() == end.term() ? last.index() <= end.index() : term <= end.term();
+        }
+    }
 
     public RecoveryPlan {
         voters = List.copyOf(voters);
@@ -49,7 +72,12 @@ public record RecoveryPlan(
 
     /** Returns a copy of this plan that is marked as done. */
     public RecoveryPlan asFinished() {
-        return new RecoveryPlan(former, successor, chosen, voters, term, at, true, discardsAfter);
+        return new RecoveryPlan(former, successor, chosen, voters, term, at, true, discardsAfter, fork);
+    }
+
+    /** Returns an unfinished copy of this plan with the given fork. */
+    public RecoveryPlan withFork(Fork newFork) {
+        return new RecoveryPlan(former, successor, chosen, voters, term, at, false, discardsAfter, newFork);
     }
 
     /**

@@ -488,15 +488,16 @@ public final class MembershipManager {
 
     /** Handles a report from another member of this cluster or of its successor. */
     public void onPeerReport(PeerReport report) {
+        if (report.promotes(formation.clusterId(), self.id())) {
+            return;
+        }
         Membership peerCluster = report.agreed();
-        if (peerCluster != null && peerCluster.replaces().contains(formation.clusterId())) {
+        if (peerCluster != null && report.leavesBehind(formation.clusterId(), self.id())) {
             log.error(
                     "{} reports that this cluster was recovered as {} without this node",
                     report.member().describe(),
                     peerCluster.clusterId());
-            removalListener.accept("was left behind: " + report.member().describe()
-                    + " reports that the cluster was recovered without this node after a quorum loss, so"
-                    + " the data on this node may differ");
+            removalListener.accept(report.describeLeftBehind());
             return;
         }
         Members peerMembers = report.log();

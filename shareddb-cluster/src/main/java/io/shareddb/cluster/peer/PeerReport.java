@@ -1,5 +1,7 @@
 package io.shareddb.cluster.peer;
 
+import io.shareddb.log.NodeId;
+import io.shareddb.cluster.member.RecoveryPlan;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.engine.EngineProbeResult;
@@ -24,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param secretFingerprint the fingerprint of the node's current {@code CLUSTER_SECRET}, or null if unknown
  * @param monitorVersion a number that changes whenever the node has news for the cluster monitors of its peers, or null
  *     if the node is too old to report it
+ * @param promotion the promotion of replicas that took the node into its current cluster, or null
  */
 public record PeerReport(
         String clusterName,
@@ -37,7 +40,25 @@ public record PeerReport(
         @Nullable Members log,
         List<Member> members,
         @Nullable String secretFingerprint,
-        @Nullable Long monitorVersion) {
+        @Nullable Long monitorVersion,
+        @Nullable RecoveryPlan promotion) {
+
+    /** Returns whether the reporting node's cluster has replaced {@code cluster}, and does not include {@code node}. */
+    public boolean leavesBehind(String cluster, NodeId node) {
+        return agreed != null && agreed.replaces().contains(cluster) && !promotes(cluster, node);
+    }
+
+    /** Returns whether the reporting node has left {@code cluster} in a promotion that includes {@code node}. */
+    public boolean promotes(String cluster, NodeId node) {
+        return promotion != null && promotion.former().equals(cluster) && promotion.voters().contains(node);
+    }
+
+    /** Returns the reason for the removal of a node that this report {@linkplain #leavesBehind leaves behind}. */
+    public String describeLeftBehind() {
+        return "was left behind: " + member.describe()
+                + " reports that the cluster was recovered without this node after a quorum loss, so"
+                + " the data on this node may differ";
+    }
 
     /** Returns a copy of this report with the given status. */
     public PeerReport withStatus(NodeStatus newStatus) {
@@ -53,6 +74,6 @@ public record PeerReport(
                 log,
                 members,
                 secretFingerprint,
-                monitorVersion);
+                monitorVersion, promotion);
     }
 }

@@ -1,5 +1,7 @@
 package io.shareddb.cluster.recovery;
 
+import io.shareddb.log.Position;
+import java.util.Objects;
 import io.shareddb.cluster.member.RecoveryPlan;
 import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
@@ -89,7 +91,7 @@ public record Recovery(List<Survivor> survivors, RecoveryPlan plan, boolean resu
         return new Recovery(
                 survivors,
                 new RecoveryPlan(
-                        chosen.membership().clusterId(), successor, chosen.id(), voters, term, startTime, false, null),
+                        chosen.membership().clusterId(), successor, chosen.id(), voters, term, startTime, false, null, null),
                 false);
     }
 
@@ -125,13 +127,32 @@ public record Recovery(List<Survivor> survivors, RecoveryPlan plan, boolean resu
                         0,
                         startTime,
                         false,
-                        seq),
+                        seq, null),
                 false);
+    }
+
+    /**
+     * Plans one stopped replica's part of a {@link ReplicaPromotion}.
+     *
+     * @throws RecoveryException if the replica's log has changed since the plan, so that the plan would lose commits
+     */
+    public static Recovery ofReplica(Survivor replica, RecoveryPlan plan) {
+        RecoveryPlan.Fork fork = Objects.requireNonNull(plan.fork());
+        boolean chosen = replica.id().equals(plan.chosen());
+        Position last = replica.lastPosition();
+        if (chosen ? !last.equals(fork.end()) : !fork.covers(last, replica.term())) {
+            throw new RecoveryException("a leader of the former cluster has reached " + replica.id() + " since the promotion was planned");
+        }
+        if (chosen && fork.lastSeq() != null) { // A running node numbers only the transactions known to be committed.
+            fork = new RecoveryPlan.Fork(last, replica.lastSeq(), replica.lastCommitMillis());
+        }
+        return new Recovery(List.of(replica), plan.withFork(fork), false);
     }
 
     private static Recovery resume(List<Survivor> survivors, RecoveryPlan unfinishedPlan) {
         List<NodeId> survivorIds = survivors.stream().map(Survivor::id).sorted().toList();
-        if (!survivorIds.equals(unfinishedPlan.voters())) {
+        boolean alone = unfinishedPlan.fork() != null && survivors.size() == 1;
+        if (!alone && !survivorIds.equals(unfinishedPlan.voters())) {
             throw new RecoveryException("the recovery started at " + unfinishedPlan.at()
                     + " was not finished; it used the directories of " + unfinishedPlan.voters()
                     + ", but these belong to " + survivorIds + " (expected: the same directories)");

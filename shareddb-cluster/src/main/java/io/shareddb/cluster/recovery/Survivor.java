@@ -116,6 +116,10 @@ public final class Survivor implements AutoCloseable {
         return history.seq();
     }
 
+    long lastCommitMillis() {
+        return history.timestampMillis();
+    }
+
     /** Returns the sequence number of the last transaction that the node's files show to be committed. */
     public long committedSeq() {
         return history.committedSeq();
@@ -169,6 +173,9 @@ public final class Survivor implements AutoCloseable {
         }
         if (plan.chosen().equals(id())) {
             log.forceMembers(plan.term(), plan.voters());
+        }
+        if (plan.fork() != null) {
+            ReplicaPromotion.markPromoted(store);
         }
         log.moveToCluster(plan.successor(), plan.term());
         LocalNode.moveToCluster(store, plan.former(), plan.successor());

@@ -44,7 +44,7 @@ public final class LogReplacement {
     private final Supplier<List<PeerStatus>> peers;
     private final RemovalClient removalClient;
     private final Runnable stepDown;
-    private final Consumer<LogReplacedException> onReplaced;
+    private final Consumer<RestartRequiredException> onReplaced;
     private final AtomicBoolean requestInFlight = new AtomicBoolean();
     private final AtomicBoolean completed = new AtomicBoolean();
     private volatile Optional<String> requestReason;
@@ -62,7 +62,7 @@ public final class LogReplacement {
             Supplier<List<PeerStatus>> peers,
             RemovalClient removalClient,
             Runnable stepDown,
-            Consumer<LogReplacedException> onReplaced) {
+            Consumer<RestartRequiredException> onReplaced) {
         this.localNode = localNode;
         this.peers = peers;
         this.removalClient = removalClient;
@@ -149,7 +149,7 @@ public final class LogReplacement {
         }
         try {
             NodeId newId = localNode.rotateId();
-            onReplaced.accept(new LogReplacedException(
+            onReplaced.accept(new RestartRequiredException(
                     localNode.id() + " was removed and rejoins as " + newId + ": " + requestReason.orElse("")));
         } catch (StateException e) {
             completed.set(false); // The disk write failed, so retry later.

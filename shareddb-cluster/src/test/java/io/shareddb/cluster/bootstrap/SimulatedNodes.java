@@ -202,7 +202,7 @@ final class SimulatedNodes {
                     null,
                     List.of(),
                     null,
-                    null));
+                    null, null));
         }
 
         @Override

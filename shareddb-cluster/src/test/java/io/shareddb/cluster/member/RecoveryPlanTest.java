@@ -21,7 +21,7 @@ class RecoveryPlanTest {
         formation = new Membership(
                 "c1", "shop", List.of(self, new Member(new NodeId("b"), "b", "127.0.0.1", 3308, 7073, 8009)));
         node.markFormed(node.acceptPlan(formation));
-        plan = new RecoveryPlan("c1", "c2", node.id(), List.of(node.id()), 8, "today", false, null);
+        plan = new RecoveryPlan("c1", "c2", node.id(), List.of(node.id()), 8, "today", false, null, null);
     }
 
     @Test

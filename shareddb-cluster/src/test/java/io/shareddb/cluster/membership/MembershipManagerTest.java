@@ -142,7 +142,7 @@ class MembershipManagerTest {
                 members,
                 List.of(),
                 null,
-                null);
+                null, null);
     }
 
     private static NodeStatus status(NodeState state) {
@@ -452,7 +452,7 @@ class MembershipManagerTest {
                 log.members,
                 List.of(),
                 null,
-                null);
+                null, null);
         manager.onPeerReport(report);
         assertThat(removals)
                 .singleElement()
@@ -466,11 +466,11 @@ class MembershipManagerTest {
     void nodeLeavesTheLogOnlyAfterItsEngineIsReleased() {
         setReachable(b, NodeState.FOLLOWING);
         setReachable(c, NodeState.FOLLOWING);
-        manager.beforeRemoval(node -> CompletableFuture.failedFuture(new OperationException("no primary")));
+        manager.beforeChange(change -> CompletableFuture.failedFuture(new OperationException("no primary")));
         assertThat(refusalMessage(manager.remove(c.id(), false))).isEqualTo("no primary");
 
         CompletableFuture<Void> released = new CompletableFuture<>();
-        manager.beforeRemoval(node -> released);
+        manager.beforeChange(change -> released);
         CompletionStage<Members> removal = manager.remove(c.id(), false);
         assertThat(log.changes).isEmpty();
         released.complete(null);
@@ -483,7 +483,7 @@ class MembershipManagerTest {
         setReachable(b, NodeState.FOLLOWING);
         setReachable(c, NodeState.FOLLOWING);
         CompletableFuture<Void> released = new CompletableFuture<>();
-        manager.beforeRemoval(node -> node.equals(c.id()) ? released : CompletableFuture.completedFuture(null));
+        manager.beforeChange(change -> change.node().equals(c.id()) ? released : CompletableFuture.completedFuture(null));
         CompletionStage<Members> slow = manager.remove(c.id(), false);
         assertThat(manager.remove(b.id(), false)).isCompleted();
 

@@ -99,7 +99,7 @@ class PeerStatusPollerTest {
                 null,
                 members,
                 null,
-                null);
+                null, null);
     }
 
     @Test

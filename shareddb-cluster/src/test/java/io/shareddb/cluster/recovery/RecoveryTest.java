@@ -1,5 +1,8 @@
 package io.shareddb.cluster.recovery;
 
+import io.shareddb.cluster.recovery.ReplicaPromotion.Candidate;
+import java.util.stream.Stream;
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -32,7 +35,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests recoveries on the files of stopped nodes. The cluster has four full voters, a witness and a replica. */
+/** Tests recoveries on the files of stopped nodes. The cluster has four full voters, a witness and two replicas. */
 class RecoveryTest {
     private final List<Node> nodes = new ArrayList<>();
     private final List<Survivor> opened = new ArrayList<>();
@@ -40,6 +43,7 @@ class RecoveryTest {
     private final Node second = addNode(NodeKind.FULL);
     private final Node witness = addNode(NodeKind.WITNESS);
     private final Node replica = addNode(NodeKind.REPLICA);
+    private final Node otherReplica = addNode(NodeKind.REPLICA);
 
     @TempDir
     Path directory;
@@ -180,6 +184,65 @@ class RecoveryTest {
         assertThat(plan(first).chosen().lastPosition()).isEqualTo(new Position(1, 2));
     }
 
+    @Test
+    void promotedReplicasContinueTheLongerLogAndAreFullNodesUntilTheirSettingChanges() throws IOException {
+        writeLog(replica, 1);
+        writeLog(otherReplica, 1, 2);
+        RecoveryPlan plan = promotion(candidate(replica, 1, 1, 1), candidate(otherReplica, 2, 2, 2)).plan();
+
+        Recovery.ofReplica(open(otherReplica), plan).apply();
+        Recovery.ofReplica(open(replica), plan).apply();
+
+        assertThat(open(otherReplica).members().voters()).containsExactly(replica.id(), otherReplica.id());
+        assertThat(open(replica).membership().clusterId()).isEqualTo("next");
+        assertThat(Stream.of(NodeKind.REPLICA, NodeKind.REPLICA, NodeKind.FULL, NodeKind.REPLICA)
+                        .map(configured -> ReplicaPromotion.resolveKind(replica.store(), configured)))
+                .containsExactly(NodeKind.FULL, NodeKind.FULL, NodeKind.FULL, NodeKind.REPLICA);
+    }
+
+    @Test
+    void replicaThatReceivedEntriesAfterThePlanIsNotPromoted() throws IOException {
+        RecoveryPlan plan = promotion(candidate(replica, 1, 1, 1), candidate(otherReplica, 1, 1, 1)).plan();
+
+        for (Node node : List.of(replica, otherReplica)) {
+            writeLog(node, 1, 1);
+            assertThatThrownBy(() -> Recovery.ofReplica(open(node), plan)).hasMessageContaining("since the promotion");
+        }
+    }
+
+    @Test
+    void replicaThatCannotContinueTheChosenLogIsLeftOut() {
+        Candidate chosen = candidate(replica, 2, 2, 900);
+        Candidate compacted = new Candidate(chosen.member(), 2, 500, chosen.fork());
+
+        assertThat(promotion(compacted, candidate(otherReplica, 2, 2, 499)).leftOut()).isEmpty();
+        assertThat(promotion(compacted, candidate(otherReplica, 2, 2, 498)).leftOut()).hasSize(1);
+        // The leader of term 3 may have committed entries of term 1 that the leader of term 2 never had.
+        assertThat(promotion(chosen, candidate(otherReplica, 3, 1, 950)).leftOut()).hasSize(1);
+    }
+
+    @Test
+    void interruptedPromotionResumesWithOneDirectory() throws IOException {
+        writeLog(replica, 1);
+        promotion(candidate(replica, 1, 1, 1), candidate(otherReplica, 1, 1, 1)).plan().write(replica.store());
+
+        plan(replica).apply();
+
+        assertThat(open(replica).members().voters()).containsExactly(replica.id(), otherReplica.id());
+    }
+
+    private static Candidate candidate(Node node, long term, long lastTerm, long lastIndex) {
+        return new Candidate(node.member(), term, 1, new RecoveryPlan.Fork(new Position(lastTerm, lastIndex), 0L, 0));
+    }
+
+    private static ReplicaPromotion promotion(Candidate... candidates) {
+        return ReplicaPromotion.of(List.of(candidates), Map.of(), "lost", "next", "noon");
+    }
+
+    private Survivor open(Node node) throws IOException {
+        return reopen(node).get(0);
+    }
+
     private Node addNode(NodeKind kind) {
         MemoryStateStore store = new MemoryStateStore();
         String name = "node" + nodes.size();
@@ -206,7 +269,7 @@ class RecoveryTest {
         local.acceptPlan(formation);
         local.markFormed(formation);
         List<NodeId> voters =
-                formation.ids().stream().filter(id -> !id.equals(replica.id())).toList();
+                formation.ids().stream().filter(id -> !id.equals(replica.id()) && !id.equals(otherReplica.id())).toList();
         try (Disk disk = DirectoryDisk.open(logOf(node));
                 SegmentLog log =
                         SegmentLog.open(disk, 1024, Runnable::run, Position.START, false, (entry, location) -> {})) {
@@ -226,14 +289,18 @@ class RecoveryTest {
         }
     }
 
-    /** Reopens the files, as each run of the command does. */
     private Recovery plan(Node... survivors) throws IOException {
+        return Recovery.of(reopen(survivors), Set.of(), "next", "noon");
+    }
+
+    /** Reopens the files, as each run of the command does. */
+    private List<Survivor> reopen(Node... survivors) throws IOException {
         closeSurvivors();
         for (Node node : survivors) {
             String name = node.member().name();
             opened.add(Survivor.open(name, node.store(), logOf(node), directory.resolve(name + "-index"), List.of()));
         }
-        return Recovery.of(opened, Set.of(), "next", "noon");
+        return opened;
     }
 
     private void assertRefused(String reason, Node... survivors) {

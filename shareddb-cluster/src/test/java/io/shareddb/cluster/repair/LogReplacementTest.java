@@ -27,7 +27,7 @@ class LogReplacementTest {
     private LocalNode local = LocalNode.open(disk, "node1");
     private final List<PeerStatus> peers = new ArrayList<>();
     private final List<RemoveRequest> requests = new ArrayList<>();
-    private final List<LogReplacedException> replaced = new ArrayList<>();
+    private final List<RestartRequiredException> replaced = new ArrayList<>();
     private Optional<String> refusal = Optional.empty();
     private boolean leaderResponds = true;
     private int stepDownCount;

@@ -127,6 +127,11 @@ final class FakeReplicaSetEngine implements ReplicaSetProcess, DataDirectory, Re
     }
 
     @Override
+    public long lastWriteMillis() {
+        return 0;
+    }
+
+    @Override
     public Optional<String> findSyncObstacle() {
         return Optional.empty();
     }

@@ -38,6 +38,9 @@ public interface ReplicaSetEngine extends Engine {
     /** Returns the current state. Fails if the engine does not respond within {@link #LEADER_READ_TIMEOUT}. */
     MemberState memberState();
 
+    /** Returns the time of a consistent member's last change, in milliseconds since 1970 on its primary's clock. */
+    long lastWriteMillis();
+
     /** Creates the replica set. Fails unless every member is reachable and has never had a configuration. */
     void initiate(Members members);
 

@@ -3,7 +3,7 @@ package io.shareddb.launcher;
 import io.netty.util.NetUtil;
 import io.shareddb.api.admin.backup.archive.RebuildException;
 import io.shareddb.cluster.member.NodeKind;
-import io.shareddb.cluster.repair.LogReplacedException;
+import io.shareddb.cluster.repair.RestartRequiredException;
 import io.shareddb.engine.NoEngineException;
 import io.shareddb.launcher.terminal.CommandException;
 import io.shareddb.launcher.terminal.ExitCodes;
@@ -113,7 +113,7 @@ final class ServerCommand implements Callable<Integer> {
                 if (failure instanceof NoEngineException) {
                     throw new CommandException(ExitCodes.CANNOT_START, failure);
                 }
-                if (!(failure instanceof LogReplacedException)) {
+                if (!(failure instanceof RestartRequiredException)) {
                     log.error("{} failed", config.nodeName(), failure);
                     return ExitCodes.NODE_FAILED;
                 }

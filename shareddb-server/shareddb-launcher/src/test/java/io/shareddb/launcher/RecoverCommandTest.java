@@ -155,7 +155,7 @@ class RecoverCommandTest {
                 null,
                 membership.members(),
                 null,
-                null);
+                null, null);
     }
 
     private void writeUpCredentials(String secret) throws IOException {
@@ -305,7 +305,7 @@ class RecoverCommandTest {
     void confirmedRecoveryResumesWithItsOriginalPlan() throws IOException {
         NodeId self = createSurvivor(CLOSED_PORT).ids().get(0);
         FileStateStore store = new FileStateStore(nodeDirectory);
-        RecoveryPlan plan = new RecoveryPlan("c1", "c2", self, List.of(self), 2, "noon", false, null);
+        RecoveryPlan plan = new RecoveryPlan("c1", "c2", self, List.of(self), 2, "noon", false, null, null);
         plan.write(store);
 
         assertThat(recover("--yes").out()).contains("Resuming the unfinished recovery of noon");

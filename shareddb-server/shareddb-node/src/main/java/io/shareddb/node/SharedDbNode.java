@@ -1,6 +1,6 @@
 package io.shareddb.node;
 
-import io.shareddb.cluster.repair.LogReplacedException;
+import io.shareddb.cluster.repair.RestartRequiredException;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.io.DaemonThreads;
@@ -159,11 +159,11 @@ public final class SharedDbNode implements AutoCloseable {
     }
 
     /**
-     * Returns whether the node has failed only because it had to discard its log. Close it then, and start a new node
-     * on the same directory at once. That node rejoins the cluster.
+     * Returns whether the node has failed only because it had to discard its log, or is being promoted. Close it then,
+     * and start a new node on the same directory at once. That node rejoins the cluster.
      */
     public boolean needsRestart() {
-        return runtime.failure().toCompletableFuture().getNow(null) instanceof LogReplacedException;
+        return runtime.failure().toCompletableFuture().getNow(null) instanceof RestartRequiredException;
     }
 
     /**

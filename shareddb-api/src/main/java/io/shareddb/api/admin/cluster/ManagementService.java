@@ -32,4 +32,6 @@ public interface ManagementService extends ClusterState, OperationService {
 
     /** Sends this node's address to the node at {@code address}, so that the other node requests to join. */
     CompletionStage<Member> announce(String address);
+
+    PromotionService promotions();
 }

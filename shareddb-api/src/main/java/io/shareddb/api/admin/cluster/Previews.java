@@ -1,5 +1,8 @@
 package io.shareddb.api.admin.cluster;
 
+import java.time.Instant;
+import java.util.Objects;
+import io.shareddb.cluster.recovery.ReplicaPromotion;
 import io.shareddb.api.admin.Preview;
 import io.shareddb.api.admin.monitor.ClusterView;
 import io.shareddb.api.admin.monitor.Health;
@@ -195,6 +198,24 @@ public final class Previews {
                         + " will be copied from another node. Writes continue.")
                 .warn("During the reseed, " + node.id() + " serves no reads: " + describeClients(node) + " connected.")
                 .build();
+    }
+
+    /** Previews a promotion. A replica that is left out may have more commits, so only {@code force} allows that. */
+    public static Preview promote(ReplicaPromotion promotion, boolean force) {
+        long lastCommitMillis = Objects.requireNonNull(promotion.plan().fork()).lastCommitMillis();
+        Preview.Builder preview = new Preview.Builder()
+                .ok("These replicas restart and become the only voters: " + String.join(", ", promotion.promoted()) + ".")
+                .warn("Commits after " + Instant.ofEpochMilli(lastCommitMillis) + " may be lost.")
+                .warn("If the former voters are running out of reach, two clusters accept writes.");
+        promotion.leftOut().forEach((name, reason) -> {
+            String text = name + " is left out, because " + reason + ".";
+            if (force) {
+                preview.warn(text);
+            } else {
+                preview.error(text + " Wait for that replica, or use force.");
+            }
+        });
+        return preview.build();
     }
 
     private static boolean canBecomeLeader(NodeView node) {

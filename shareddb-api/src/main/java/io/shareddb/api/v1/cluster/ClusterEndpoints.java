@@ -1,5 +1,12 @@
 package io.shareddb.api.v1.cluster;
 
+import java.time.Instant;
+import java.util.Objects;
+import io.shareddb.cluster.member.RecoveryPlan;
+import io.shareddb.cluster.peer.OperationException;
+import io.shareddb.api.admin.remote.Futures;
+import io.shareddb.cluster.recovery.ReplicaPromotion;
+import io.shareddb.api.admin.Preview;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.shareddb.api.admin.cluster.ClusterChanges;
@@ -28,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The endpoints that show and change the cluster and its nodes. Thread-safe. */
 public final class ClusterEndpoints implements EndpointGroup {
+    private final ManagementService service;
     private final ClusterMonitor monitor;
     private final OperationEndpoints operations;
     private final ClusterChanges changes;
@@ -41,6 +49,9 @@ public final class ClusterEndpoints implements EndpointGroup {
      */
     record Variable(String name, String value, @Nullable String others) {}
 
+    /** The promotion from which the cluster results. The OpenAPI document describes the fields. */
+    record Promoted(String formerCluster, String at, @Nullable String lastSeq, String lastCommitAt) {}
+
     public ClusterEndpoints(
             ManagementService service,
             ClusterMonitor monitor,
@@ -48,6 +59,7 @@ public final class ClusterEndpoints implements EndpointGroup {
             Supplier<NodeDetails> localDetails,
             NodeBroadcaster peers) {
         this.localDetails = localDetails;
+        this.service = service;
         this.peers = peers;
         this.monitor = monitor;
         this.operations = operations;
@@ -59,6 +71,8 @@ public final class ClusterEndpoints implements EndpointGroup {
         return List.of(
                 Endpoint.get("/v1/cluster", Scope.READ, request -> Response.json(monitor.view())),
                 Endpoint.post("/v1/cluster/switchover", Scope.OPERATE, this::switchover),
+                Endpoint.post("/v1/cluster/promotion", Scope.ADMIN, this::promote),
+                Endpoint.get("/v1/cluster/promotion", Scope.READ, request -> describePromotion()),
                 Endpoint.get(
                         "/v1/nodes",
                         Scope.READ,
@@ -99,6 +113,30 @@ public final class ClusterEndpoints implements EndpointGroup {
                 target.map(node -> "Switch over to " + node.id()).orElse("Switch over"),
                 target.map(NodeView::id).orElse(null),
                 progress -> changes.switchover(target.orElse(null), force, progress));
+    }
+
+    private Response promote(Request request) {
+        Preview preview;
+        try {
+            ReplicaPromotion promotion = service.promotions().plan();
+            preview = Previews.promote(promotion, request.flag("force"));
+            if (preview.allowed() && !request.dryRun()) {
+                Futures.await(service.promotions().start(promotion.plan()));
+            }
+        } catch (OperationException e) {
+            preview = new Preview.Builder().error(e.getMessage() + ".").build();
+        }
+        if (!request.dryRun()) {
+            preview.requireAllowed();
+        }
+        return Response.json(preview);
+    }
+
+    private Response describePromotion() {
+        RecoveryPlan plan = service.promotions().completed().orElseThrow(() -> new ProblemException(
+                new Problem(404, "not-promoted", "This node was not promoted", "ask a node that was a replica")));
+        RecoveryPlan.Fork fork = Objects.requireNonNull(plan.fork());
+        return Response.json(new Promoted(plan.former(), plan.at(), fork.lastSeq() == null ? null : fork.lastSeq().toString(), Instant.ofEpochMilli(fork.lastCommitMillis()).toString()));
     }
 
     private Response add(Request request) throws Exception {

@@ -1,5 +1,6 @@
 package io.shareddb.api.http.server;
 
+import io.shareddb.api.admin.cluster.PromotionService;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -131,7 +132,7 @@ class ManagementServerTest {
             Member member = new Member(ID, "peer", "127.0.0.1", 3308, 7072, 8009);
             NodeStatus status = NodeStatus.withoutEngine(NodeState.FOLLOWING, "", 1, null, 0);
             return new PeerReport(
-                    "shop", 2, member, null, true, null, null, status, null, List.of(), null, peer.reportVersion());
+                    "shop", 2, member, null, true, null, null, status, null, List.of(), null, peer.reportVersion(), null);
         }
 
         @Override
@@ -241,6 +242,11 @@ class ManagementServerTest {
     }
 
     private class Service implements ManagementService {
+        @Override
+        public PromotionService promotions() {
+            throw new UnsupportedOperationException();
+        }
+
         @Override
         public String clusterName() {
             return "shop";

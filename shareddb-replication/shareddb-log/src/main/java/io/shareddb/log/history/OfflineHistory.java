@@ -52,6 +52,11 @@ public final class OfflineHistory implements Consumer<LogEntry> {
         return sequencer.seq();
     }
 
+    /** Returns the capture time of transaction {@link #seq}, in milliseconds since 1970; 0 before the first. */
+    public long timestampMillis() {
+        return sequencer.commitPoint().timestampMillis();
+    }
+
     /**
      * Returns the last transaction that the node recorded as committed. Later transactions may have been committed too.
      * The result exceeds {@link #seq} if the log has lost transactions.

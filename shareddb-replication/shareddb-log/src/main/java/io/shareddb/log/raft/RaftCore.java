@@ -443,6 +443,10 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         return store.latestSnapshot();
     }
 
+    Position lastPosition() {
+        return new Position(node.state().log().lastLogOrSnapshotTerm(), node.state().log().lastLogOrSnapshotIndex());
+    }
+
     void compact(long index) {
         if (!stopped) {
             try {

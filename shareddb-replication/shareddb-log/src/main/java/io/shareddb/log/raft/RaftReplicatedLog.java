@@ -316,6 +316,12 @@ public final class RaftReplicatedLog implements ReplicatedLog {
         return submit(future, running -> future.complete(running.latestSnapshot()));
     }
 
+    /** Returns the position of this node's last entry, committed or not. */
+    public CompletionStage<Position> lastPosition() {
+        CompletableFuture<Position> future = new CompletableFuture<>();
+        return submit(future, running -> future.complete(running.lastPosition()));
+    }
+
     @Override
     public CompletionStage<LogStart> currentSnapshot() {
         CompletableFuture<LogStart> future = new CompletableFuture<>();

@@ -85,6 +85,8 @@ public abstract class HostileObjectsContract {
     private static final Set<String> MAY_FAIL = Set.of(
             "addNode",
             "removeNode",
+            "promoteReplicas",
+            "getPromotion",
             "cancelOperation",
             "getOutcome",
             "getPreview",

@@ -64,6 +64,10 @@ abstract class ChangeCommand extends ApiCommand {
 
     /** Asks the user to confirm a destructive change. Throws if the user declines or there is no terminal. */
     void confirm(String consequence, Terminal terminal) {
+        askToConfirm(consequence, terminal);
+    }
+
+    static void askToConfirm(String consequence, Terminal terminal) {
         String input = terminal.prompt(consequence + " Type yes to continue: ")
                 .orElseThrow(() -> new CommandException(
                         ExitCodes.USAGE,
@@ -84,7 +88,7 @@ abstract class ChangeCommand extends ApiCommand {
         return ExitCodes.OK;
     }
 
-    private static int printDryRun(JsonNode response, Output output) {
+    static int printDryRun(JsonNode response, Output output) {
         boolean allowed = response.path("allowed").asBoolean();
         StringBuilder text = new StringBuilder(
                 allowed ? "The change is possible. This dry run changed nothing." : "The change is not possible.");

@@ -42,6 +42,7 @@ final class ClusterCommands {
                 new Switchover(),
                 new Check(),
                 new Restore(),
+                new PromoteCommand(),
                 recover);
     }
 

@@ -1,5 +1,9 @@
 package io.shareddb.node.member;
 
+import io.shareddb.cluster.member.RecoveryPlan.Fork;
+import io.shareddb.cluster.recovery.ReplicaPromotion.Candidate;
+import io.shareddb.cluster.recovery.ReplicaPromotion;
+import io.shareddb.log.history.CommitPoint;
 import io.shareddb.api.admin.check.CheckedEngine;
 import io.shareddb.api.admin.check.PendingDdlChecks;
 import io.shareddb.api.peer.HttpPeerClient;
@@ -126,7 +130,7 @@ public final class ClusterMember implements AutoCloseable {
     private static final Duration STORAGE_POLL_INTERVAL = Duration.ofSeconds(1);
 
     private final MemberDirectory directory;
-    private final ReplicatedLog log;
+    private final RaftReplicatedLog log;
     private final LogHistory history;
     private final PendingDdlChecks pendingDdlChecks;
     private final Optional<NodeHistory> nodeHistory;
@@ -642,6 +646,32 @@ public final class ClusterMember implements AutoCloseable {
     /** Returns false if this node has an engine whose family has no self-check. */
     public boolean supportsSelfCheck() {
         return replication.isEmpty() || capabilities().checksummer().isPresent();
+    }
+
+    /**
+     * Describes this replica for a promotion. Blocks while it asks the engine.
+     *
+     * @throws OperationException if this node is a voter, or is in contact with one
+     */
+    public CompletionStage<Candidate> candidate() {
+        Member self = member(localId).orElseThrow();
+        if (!logStarted) {
+            throw new OperationException(self.name() + " has not started its Raft log");
+        }
+        LogState state = log.state();
+        if (state.leader().isPresent()) {
+            throw new OperationException(self.name() + " is in contact with a leader, so no promotion is needed");
+        }
+        if (state.members().isVoter(localId)
+                || peers().stream().anyMatch(peer -> peer.reachable() && state.members().isVoter(peer.member().id()))) {
+            throw new OperationException(self.name() + " is a voter or reaches one" + ReplicaPromotion.VOTER_ADVICE);
+        }
+        CommitPoint committed = history.committed();
+        Optional<Long> ownWrite = engine.filter(ReplicaSetProcess.class::isInstance)
+                .map(process -> ((ReplicaSetProcess) process).administer().lastWriteMillis());
+        return log.lastPosition().thenApply(end -> new Candidate(self, state.term(), state.firstIndex(),
+                ownWrite.map(millis -> new Fork(end, null, millis))
+                        .orElse(new Fork(end, committed.seq(), committed.timestampMillis()))));
     }
 
     public MembershipManager membershipManager() {

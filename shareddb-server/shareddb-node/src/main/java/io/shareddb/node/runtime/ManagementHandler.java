@@ -1,5 +1,6 @@
 package io.shareddb.node.runtime;
 
+import io.shareddb.api.admin.cluster.PromotionService;
 import io.shareddb.api.admin.cluster.ManagementService;
 import io.shareddb.api.peer.HttpPeerClient;
 import io.shareddb.cluster.member.LocalNode;
@@ -29,7 +30,7 @@ record ManagementHandler(
         LocalNode local,
         CurrentMember current,
         Supplier<NodeStatus> statusSource,
-        HttpPeerClient peerClient)
+        HttpPeerClient peerClient, PromotionService promotions)
         implements ManagementService {
 
     @Override

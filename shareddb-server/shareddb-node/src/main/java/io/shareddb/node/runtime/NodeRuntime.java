@@ -1,5 +1,6 @@
 package io.shareddb.node.runtime;
 
+import io.shareddb.cluster.recovery.ReplicaPromotion;
 import io.netty.util.NetUtil;
 import io.shareddb.api.http.HttpServer.HttpBindException;
 import io.shareddb.api.peer.ClusterServer;
@@ -105,6 +106,7 @@ public final class NodeRuntime implements AutoCloseable {
     private final Set<PeerAddress> announcedPeers = ConcurrentHashMap.newKeySet();
     private final Discovery discovery;
     private final HttpPeerClient peerClient;
+    private final Promoter promoter;
     private final NodeEngineFactory engineFactory;
     private final EngineProbe engineProbe;
     private final Bootstrap.BootstrapEngine bootstrapEngine;
@@ -137,7 +139,7 @@ public final class NodeRuntime implements AutoCloseable {
             config = settings.current();
             allowList = AddressAllowList.of(config.access().allowedClients());
             local = LocalNode.open(store, config.nodeName());
-            self = self(config, local);
+            self = self(config, local, ReplicaPromotion.resolveKind(store, config.cluster().kind()));
             trust = NodeTrust.of(config);
             secretFingerprint = trust.fingerprint();
             Discovery listedPeers = Peers.discovery(config.cluster(), closer);
@@ -147,6 +149,8 @@ public final class NodeRuntime implements AutoCloseable {
                 return all;
             };
             peerClient = closer.register("peer client", new HttpPeerClient(self.id(), trust.tls()));
+            promoter = new Promoter(local, store, member, peerClient, failure::complete);
+            closer.register("promotion", () -> promoter.applyPending(layout, config.engineProvider()));
             engineFactory = new NodeEngineFactory(config, layout);
             engineProbe = closer.register(
                     "engine probe",
@@ -184,7 +188,7 @@ public final class NodeRuntime implements AutoCloseable {
                     new ManagementApi.Node(
                             settings,
                             new ManagementHandler(
-                                    config.cluster().name(), self, local, member, this::status, peerClient),
+                                    config.cluster().name(), self, local, member, this::status, peerClient, promoter),
                             member,
                             proxy,
                             view,
@@ -203,7 +207,7 @@ public final class NodeRuntime implements AutoCloseable {
                             management.audit(),
                             management.monitor().idleDetector()));
             ClusterService peerHandler = new PeerHandler(
-                    self, member, this::report, bootstrap, announcedPeers, proxy, management.server(), peerClient);
+                    self, member, this::report, bootstrap, announcedPeers, proxy, management.server(), peerClient, promoter);
             PendingConnections pending = new PendingConnections(SharedPort.MAX_PENDING);
             ClusterServer clusterApi = closer.register(
                     "cluster API",
@@ -251,7 +255,10 @@ public final class NodeRuntime implements AutoCloseable {
         return node;
     }
 
-    private static Member self(NodeConfig config, LocalNode local) {
+    private static Member self(NodeConfig config, LocalNode local, NodeKind kind) {
+        if (kind != config.cluster().kind()) {
+            log.warn("{} was promoted, and ignores NODE_KIND=replica; set NODE_KIND=full", config.nodeName());
+        }
         Ports ports = config.ports();
         return new Member(
                 local.id(),
@@ -259,8 +266,7 @@ public final class NodeRuntime implements AutoCloseable {
                 ports.advertiseHost(),
                 ports.advertisedClient(),
                 ports.advertisedCluster(),
-                ports.admin(),
-                config.cluster().kind());
+                ports.admin(), kind);
     }
 
     private InetSocketAddress address(int port) {
@@ -349,6 +355,7 @@ public final class NodeRuntime implements AutoCloseable {
             if (!isWitness()) {
                 engineFactory.checkBinaries();
             }
+            promoter.checkNotReplaced();
             if (local.removalReason().isPresent()) {
                 inactiveReason =
                         new RemovedException(self.id(), local.removalReason().get()).getMessage();
@@ -398,6 +405,7 @@ public final class NodeRuntime implements AutoCloseable {
             initialData.watch(joined);
             joined.role().addListener(management.monitor().roleListener());
             joined.addPeerListener(management.monitor()::onPeerReport);
+            joined.addPeerListener(promoter::onPeerReport);
             joined.start();
         } catch (InterruptedException e) {
             log.debug("{} was closed before it became a member", config.nodeName());
@@ -486,7 +494,7 @@ public final class NodeRuntime implements AutoCloseable {
                         .orElse(null),
                 member.members(),
                 secretFingerprint,
-                management.monitor().reportVersion());
+                management.monitor().reportVersion(), promoter.completed().orElse(null));
     }
 
     /** Returns the current role, which the listener may not have received yet. Does not block. */

@@ -1,5 +1,7 @@
 package io.shareddb.node.runtime;
 
+import io.shareddb.cluster.member.RecoveryPlan;
+import io.shareddb.cluster.recovery.ReplicaPromotion.Candidate;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.api.http.server.ManagementServer;
@@ -48,7 +50,7 @@ record PeerHandler(
         Set<PeerAddress> announcedPeers,
         NodeProxy proxy,
         ManagementServer management,
-        HttpPeerClient peers)
+        HttpPeerClient peers, Promoter promoter)
         implements ClusterService {
     private static final int MAX_ANNOUNCED_PEERS = 20;
 
@@ -110,6 +112,16 @@ record PeerHandler(
     @Override
     public CompletionStage<WriteFence> writeFence() {
         return member.call(ClusterMember::writeFence);
+    }
+
+    @Override
+    public CompletionStage<Candidate> candidate() {
+        return member.call(ClusterMember::candidate);
+    }
+
+    @Override
+    public CompletionStage<RecoveryPlan> promote(RecoveryPlan plan) {
+        return promoter.start(plan);
     }
 
     @Override

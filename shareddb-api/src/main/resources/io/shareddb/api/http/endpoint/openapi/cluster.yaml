@@ -23,6 +23,33 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Previewed"}
         "202": {$ref: "#/components/responses/Started"}
+  /v1/cluster/promotion:
+    post:
+      summary: Turn the replicas into the cluster after the loss of all voters
+      operationId: promoteReplicas
+      x-scope: admin
+      parameters:
+        - {$ref: "#/components/parameters/DryRun"}
+        - {name: force, in: query, description: Leave out the replicas that are unavailable., schema: {type: boolean}}
+      responses:
+        "200": {description: "The checks. Except in a dry run, the replicas are restarting.", content: {application/json: {schema: {$ref: "#/components/schemas/Preview"}}}}
+    get:
+      summary: Get the last commit that this node's promotion kept
+      operationId: getPromotion
+      x-scope: read
+      responses:
+        "200":
+          description: The promotion
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [formerCluster, at, lastSeq, lastCommitAt]
+                properties:
+                  formerCluster: {type: string, description: The ID of the replaced cluster.}
+                  at: {type: string, format: date-time}
+                  lastSeq: {type: [string, "null"], description: "The last kept transaction, or null on MongoDB."}
+                  lastCommitAt: {type: string, format: date-time, description: Its time on the former leader's clock.}
   /v1/nodes:
     get:
       summary: List the nodes

@@ -101,6 +101,11 @@ final class MongoEngine implements ReplicaSetEngine {
         };
     }
 
+    @Override
+    public long lastWriteMillis() {
+        return server.admin("replSetGetStatus").getDocument("optimes").getDateTime("lastAppliedWallTime").getValue();
+    }
+
     private static String describeSync(BsonDocument sync) {
         BsonInt32 none = new BsonInt32(0);
         long millisLeft =
