@@ -26,6 +26,9 @@ class CliReferenceTest {
     private static final Set<String> SETTING_FLAGS =
             Arrays.stream(Setting.values()).map(Setting::flag).collect(Collectors.toSet());
 
+    /** The page describes these options of a change once, and otherwise names them only in the synopsis. */
+    private static final List<String> CHANGE_FLAGS = List.of("--dry-run", "--wait", "--yes");
+
     private final CommandLine shareddb = Main.commandLine();
 
     @Test
@@ -38,7 +41,7 @@ class CliReferenceTest {
                 "cli.md",
                 getClass(),
                 Map.of(
-                        "common options", argumentTable(common),
+                        "common options", argumentList(common),
                         "exit codes", exitCodes(),
                         "overview", overview(),
                         "commands", sections()));
@@ -77,14 +80,14 @@ class CliReferenceTest {
     }
 
     private String overview() {
-        return table(
-                List.of("Command", "Purpose"),
-                commands()
-                        .map(command -> List.of(
-                                "[" + code(name(command)) + "](#"
-                                        + name(command).replace(' ', '-') + ")",
-                                markdown(command.usageMessage().description()[0])))
-                        .toList());
+        return HelpLayout.SECTIONS.stream()
+                .map(section -> "- " + section.title() + ": "
+                        + commands(section).map(CliReferenceTest::link).collect(Collectors.joining(", ")))
+                .collect(Collectors.joining("\n"));
+    }
+
+    private static String link(CommandSpec command) {
+        return "[" + code(name(command)) + "](#" + name(command).replace(' ', '-') + ")";
     }
 
     private String sections() {
@@ -96,9 +99,13 @@ class CliReferenceTest {
         return text.toString();
     }
 
-    private static String describe(CommandSpec command) {
+    private String describe(CommandSpec command) {
         StringBuilder text =
                 new StringBuilder("### " + name(command) + "\n\n```text\n" + command.qualifiedName() + " [OPTIONS]");
+        command.options().stream()
+                .filter(this::isChangeOption)
+                .sorted(Comparator.comparing(OptionSpec::longestName))
+                .forEach(option -> text.append(" [").append(label(option)).append(']'));
         command.positionalParameters().forEach(parameter -> text.append(' ').append(label(parameter)));
         text.append("\n```\n\n");
         for (String paragraph : command.usageMessage().description()) {
@@ -108,10 +115,10 @@ class CliReferenceTest {
         if (hasSettings) {
             text.append("Every [setting](settings.md) except the secrets is also an option of this command.\n\n");
         }
-        text.append(argumentTable(Stream.<ArgSpec>concat(
+        text.append(argumentList(Stream.<ArgSpec>concat(
                         command.positionalParameters().stream(),
                         command.options().stream()
-                                .filter(option -> !option.usageHelp() && !isCommon(option))
+                                .filter(option -> !option.usageHelp() && !isCommon(option) && !isChangeOption(option))
                                 .filter(option -> !hasSettings || !SETTING_FLAGS.contains(option.longestName()))
                                 .sorted(Comparator.comparingInt(OptionSpec::order)))
                 .toList()));
@@ -134,12 +141,21 @@ class CliReferenceTest {
                         && option.longestName().equals("--output"));
     }
 
-    private static String argumentTable(List<ArgSpec> arguments) {
-        return table(
-                List.of("Argument or option", "Description"),
-                arguments.stream()
-                        .map(argument -> List.of(code(label(argument)), description(argument)))
-                        .toList());
+    /** Returns whether {@code option} has its usual meaning, which is the one that it has in a restore. */
+    private boolean isChangeOption(OptionSpec option) {
+        CommandSpec restore = Objects.requireNonNull(
+                        command("cluster").getSubcommands().get("restore"))
+                .getCommandSpec();
+        return CHANGE_FLAGS.contains(option.longestName())
+                && description(option).equals(description(restore.findOption(option.longestName())));
+    }
+
+    private static String argumentList(List<ArgSpec> arguments) {
+        return arguments.isEmpty()
+                ? ""
+                : arguments.stream()
+                        .map(argument -> "- " + code(label(argument)) + ": " + description(argument))
+                        .collect(Collectors.joining("\n", "", "\n\n"));
     }
 
     private static String label(ArgSpec argument) {

@@ -27,6 +27,9 @@ class SettingsReferenceTest {
     private static String section(Setting.Group group) {
         List<List<String>> rows = Arrays.stream(Setting.values())
                 .filter(setting -> setting.group() == group)
+                // The row of a setting already names its file form.
+                .filter(setting -> Arrays.stream(Setting.values())
+                        .noneMatch(other -> setting.name().equals(other.name() + "_FILE")))
                 .map(setting -> List.of(
                         code(setting.name()),
                         codeList(List.of(setting.defaultText().split(",", -1))),
