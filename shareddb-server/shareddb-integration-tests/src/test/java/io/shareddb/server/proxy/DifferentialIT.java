@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tests that statements get the same response packets from an engine, through the leader and through a follower. The
- * comparison covers columns, rows, status, insert ids, counts, warnings and errors. {@code docs/reference/limits.md}
+ * comparison covers columns, rows, status, insert ids, counts, warnings and errors. {@code docs/reference/mysql.md}
  * lists the exceptions.
  *
  * <p>Both proxies use the same engine. A local read therefore sees writes on the other connection immediately, and

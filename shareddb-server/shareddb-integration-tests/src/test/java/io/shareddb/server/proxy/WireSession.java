@@ -226,7 +226,7 @@ final class WireSession implements AutoCloseable {
 
         /**
          * Formats an OK packet. Omits the optimizer's flags, which depend on statistics, and the differences in session
-         * tracking that {@code docs/reference/limits.md} lists.
+         * tracking that {@code docs/reference/mysql.md} lists.
          */
         private String format(OkPacket ok) {
             List<SessionChange> changes =

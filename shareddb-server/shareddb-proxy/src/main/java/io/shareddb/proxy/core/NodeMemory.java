@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * The memory budgets that all sessions of a proxy share. Thread-safe.
  *
  * <p>A command waits until its budget has room. In contrast, exceeding the limit on retained state, such as prepared
- * statements, is an error, because waiting would not free anything. {@code docs/reference/limits.md} lists the budgets.
+ * statements, is an error, because waiting would not free anything. {@code docs/reference/files.md} lists the budgets.
  */
 public final class NodeMemory {
 

@@ -9,7 +9,7 @@ import static io.shareddb.engine.mysql.sql.RefusalTableBuilder.STORAGE_ENGINE_RE
 import io.shareddb.engine.mysql.sql.RefusalTable;
 import io.shareddb.engine.mysql.sql.RefusalTableBuilder;
 
-/** The statements refused on MariaDB, as listed in {@code docs/reference/limits.md}. */
+/** The statements refused on MariaDB, as listed in {@code docs/reference/mysql.md}. */
 final class RefusedStatements {
     static final RefusalTable TABLE = new RefusalTableBuilder("MariaDB")
             .statements("START STOP", "ALL", REPLICATION_REASON)

@@ -5,7 +5,7 @@ import static io.shareddb.engine.mysql.sql.RefusalTableBuilder.REPLICATION_REASO
 import io.shareddb.engine.mysql.sql.RefusalTable;
 import io.shareddb.engine.mysql.sql.RefusalTableBuilder;
 
-/** The statements refused on MySQL, as listed in {@code docs/reference/limits.md}. */
+/** The statements refused on MySQL, as listed in {@code docs/reference/mysql.md}. */
 final class RefusedStatements {
     private static final String GTID_REASON =
             "the engine assigns transaction ids, and the cluster identifies transactions by them";
