@@ -1,4 +1,4 @@
-// Lists the objects of $DATABASE that mongorestore would change or reject. docs/how-to/migrate.md has the steps.
+// Lists the objects of $DATABASE that mongorestore would change or reject. See docs/how-to/move-mongodb.md.
 const source = db.getSiblingDB(process.env.DATABASE);
 const obstacles = [];
 

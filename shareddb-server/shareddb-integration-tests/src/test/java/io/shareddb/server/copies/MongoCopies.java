@@ -159,7 +159,7 @@ final class MongoCopies implements CopyFamily {
     /** Runs the guide's block that contains {@code text}, and returns its output if it fails. */
     private static Optional<String> failure(List<String> shell, String text, Path directory) throws Exception {
         List<String> command = new ArrayList<>(shell);
-        command.add(Guide.block("migrate.md", text));
+        command.add(Guide.block("move-mongodb.md", text));
         Programs.Result result = Programs.execute(directory, "", command);
         return result.exitCode() == 0 ? Optional.empty() : Optional.of(result.output());
     }
