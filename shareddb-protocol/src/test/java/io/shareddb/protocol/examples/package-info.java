@@ -1,4 +1,4 @@
-/** Usage examples for the codec: a small server and a small client. The README quotes them. */
+/** Usage examples for the codec: a small server and a small client. The README refers to them. */
 @NullMarked
 package io.shareddb.protocol.examples;
 
