@@ -131,7 +131,8 @@ final class RebootstrapRules {
                     + ", but the peers are members of cluster " + cluster.clusterId()
                     + ". The engine was not changed. Check ENGINE_HOST, ENGINE_PORT and PEERS");
         }
-        return !self.kind().votes() || adopt.equals(cluster.clusterId())
+        boolean neverVoted = !self.kind().votes() && !previous.voters().contains(previous.node());
+        return neverVoted || adopt.equals(cluster.clusterId())
                 ? Optional.empty()
                 : Optional.of("the cluster was recovered without node " + previous.node() + ", whose engine may hold"
                         + " transactions that the cluster lacks. Dump the engine if you need them, then set ADOPT="

@@ -438,7 +438,7 @@ public final class MembershipManager {
             NodeId id = peer.member().id();
             if (members.contains(id)
                     && !members.isVoter(id)
-                    && isReadyForPromotion(peer, current)
+                    && peer.member().kind().votes() && hasCaughtUp(peer, current)
                     && promotable.test(id)) {
                 return new MemberChange(Kind.PROMOTE, id, members.index());
             }
@@ -457,21 +457,23 @@ public final class MembershipManager {
                 .orElse(null);
     }
 
-    /** A wrong setting on all nodes must not leave each commit on one disk, so two reachable voters remain. */
+    /** A wrong setting must neither stop writes nor end failover, so a working quorum with two engines remains. */
     private boolean shouldDemote(PeerStatus peer, LogState current) {
-        NodeId id = peer.member().id();
-        return self.kind() == NodeKind.FULL
-                && peer.member().kind() == NodeKind.REPLICA
-                && peer.reachable()
-                && current.committedMembers().isVoter(id)
-                && hasQuorumWithout(current, id)
-                && countLiveVoters(current, id) >= Math.min(2, settings.size());
+        Members members = current.committedMembers();
+        if (self.kind() != NodeKind.FULL || peer.member().kind().votes() || !peer.reachable() || !members.isVoter(peer.member().id())) {
+            return false;
+        }
+        List<PeerStatus> staying = peers.get().stream()
+                .filter(other -> !other.member().id().equals(peer.member().id()))
+                .filter(other -> members.isVoter(other.member().id()) && hasCaughtUp(other, current))
+                .toList();
+        return (staying.size() + 1) * 2 > members.voters().size() - 1
+                && (settings.size() == 1 || staying.stream().anyMatch(MembershipManager::hasEngine));
     }
 
-    private static boolean isReadyForPromotion(PeerStatus peer, LogState current) {
+    private static boolean hasCaughtUp(PeerStatus peer, LogState current) {
         long match = current.matchIndex().getOrDefault(peer.member().id(), 0L);
-        return peer.member().kind().votes()
-                && peer.reachable()
+        return peer.reachable()
                 && peer.lastKnown() != null
                 && peer.lastKnown().state() == NodeState.FOLLOWING
                 && current.commitIndex() - match <= MAX_PROMOTION_LAG_ENTRIES;

@@ -143,6 +143,9 @@ public record Recovery(List<Survivor> survivors, RecoveryPlan plan, boolean resu
         if (chosen ? !last.equals(fork.end()) : !fork.covers(last, replica.term())) {
             throw new RecoveryException("a leader of the former cluster has reached " + replica.id() + " since the promotion was planned");
         }
+        replica.incompleteReason().filter(reason -> chosen).ifPresent(reason -> {
+            throw new RecoveryException(reason);
+        });
         if (chosen && fork.lastSeq() != null) { // A running node numbers only the transactions known to be committed.
             fork = new RecoveryPlan.Fork(last, replica.lastSeq(), replica.lastCommitMillis());
         }

@@ -1,5 +1,6 @@
 package io.shareddb.cluster.recovery;
 
+import java.util.function.Predicate;
 import io.shareddb.log.Position;
 import io.shareddb.log.NodeId;
 import io.shareddb.cluster.peer.NodeStatus;
@@ -22,7 +23,7 @@ import java.util.List;
  * them has left the former one. Two plans for the same replicas therefore cannot both succeed.
  *
  * @param promoted the names of the future voters
- * @param leftOut the names of the other replicas, each with the reason
+ * @param leftOut the names of the other replicas and of nodes that may be running, each with the reason
  */
 public record ReplicaPromotion(RecoveryPlan plan, List<String> promoted, Map<String, String> leftOut) {
     /** The end of a refusal that names a running voter. */
@@ -49,18 +50,23 @@ public record ReplicaPromotion(RecoveryPlan plan, List<String> promoted, Map<Str
      * Chooses a log, and the replicas that can continue it.
      *
      * @param candidates at least one replica of the cluster {@code former}
-     * @param unavailable the names of the remaining replicas, each with the reason
+     * @param unavailable the nodes that are already known to be left out
      * @param successor a random id for the new cluster
      * @param startTime the current time in human-readable form
      */
     public static ReplicaPromotion of(
             List<Candidate> candidates, Map<String, String> unavailable, String former, String successor, String startTime) {
-        Candidate chosen = Collections.max(candidates, MOST_ADVANCED);
+        long newestWrite = candidates.stream().mapToLong(candidate -> candidate.fork().lastCommitMillis()).max().orElseThrow();
+        // Engines that replicate by themselves could elect a lagging member, and roll the other members back.
+        Predicate<Candidate> lags = candidate -> candidate.fork().lastSeq() == null && candidate.fork().lastCommitMillis() < newestWrite;
+        Candidate chosen = candidates.stream().filter(lags.negate()).max(MOST_ADVANCED).orElseThrow();
         Map<String, String> leftOut = new TreeMap<>(unavailable);
         Map<NodeId, String> voters = new TreeMap<>();
         for (Candidate candidate : candidates) {
             Position last = candidate.fork().end();
-            if (chosen.fork().covers(last, candidate.term()) && last.index() >= chosen.firstIndex() - 1) {
+            if (lags.test(candidate)) {
+                leftOut.put(candidate.member().name(), "its engine is still catching up with another replica");
+            } else if (chosen.fork().covers(last, candidate.term()) && last.index() >= chosen.firstIndex() - 1) {
                 voters.put(candidate.member().id(), candidate.member().name());
             } else {
                 leftOut.put(candidate.member().name(), "its Raft log is too far behind");
@@ -73,12 +79,16 @@ public record ReplicaPromotion(RecoveryPlan plan, List<String> promoted, Map<Str
                 Collections.unmodifiableMap(leftOut));
     }
 
-    /** Returns why the replica with this status cannot be promoted, or empty if it can. */
-    public static Optional<String> findObstacle(NodeStatus status) {
+    /**
+     * Returns why the replica with this status cannot be promoted, or empty if it can.
+     *
+     * @param replicaSet whether the engines replicate by themselves, so that the log cannot complete their data
+     */
+    public static Optional<String> findObstacle(NodeStatus status, boolean replicaSet) {
         boolean usable = switch (status.state()) {
             case FOLLOWING, STALLED, DRAINING -> !status.conditions().contains(NodeStatus.Condition.HALTED);
             // After a restart without a leader, the engine can be ahead of the commits that the node knows of.
-            case STARTING -> status.engine() != null && status.conditions().isEmpty();
+            case STARTING -> !replicaSet && status.engine() != null && status.conditions().isEmpty();
             case LEADING, RESEEDING, STOPPED, FAILED -> false;
         };
         return usable ? Optional.empty() : Optional.of("it is " + status.state() + ": " + status.reason());

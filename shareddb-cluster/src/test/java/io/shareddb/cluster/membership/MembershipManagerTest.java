@@ -99,9 +99,12 @@ class MembershipManagerTest {
     }
 
     @Test
-    void voterThatRestartsAsAReplicaLosesItsVoteWhileTwoReachableVotersRemain() {
+    void voterThatRestartsAsAReplicaLosesItsVoteWhileTwoWorkingVotersRemain() {
+        log.matchIndexes.putAll(Map.of(b.id(), log.commitIndex, c.id(), log.commitIndex));
         setReachable(member("b", 2, NodeKind.REPLICA), NodeState.FOLLOWING);
-        setUnreachable(c, Duration.ofSeconds(1));
+        setReachable(c, NodeState.FAILED);
+        tick(2);
+        setReachable(member("c", 3, NodeKind.WITNESS), NodeState.FOLLOWING);
         tick(2);
         assertThat(log.changes).isEmpty();
 

@@ -222,6 +222,19 @@ class RecoveryTest {
     }
 
     @Test
+    void replicaSetIsPromotedByItsEnginesAndNotByItsLog() throws IOException {
+        Candidate newerEngine = new Candidate(replica.member(), 1, 1, new RecoveryPlan.Fork(new Position(1, 1), null, 20));
+        Candidate longerLog = new Candidate(otherReplica.member(), 1, 1, new RecoveryPlan.Fork(new Position(1, 2), null, 10));
+
+        RecoveryPlan plan = promotion(newerEngine, longerLog).plan();
+
+        assertThat(plan.voters()).containsExactly(replica.id());
+        writeLog(replica, 1);
+        new ReplicaCopy(false).write(replica.store());
+        assertThatThrownBy(() -> Recovery.ofReplica(open(replica), plan)).hasMessageContaining("not finished copying");
+    }
+
+    @Test
     void interruptedPromotionResumesWithOneDirectory() throws IOException {
         writeLog(replica, 1);
         promotion(candidate(replica, 1, 1, 1), candidate(otherReplica, 1, 1, 1)).plan().write(replica.store());

@@ -39,6 +39,7 @@ final class RemainingNodes implements AutoCloseable {
     private final String notContactedReason;
     private final Map<NodeId, ProbeResult> results = new TreeMap<>();
     private final Set<NodeId> voters = new HashSet<>();
+    private final Set<String> recoveredNodes = new TreeSet<>();
 
     private RemainingNodes(@Nullable HttpPeerClient client, String notContactedReason) {
         this.client = client;
@@ -85,9 +86,13 @@ final class RemainingNodes implements AutoCloseable {
         requests.forEach((id, request) -> results.put(id, awaitResult(id, clusterId, request)));
     }
 
-    private static ProbeResult awaitResult(NodeId id, String clusterId, CompletableFuture<PeerReport> request) {
+    private ProbeResult awaitResult(NodeId id, String clusterId, CompletableFuture<PeerReport> request) {
         try {
             PeerReport report = request.join();
+            if (report.agreed() != null && report.agreed().replaces().contains(clusterId)) {
+                recoveredNodes.add(report.member().describe());
+                return new ProbeResult(null, "it belongs to a recovered cluster", true);
+            }
             boolean isExpectedMember = report.member().id().equals(id)
                     && report.agreed() != null
                     && report.agreed().clusterId().equals(clusterId);
@@ -145,11 +150,15 @@ final class RemainingNodes implements AutoCloseable {
     }
 
     /**
-     * Verifies that no running member has more committed transactions than {@code chosen}.
+     * Verifies that no running member has more committed transactions than {@code chosen}, or is already recovered.
      *
      * @throws RecoveryException if such a member exists; the message names it
      */
     void checkNoneIsAhead(Survivor chosen) {
+        if (!recoveredNodes.isEmpty()) {
+            throw new RecoveryException("the cluster was already recovered, and runs on " + String.join(", ", recoveredNodes)
+                    + ". Join it with an empty data directory.");
+        }
         results.forEach((id, result) -> {
             NodeStatus status = result.status();
             if (status != null && status.committedSeq() > chosen.lastSeq()) {

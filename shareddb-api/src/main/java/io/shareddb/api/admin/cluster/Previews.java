@@ -200,7 +200,7 @@ public final class Previews {
                 .build();
     }
 
-    /** Previews a promotion. A replica that is left out may have more commits, so only {@code force} allows that. */
+    /** Previews a promotion. A node that is left out may have more commits, so only {@code force} allows that. */
     public static Preview promote(ReplicaPromotion promotion, boolean force) {
         long lastCommitMillis = Objects.requireNonNull(promotion.plan().fork()).lastCommitMillis();
         Preview.Builder preview = new Preview.Builder()
@@ -212,7 +212,7 @@ public final class Previews {
             if (force) {
                 preview.warn(text);
             } else {
-                preview.error(text + " Wait for that replica, or use force.");
+                preview.error(text + " Check that node, or use force.");
             }
         });
         return preview.build();

@@ -1,5 +1,6 @@
 package io.shareddb.server.chaos;
 
+import java.util.function.BiConsumer;
 import static org.assertj.core.api.Assertions.assertThat;
 import io.shareddb.server.proxy.Programs;
 import io.shareddb.server.postgresql.PostgresPrograms;
@@ -90,20 +91,29 @@ class RegionIT {
         List<TestNode> east = cluster.nodes().subList(0, 3);
         List<TestNode> west = cluster.nodes().subList(3, 5);
         try (Machines machines = Machines.withNetworks(cluster)) {
-            for (TestNode replica : west) {
-                replica.set(Setting.NODE_KIND, "replica");
-                for (TestNode voter : east) {
-                    machines.network().delay(voter.index(), replica.index(), ONE_WAY);
-                    machines.network().delay(replica.index(), voter.index(), ONE_WAY);
-                }
-            }
+            Network network = machines.network();
+            west.forEach(replica -> replica.set(Setting.NODE_KIND, "replica"));
+            betweenRegions((from, to) -> network.delay(from, to, ONE_WAY));
             cluster.startNodes();
             cluster.awaitHealthy(TIMEOUT.multipliedBy(3));
             Drill drill = new Drill(family, cluster);
             drill.lose(east, west);
+            betweenRegions(network::cut); // Requests to a lost region time out.
+            drill.promote(west.get(1));
+            network.heal();
+            betweenRegions((from, to) -> network.delay(from, to, ONE_WAY));
             drill.bringBack(east);
             drill.move(west, east);
             drill.move(east, west);
+        }
+    }
+
+    private static void betweenRegions(BiConsumer<Integer, Integer> change) {
+        for (int east = 0; east < 3; east++) {
+            for (int west = 3; west < 5; west++) {
+                change.accept(east, west);
+                change.accept(west, east);
+            }
         }
     }
 
@@ -136,7 +146,11 @@ class RegionIT {
             for (TestNode replica : replicas) {
                 replica.await("has lost all voters", status -> status.path("reason").asText().contains("0 of 3 voters"));
             }
+            // The network's forwarders still accept connections, as a balancer would.
+            assertThat(entry.send("POST", "/v1/cluster/promotion", "").body()).contains("may be running", "force");
+        }
 
+        void promote(TestNode entry) throws Exception {
             Instant start = Instant.now();
             Launcher.Outcome promotion = Launcher.run(entry, "cluster", "promote", "--yes");
             Duration duration = Duration.between(start, Instant.now());
@@ -156,6 +170,7 @@ class RegionIT {
 
         /** Starts the lost voters together, first with their old data, and then with empty directories. */
         void bringBack(List<TestNode> lost) throws Exception {
+            assertThat(Launcher.run(directory, lost.get(0).environment(), "cluster", "recover").output()).contains("was already recovered");
             cluster.startNodes();
             for (TestNode node : lost) {
                 node.await("is refused", status -> {

@@ -27,7 +27,7 @@ final class PromoteCommand extends ApiCommand {
     private static final Duration ELECTION_TIMEOUT = Duration.ofMinutes(3);
     private static final long POLL_MILLIS = 250;
 
-    @Option(names = "--force", description = "Leave out the replicas that are unavailable.")
+    @Option(names = "--force", description = "Leave out unavailable replicas, and nodes whose state is unknown.")
     private boolean force;
 
     @Option(names = "--dry-run", description = "Show the effect and any obstacles, but change nothing.")
@@ -67,6 +67,7 @@ final class PromoteCommand extends ApiCommand {
     /** Returns the name of the new cluster's leader. An elected node may need any time to apply its backlog. */
     private static String awaitLeader(String former, ManagementClient cluster, Terminal terminal) throws InterruptedException {
         terminal.printToStderr("Waiting for the replicas to restart, to elect a leader, and to apply their logs.");
+        String shown = "";
         long sinceNanos = System.nanoTime();
         while (System.nanoTime() - sinceNanos < ELECTION_TIMEOUT.toNanos()) {
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
@@ -84,8 +85,14 @@ final class PromoteCommand extends ApiCommand {
             }
             sinceNanos = System.nanoTime();
             for (JsonNode node : status.path("nodes")) {
-                if (node.path("id").equals(status.path("leader")) && node.path("state").asText().equals("LEADING")) {
-                    return node.path("id").asText();
+                if (node.path("id").equals(status.path("leader"))) {
+                    String reason = node.path("reason").asText();
+                    if (node.path("state").asText().equals("LEADING")) {
+                        return node.path("id").asText();
+                    } else if (!reason.isEmpty() && !reason.equals(shown)) {
+                        terminal.printToStderr(node.path("id").asText() + ": " + reason);
+                        shown = reason;
+                    }
                 }
             }
         }

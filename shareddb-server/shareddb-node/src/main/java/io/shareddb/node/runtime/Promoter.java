@@ -1,5 +1,7 @@
 package io.shareddb.node.runtime;
 
+import java.util.concurrent.CompletionException;
+import io.shareddb.engine.ReplicaSetProcess;
 import io.shareddb.api.admin.cluster.PromotionService;
 import io.shareddb.cluster.recovery.RecoveryException;
 import io.shareddb.cluster.recovery.Recovery;
@@ -59,7 +61,12 @@ final class Promoter implements PromotionService {
     private final AtomicReference<@Nullable RecoveryPlan> pending = new AtomicReference<>();
 
     /** The answer of a member: its report, or else the failure of the request. */
-    private record Probe(Member member, @Nullable PeerReport report, @Nullable Throwable failure) {}
+    private record Probe(Member member, @Nullable PeerReport report, @Nullable Throwable failure) {
+        /** Returns whether the address answered without a report, as a node with another secret or a balancer does. */
+        boolean isInconclusive() {
+            return failure != null && !(Failures.unwrap(failure) instanceof PeerException peer && peer.reason() == PeerException.Reason.UNREACHABLE);
+        }
+    }
 
     Promoter(LocalNode local, StateStore store, CurrentMember member, HttpPeerClient peers, Consumer<RestartRequiredException> restart) {
         this.local = local;
@@ -83,7 +90,7 @@ final class Promoter implements PromotionService {
     public ReplicaPromotion plan() {
         ClusterMember joined = member.get().orElseThrow(() -> new OperationException(member.notJoinedMessage()));
         if (joined.role().view().leader().isEmpty()) {
-            ReplicaPromotion.findObstacle(joined.status()).ifPresent(obstacle -> {
+            ReplicaPromotion.findObstacle(joined.status(), hasReplicaSet()).ifPresent(obstacle -> {
                 throw new OperationException("this node cannot be promoted, because " + obstacle);
             });
         }
@@ -93,15 +100,22 @@ final class Promoter implements PromotionService {
             Member peer = probe.member();
             Optional<String> obstacle = findObstacle(probe);
             if (obstacle.isEmpty()) {
-                candidates.add(Futures.await(peers.candidate(peer.clusterAddress())));
-            } else if (peer.kind() == NodeKind.REPLICA) {
+                try {
+                    candidates.add(peers.candidate(peer.clusterAddress()).toCompletableFuture().join());
+                } catch (CompletionException e) {
+                    if (Failures.unwrap(e) instanceof OperationException refusal) {
+                        throw refusal;
+                    }
+                    unavailable.put(peer.name(), String.valueOf(Failures.unwrap(e).getMessage()));
+                }
+            } else if (peer.kind() == NodeKind.REPLICA || probe.isInconclusive()) {
                 unavailable.put(peer.name(), obstacle.get());
             }
         }
         String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
         ReplicaPromotion promotion = ReplicaPromotion.of(candidates, unavailable, clusterId(), UUID.randomUUID().toString(), now);
         if (!promotion.plan().voters().contains(local.id())) {
-            throw new OperationException("this node is too far behind: run the command on one of " + promotion.promoted());
+            throw new OperationException("this node is behind the other replicas: wait, or run the command on one of " + promotion.promoted());
         }
         return promotion;
     }
@@ -112,10 +126,8 @@ final class Promoter implements PromotionService {
         PeerReport report = probe.report();
         if (report == null) {
             Throwable cause = Failures.unwrap(Objects.requireNonNull(probe.failure()));
-            if (cause instanceof PeerException peer && peer.reason() == PeerException.Reason.UNREACHABLE) {
-                return Optional.of("it is unreachable: " + cause.getMessage());
-            }
-            throw new OperationException(name + " may be running: " + cause.getMessage());
+            String state = probe.isInconclusive() ? "it sends no report, although it may be running" : "it is unreachable";
+            return Optional.of(state + " (" + cause.getMessage() + ")");
         }
         Membership cluster = report.agreed();
         if (cluster != null && cluster.replaces().contains(clusterId())) {
@@ -127,7 +139,11 @@ final class Promoter implements PromotionService {
         if (report.member().kind().votes() || report.status().leader() != null) {
             throw new OperationException(name + " is a voter or reaches one" + ReplicaPromotion.VOTER_ADVICE);
         }
-        return ReplicaPromotion.findObstacle(report.status());
+        return ReplicaPromotion.findObstacle(report.status(), hasReplicaSet());
+    }
+
+    private boolean hasReplicaSet() {
+        return member.get().flatMap(ClusterMember::engine).filter(ReplicaSetProcess.class::isInstance).isPresent();
     }
 
     /** Asks the given members, except this node, in parallel. Blocks for a few seconds at most. */

@@ -30,7 +30,7 @@ paths:
       x-scope: admin
       parameters:
         - {$ref: "#/components/parameters/DryRun"}
-        - {name: force, in: query, description: Leave out the replicas that are unavailable., schema: {type: boolean}}
+        - {name: force, in: query, description: Leave out unavailable replicas and nodes whose state is unknown., schema: {type: boolean}}
       responses:
         "200": {description: "The checks. Except in a dry run, the replicas are restarting.", content: {application/json: {schema: {$ref: "#/components/schemas/Preview"}}}}
     get:
