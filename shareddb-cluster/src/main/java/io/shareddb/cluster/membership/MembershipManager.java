@@ -86,6 +86,7 @@ public final class MembershipManager {
     private volatile Function<MemberChange, CompletionStage<Void>> beforeChange =
             change -> CompletableFuture.completedFuture(null);
     private final AtomicBoolean changeInProgress = new AtomicBoolean();
+    private final AtomicBoolean leftBehind = new AtomicBoolean();
     private volatile @Nullable Members reportedMembers; // The newest committed membership reported by a peer.
 
     /**
@@ -495,10 +496,12 @@ public final class MembershipManager {
         }
         Membership peerCluster = report.agreed();
         if (peerCluster != null && report.leavesBehind(formation.clusterId(), self.id())) {
+            if (!leftBehind.getAndSet(true)) { // Peers repeat it at every poll.
             log.error(
                     "{} reports that this cluster was recovered as {} without this node",
                     report.member().describe(),
                     peerCluster.clusterId());
+}
             removalListener.accept(report.describeLeftBehind());
             return;
         }

@@ -1,5 +1,6 @@
 package io.shareddb.node.runtime;
 
+import java.util.stream.Stream;
 import java.util.concurrent.CompletionException;
 import io.shareddb.engine.ReplicaSetProcess;
 import io.shareddb.api.admin.cluster.PromotionService;
@@ -51,6 +52,9 @@ import java.util.List;
  */
 final class Promoter implements PromotionService {
     private static final Logger log = LoggerFactory.getLogger(Promoter.class);
+
+    /** The first TLS handshake of a JVM can time out on a busy machine. */
+    private static final int STARTUP_PROBES = 3;
 
     private final LocalNode local;
     private final StateStore store;
@@ -215,11 +219,12 @@ final class Promoter implements PromotionService {
         List<Member> replicas = MemberDirectory.load(store).orElse(List.of()).stream()
                 .filter(peer -> peer.kind() == NodeKind.REPLICA)
                 .toList();
-        for (Probe probe : probe(replicas)) {
-            PeerReport report = probe.report();
-            if (report != null && report.leavesBehind(clusterId(), local.id())) {
-                local.markRemoved(report.describeLeftBehind());
-            }
+        List<PeerReport> reports = List.of();
+        for (int attempt = 0; attempt < STARTUP_PROBES && reports.isEmpty(); attempt++) {
+            reports = probe(replicas).stream().flatMap(probe -> Stream.ofNullable(probe.report())).toList();
         }
+        reports.stream()
+                .filter(report -> report.leavesBehind(clusterId(), local.id()))
+                .forEach(report -> local.markRemoved(report.describeLeftBehind()));
     }
 }
