@@ -82,7 +82,7 @@ public final class PostgresProvider implements EngineProvider {
 
     @Override
     public boolean isEnginePackage(Path file) {
-        return file.getFileName().toString().matches(".*embedded-postgres-binaries-.*\\.jar");
+        return Programs.isPackage(file.getFileName().toString());
     }
 
     @Override

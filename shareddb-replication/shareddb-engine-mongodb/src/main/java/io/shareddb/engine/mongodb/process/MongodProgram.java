@@ -6,13 +6,10 @@ import io.shareddb.engine.EngineVersion;
 import io.shareddb.engine.NoEngineException;
 import io.shareddb.engine.managed.ChildProcess;
 import io.shareddb.engine.managed.EngineFiles;
+import io.shareddb.engine.managed.Platform;
 import io.shareddb.engine.spi.EngineConfig;
-import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
-import java.util.stream.Stream;
 
 /** An installed {@code mongod}. Shared DB never ships this program, because its license is the SSPL. Immutable. */
 public record MongodProgram(Path file, EngineVersion version) {
@@ -29,25 +26,17 @@ public record MongodProgram(Path file, EngineVersion version) {
             If the engine is elsewhere, set ENGINE_BINARY or --engine-binary to its mongod.""".formatted(OLDEST_MAJOR);
 
     /**
-     * Finds the configured program, or else the first one on the {@code PATH}. Blocks.
+     * Finds the configured program, or else an installed one. Blocks.
      *
      * @throws EngineException if the program is missing or unsupported
      */
     public static MongodProgram locate(EngineConfig config) {
-        Path file = config.binary().or(MongodProgram::findOnPath).orElseThrow(() -> new NoEngineException(MISSING));
+        Path file = config.binary().or(() -> Platform.current().find("mongod").stream().findFirst()).orElseThrow(() -> new NoEngineException(MISSING));
         String title = EngineFiles.call("cannot run " + file, () -> readTitle(file));
         if (!title.startsWith("db version v") || EngineVersion.parse(title).major() < OLDEST_MAJOR) {
             throw new EngineException(file + " is '" + title + "' (expected: mongod " + OLDEST_MAJOR + " or newer)");
         }
         return new MongodProgram(file.toAbsolutePath(), EngineVersion.parse(title));
-    }
-
-    private static Optional<Path> findOnPath() {
-        return Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
-                .filter(directory -> !directory.isEmpty())
-                .map(directory -> Path.of(directory, "mongod"))
-                .filter(Files::isExecutable)
-                .findFirst();
     }
 
     private static String readTitle(Path file) throws IOException {

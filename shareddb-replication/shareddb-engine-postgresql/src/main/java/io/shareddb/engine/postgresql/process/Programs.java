@@ -3,8 +3,10 @@ package io.shareddb.engine.postgresql.process;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineVersion;
+import io.shareddb.engine.NoEngineException;
 import io.shareddb.engine.managed.ChildProcess;
 import io.shareddb.engine.managed.EngineFiles;
+import io.shareddb.engine.managed.Platform;
 import io.shareddb.engine.spi.EngineConfig;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,6 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The programs of one PostgreSQL installation. Methods block. Immutable.
@@ -23,6 +27,7 @@ import java.util.regex.Pattern;
 public record Programs(Path directory, EngineVersion version) {
     public static final String PRODUCT = "PostgreSQL";
 
+    private static final Logger log = LoggerFactory.getLogger(Programs.class);
     private static final int OLDEST_MAJOR = 15;
     private static final int NEWEST_MAJOR = 18;
     private static final Pattern VERSION = Pattern.compile("postgres \\(PostgreSQL\\) (\\d+\\.\\d+)");
@@ -44,13 +49,45 @@ public record Programs(Path directory, EngineVersion version) {
             "--ambient-caps=+dac_override,+fowner");
 
     /**
-     * Finds the configured installation, or unpacks the embedded one.
+     * Finds the configured installation, or else the embedded one if it runs, or else an installed one.
      *
      * @throws EngineException if the installation is missing or unsupported
      */
     public static Programs locate(EngineConfig config) {
-        Path server =
-                config.binary().orElseGet(() -> EmbeddedPrograms.unpack(config).resolve("bin/postgres"));
+        return config.binary().map(Programs::at).orElseGet(() -> choose(config, Platform.current()));
+    }
+
+    static Programs choose(EngineConfig config, Platform platform) {
+        List<String> lines = new ArrayList<>(List.of("No usable engine was found."));
+        List<Path> servers = new ArrayList<>(platform.find("postgres"));
+        try {
+            servers.add(0, EmbeddedPrograms.unpack(config, platform).resolve("bin/postgres"));
+        } catch (NoEngineException e) { // Other failures, such as a full disk, do not justify a different engine.
+            lines.add(String.valueOf(e.getMessage()));
+        }
+        for (Path server : servers) {
+            try {
+                Programs programs = at(server);
+                if (lines.size() > 1) {
+                    log.info("Using the installed PostgreSQL at {}. {}", server, lines.get(1));
+                }
+                return programs;
+            } catch (EngineException e) {
+                lines.add(String.valueOf(e.getMessage()));
+            }
+        }
+        lines.add("Install PostgreSQL " + OLDEST_MAJOR + " to " + NEWEST_MAJOR + ":");
+        lines.add(platform.installCommand("postgresql@" + NEWEST_MAJOR, "apt-get install postgresql", "dnf install postgresql-server postgresql-contrib", "apk add postgresql postgresql-contrib"));
+        lines.add("If the engine is elsewhere, set ENGINE_BINARY or --engine-binary to its postgres.");
+        throw new NoEngineException(String.join("\n", lines));
+    }
+
+    /** Returns whether {@code fileName} names the jar with the embedded PostgreSQL for this platform. */
+    public static boolean isPackage(String fileName) {
+        return fileName.endsWith(".jar") && fileName.contains(EmbeddedPrograms.artifact(Platform.current()));
+    }
+
+    private static Programs at(Path server) {
         return EngineFiles.call("cannot run " + server, () -> of(server.toRealPath()));
     }
 
