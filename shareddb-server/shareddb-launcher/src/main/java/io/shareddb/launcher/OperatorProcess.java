@@ -119,10 +119,9 @@ final class OperatorProcess {
     }
 
     private boolean isOwnEngine(ProcessHandle candidate) {
-        String directory = node.layout().directory().toString();
         return candidate.info().arguments().stream()
                 .flatMap(Arrays::stream)
-                .anyMatch(argument -> argument.contains(directory));
+                .anyMatch(argument -> argument.endsWith("=" + node.layout().data()));
     }
 
     /** Returns the error message with which the operator's output ends, if it does. */

@@ -31,7 +31,7 @@ public final class ChildProcess {
     private static final Logger log = LoggerFactory.getLogger(ChildProcess.class);
     private static final Duration KILL_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration ROTATION_INTERVAL = Duration.ofSeconds(1);
-    private static final int VERSION_TIMEOUT_SECONDS = 60;
+    private static final int COMMAND_TIMEOUT_SECONDS = 60;
     private static final int MAX_OUTPUT_BYTES = 8 << 10;
 
     /**
@@ -92,10 +92,10 @@ public final class ChildProcess {
         return Files.isExecutable(SETSID);
     }
 
-    /** Runs a command that prints a version, and returns its output even if it fails. */
-    public static String readVersion(String... command) throws IOException {
+    /** Runs a short command, and returns the start of its output even if it fails. */
+    public static String readOutput(String... command) throws IOException {
         Process process = prepare(List.of(command)).start();
-        CompletableFuture.delayedExecutor(VERSION_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+        CompletableFuture.delayedExecutor(COMMAND_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .execute(process::destroyForcibly);
         return exchange(process, "");
     }

@@ -3,57 +3,47 @@ package io.shareddb.engine.managed;
 import io.shareddb.engine.EngineException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.Optional;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Kills an engine that was orphaned when its operator was killed. The process is identified by its data directory,
- * so neither a stale pid file nor a reused pid can affect an unrelated process.
+ * so neither a stale pid file nor a reused pid can affect an unrelated process. Immutable. Methods block.
  */
 public final class OrphanedProcesses {
     private static final Logger log = LoggerFactory.getLogger(OrphanedProcesses.class);
-    private static final Path PROC_DIRECTORY = Path.of("/proc");
     private static final Duration KILL_TIMEOUT = Duration.ofSeconds(20);
     private static final int POLL_MILLIS = 10;
 
-    private OrphanedProcesses() {}
+    private final Path data;
+    private final Path proc;
 
-    /**
-     * Kills every process that uses {@code data}, waits until they have exited, and returns their number.
-     *
-     * @param usesData tests the directory of a process in {@code /proc}
-     */
-    public static int kill(Path data, Predicate<Path> usesData) throws InterruptedException {
-        int killed = 0;
-        if (!Files.isDirectory(PROC_DIRECTORY)) {
-            return killed;
+    /** Examines the processes that use {@code data}. */
+    public OrphanedProcesses(Path data) {
+        this(data, Path.of("/proc"));
+    }
+
+    OrphanedProcesses(Path data, Path proc) {
+        this.data = data;
+        this.proc = proc;
+    }
+
+    /** Kills {@code processes}, waits until they have exited, and returns their number. */
+    public int kill(List<ProcessHandle> processes) throws InterruptedException {
+        if (!processes.isEmpty()) {
+            log.warn("stopping the engine of an earlier operator: pid={} data={}", processes.get(0).pid(), data);
         }
-        try (DirectoryStream<Path> processes = Files.newDirectoryStream(PROC_DIRECTORY, "[0-9]*")) {
-            for (Path process : processes) {
-                if (usesData.test(process)) {
-                    long pid = Long.parseLong(process.getFileName().toString());
-                    Optional<ProcessHandle> handle = ProcessHandle.of(pid);
-                    if (handle.isPresent()) {
-                        if (killed == 0) {
-                            log.warn("stopping the engine of an earlier operator: pid={} data={}", pid, data);
-                        }
-                        kill(handle.get());
-                        killed++;
-                    }
-                }
-            }
-        } catch (IOException e) {
-            throw new EngineException("cannot list processes: " + e.getMessage(), e);
+        for (ProcessHandle process : processes) {
+            kill(process); // A handle includes the start time, so it never signals a successor with the same pid.
         }
-        return killed;
+        return processes.size();
     }
 
     /** Polls for the exit, because {@code onExit} checks a process that is not a child only every 300 ms. */
@@ -69,20 +59,61 @@ public final class OrphanedProcesses {
         }
     }
 
-    /** Matches the processes whose command line has exactly this argument. */
-    public static Predicate<Path> hasArgument(String argument) {
-        return process -> hasArgument(process, argument);
+    /**
+     * Returns the processes that have exactly these two arguments.
+     *
+     * @param dataOption names the data directory
+     * @param serverOption distinguishes an operator's engine from a tool that reads the same directory
+     */
+    public List<ProcessHandle> withArguments(String dataOption, String serverOption) {
+        return ProcessHandle.allProcesses()
+                .filter(process -> arguments(process).containsAll(List.of(dataOption, serverOption)))
+                .filter(this::seesSameDirectory)
+                .toList();
     }
 
-    private static boolean hasArgument(Path process, String argument) {
+    private List<String> arguments(ProcessHandle process) {
+        if (!Files.isDirectory(proc)) {
+            return process.info().arguments().map(Arrays::asList).orElse(List.of());
+        }
+        return List.of(read(process, "cmdline").split("\0", -1)); // On Linux, the JDK omits long command lines.
+    }
+
+    /** Returns false for a process in a container where the same path names another directory. */
+    private boolean seesSameDirectory(ProcessHandle process) {
+        Path parent = data.toAbsolutePath().resolveSibling("");
+        Path seen = proc.resolve(process.pid() + "/root" + parent);
+        return !Files.exists(seen) || isSameFile(seen, parent);
+    }
+
+    /** Returns the processes of {@code program} whose working directory is the data directory. */
+    public List<ProcessHandle> workingInData(String program) {
+        Stream<ProcessHandle> processes = ProcessHandle.allProcesses();
+        if (Files.isDirectory(proc)) {
+            return processes
+                    .filter(process -> read(process, "comm").equals(program + "\n"))
+                    .filter(process -> isSameFile(proc.resolve(process.pid() + "/cwd"), data))
+                    .toList();
+        }
+        String lsof = Platform.current().find("lsof").stream().findFirst().map(Path::toString).orElse("lsof");
+        String[] command = {lsof, "-w", "-Fpf", "-a", "-c/^" + program + "$/", "-dcwd", "-f", "--", data.toString()};
+        String found = "\n" + EngineFiles.call("cannot list processes", () -> ChildProcess.readOutput(command));
+        return processes.filter(process -> found.contains("\np" + process.pid() + "\nfcwd")).toList();
+    }
+
+    private String read(ProcessHandle process, String file) {
         try {
-            String[] arguments = Files.readString(process.resolve("cmdline"), StandardCharsets.ISO_8859_1)
-                    .split("\0", -1);
-            byte[] optionBytes = argument.getBytes(StandardCharsets.UTF_8);
-            String option = new String(optionBytes, StandardCharsets.ISO_8859_1);
-            return !arguments[0].equals("") && Arrays.asList(arguments).contains(option);
+            return new String(Files.readAllBytes(proc.resolve(process.pid() + "/" + file)), StandardCharsets.UTF_8);
         } catch (IOException e) {
-            return false; // the process has exited, or belongs to another user
+            return ""; // The process has exited, or belongs to another user.
+        }
+    }
+
+    private static boolean isSameFile(Path first, Path second) {
+        try {
+            return Files.isSameFile(first, second);
+        } catch (IOException e) {
+            return false;
         }
     }
 }

@@ -103,8 +103,8 @@ public final class Processes {
         try {
             return Files.readString(Path.of("/proc", String.valueOf(pid), "cmdline"))
                     .contains(directory + "/");
-        } catch (IOException e) {
-            return false; // The system has no /proc, or the process has exited.
+        } catch (IOException e) { // The system has no /proc, or the process has exited.
+            return ProcessHandle.of(pid).flatMap(process -> process.info().commandLine()).orElse("").contains(directory + "/");
         }
     }
 

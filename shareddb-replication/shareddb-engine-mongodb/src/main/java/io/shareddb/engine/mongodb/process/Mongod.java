@@ -109,7 +109,8 @@ public final class Mongod {
 
     /** Kills the server that a killed operator has left on {@code data}. */
     public static void killOrphans(Path data) throws InterruptedException {
-        OrphanedProcesses.kill(data, OrphanedProcesses.hasArgument(dataOption(data)));
+        OrphanedProcesses orphans = new OrphanedProcesses(data);
+        orphans.kill(orphans.withArguments(dataOption(data), "--nounixsocket"));
     }
 
     public Home home() {

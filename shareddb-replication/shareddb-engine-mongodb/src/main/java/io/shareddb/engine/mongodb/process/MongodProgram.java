@@ -40,7 +40,7 @@ public record MongodProgram(Path file, EngineVersion version) {
     }
 
     private static String readTitle(Path file) throws IOException {
-        return ChildProcess.readVersion(file.toString(), "--version")
+        return ChildProcess.readOutput(file.toString(), "--version")
                 .lines()
                 .findFirst()
                 .orElse("");

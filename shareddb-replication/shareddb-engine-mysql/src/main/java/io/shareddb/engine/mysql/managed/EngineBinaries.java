@@ -149,7 +149,7 @@ public record EngineBinaries(Product product, Path server, EngineVersion version
     static String versionOutput(Path server) {
         return EngineFiles.call(
                 "cannot run " + server + " --version",
-                () -> ChildProcess.readVersion(server.toString(), "--no-defaults", "--version"));
+                () -> ChildProcess.readOutput(server.toString(), "--no-defaults", "--version"));
     }
 
     /** Returns the product and version as they are reported to other nodes. */

@@ -341,7 +341,8 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
 
     /** Kills the engines that a killed operator has left on {@code data}, and returns their number. */
     public static int killOrphans(Path data) throws InterruptedException {
-        return OrphanedProcesses.kill(data, OrphanedProcesses.hasArgument(EngineOptions.dataOption(data)));
+        OrphanedProcesses orphans = new OrphanedProcesses(data);
+        return orphans.kill(orphans.withArguments(EngineOptions.dataOption(data), "--relay-log=relay"));
     }
 
     private void lockDirectory() throws IOException {

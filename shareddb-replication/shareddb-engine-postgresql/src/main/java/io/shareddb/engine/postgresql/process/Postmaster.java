@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -71,18 +71,12 @@ public final class Postmaster {
     /** Kills the processes that a killed operator or a killed postmaster has left on {@code data}. */
     public static void killOrphans(Path data) throws InterruptedException {
         // The children go first. When they notice the loss of the postmaster, they expose their waiting commits.
-        Predicate<Path> isPostmaster = OrphanedProcesses.hasArgument("--data_directory=" + data);
-        Predicate<Path> isChild = process -> worksIn(process, data) && !isPostmaster.test(process);
-        OrphanedProcesses.kill(data, isChild);
-        OrphanedProcesses.kill(data, isPostmaster.or(isChild));
-    }
-
-    private static boolean worksIn(Path process, Path data) {
-        try {
-            return Files.readString(process.resolve("comm")).equals("postgres\n")
-                    && Files.isSameFile(process.resolve("cwd"), data);
-        } catch (IOException e) {
-            return false; // The process has exited, or belongs to another user.
+        OrphanedProcesses orphans = new OrphanedProcesses(data);
+        Supplier<List<ProcessHandle>> postmasters = () -> orphans.withArguments("--data_directory=" + data, "--config_file=/dev/null");
+        List<ProcessHandle> children = new ArrayList<>(orphans.workingInData("postgres"));
+        children.removeAll(postmasters.get());
+        if (orphans.kill(children) + orphans.kill(postmasters.get()) > 0) {
+            orphans.kill(orphans.workingInData("postgres")); // The postmaster may have started further children.
         }
     }
 
@@ -149,7 +143,7 @@ public final class Postmaster {
         try {
             return Files.readString(Path.of("/proc/" + child.pid() + "/cmdline"), StandardCharsets.ISO_8859_1);
         } catch (IOException e) {
-            return ""; // The process has exited.
+            return ""; // The process has exited, or the system has no /proc.
         }
     }
 

@@ -92,7 +92,7 @@ public record Programs(Path directory, EngineVersion version) {
     }
 
     private static Programs of(Path server) throws IOException {
-        String output = ChildProcess.readVersion(server.toString(), "--version");
+        String output = ChildProcess.readOutput(server.toString(), "--version");
         Matcher match = VERSION.matcher(output);
         EngineVersion version = match.find() ? EngineVersion.parse(match.group(1)) : null;
         if (version == null || version.major() < OLDEST_MAJOR || version.major() > NEWEST_MAJOR) {
