@@ -103,6 +103,7 @@ public final class ChildProcess {
     private static ProcessBuilder prepare(List<String> command) {
         ProcessBuilder builder = new ProcessBuilder(command.toArray(String[]::new)).redirectErrorStream(true);
         builder.environment().keySet().removeIf(INHERITED.asMatchPredicate().negate());
+        builder.environment().put("LC_ALL", "C"); // Without a locale, PostgreSQL refuses to start on macOS.
         return builder;
     }
 

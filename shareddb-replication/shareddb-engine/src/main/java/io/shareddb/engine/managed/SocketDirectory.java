@@ -10,7 +10,8 @@ import java.util.stream.Stream;
 
 /** Chooses and creates the private directory for an engine's Unix domain sockets. Stateless. */
 public final class SocketDirectory {
-    private static final int MAX_SOCKET_PATH_BYTES = 106;
+    /** The limit of the JDK on macOS, which is four bytes lower than on Linux. */
+    private static final int MAX_SOCKET_PATH_BYTES = 102;
 
     /** Engines give other characters a meaning in their options. */
     private static final Pattern PLAIN_PATH = Pattern.compile("[\\w/.-]+");

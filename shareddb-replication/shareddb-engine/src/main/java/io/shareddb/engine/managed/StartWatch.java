@@ -62,7 +62,7 @@ public final class StartWatch {
     private void sample(long now) {
         Duration cpu = ProcessHandle.of(pid)
                 .flatMap(process -> process.info().totalCpuDuration())
-                .orElse(workedCpu);
+                .orElse(workedCpu.plus(MIN_CPU)); // Unknown on macOS, where a long recovery must not count as a stall.
         long bytes = ioBytes();
         if (cpu.minus(workedCpu).compareTo(MIN_CPU) >= 0 || bytes - workedBytes >= MIN_IO_BYTES) {
             workedNanos = now;

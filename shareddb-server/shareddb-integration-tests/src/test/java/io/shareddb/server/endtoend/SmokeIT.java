@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.shareddb.engine.managed.ChildProcess;
+import io.shareddb.engine.managed.Platform;
 import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
@@ -121,8 +123,12 @@ class SmokeIT {
 
     @Test
     void operatorsUseTheClassCache() throws IOException {
-        assertThat(Files.readString(Path.of("/proc/" + cluster.leader().operatorPid() + "/maps")))
-                .contains("shareddb.jsa");
+        String pid = String.valueOf(cluster.leader().operatorPid());
+        String mappedFiles = Platform.current().isMac()
+                ? ChildProcess.readOutput("/usr/sbin/lsof", "-Fn", "-a", "-dtxt", "-p", pid)
+                : Files.readString(Path.of("/proc", pid, "maps"));
+
+        assertThat(mappedFiles).contains("shareddb.jsa");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.shareddb.engine.mysql.managed;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,7 +15,7 @@ final class EngineOptions {
     /** Extra connections for the operator, so that it can connect when clients have used up their limit. */
     private static final int OPERATOR_CONNECTIONS = 32;
 
-    /** The path of a Unix socket has at most 107 bytes. */
+    /** The path of a Unix socket has at most 107 bytes on Linux, and 103 on macOS. */
     private static final int MAX_SOCKET_PATH = 100;
 
     private EngineOptions() {}
@@ -98,7 +99,7 @@ final class EngineOptions {
     /** Returns the path of the engine's Unix socket. */
     static Path socketPath(Path directory) {
         Path preferred = directory.resolve("engine.sock");
-        return preferred.toString().length() <= MAX_SOCKET_PATH
+        return preferred.toString().getBytes(StandardCharsets.UTF_8).length <= MAX_SOCKET_PATH
                 ? preferred
                 : Path.of(
                         System.getProperty("java.io.tmpdir", "/tmp"),

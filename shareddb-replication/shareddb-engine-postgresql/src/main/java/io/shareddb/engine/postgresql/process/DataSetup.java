@@ -3,6 +3,7 @@ package io.shareddb.engine.postgresql.process;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.managed.EngineLog;
+import io.shareddb.engine.managed.Platform;
 import io.shareddb.engine.postgresql.server.Accounts;
 import io.shareddb.engine.postgresql.server.PostgresServer;
 import io.shareddb.engine.postgresql.server.Sql;
@@ -141,6 +142,7 @@ public record DataSetup(ServerHome home, ServerSettings settings, Credentials ac
     /** Creates a database cluster in the empty directory {@code data}, without syncing it. */
     public void create(Path data) throws IOException {
         Programs.claim(data);
+        boolean mac = Platform.current().isMac(); // Not every version of macOS has C.UTF-8.
         home.programs()
                 .run(
                         "initdb",
@@ -149,7 +151,8 @@ public record DataSetup(ServerHome home, ServerSettings settings, Credentials ac
                                 "--username=" + PostgresServer.OPERATOR_ROLE,
                                 "--auth=reject",
                                 "--encoding=UTF8",
-                                "--locale=C.UTF-8",
+                                "--locale=" + (mac ? "C" : "C.UTF-8"),
+"--lc-ctype=" + (mac ? "en_US.UTF-8" : "C.UTF-8"),
                                 "--data-checksums",
                                 "--no-sync"),
                         "");
