@@ -4,6 +4,7 @@ import io.shareddb.cluster.bootstrap.AdoptionDecision.Candidate;
 import io.shareddb.engine.EngineKind;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Checks that the engines with which a cluster forms or grows have one product and series, because a copy works only
@@ -18,7 +19,7 @@ public final class EngineSeries {
                 .flatMap(candidate -> candidate.kind().stream())
                 .toList();
         if (kinds.stream().allMatch(kind -> kind.isCompatibleWith(kinds.get(0)))) {
-            return Optional.empty();
+            return compareVariants(kinds);
         }
         return Optional.of("the engines are incompatible: "
                 + String.join(
@@ -34,8 +35,16 @@ public final class EngineSeries {
     /** Returns why the {@code joining} engine cannot join the cluster, or empty if it can. */
     public static Optional<String> findIncompatibility(EngineKind cluster, EngineKind joining) {
         return cluster.isCompatibleWith(joining)
-                ? Optional.empty()
+                ? compareVariants(List.of(cluster, joining))
                 : Optional.of("its engine is " + joining.describe() + ", but the cluster uses " + cluster.describe()
                         + " (expected: any " + cluster.series() + ")");
+    }
+
+    private static Optional<String> compareVariants(List<EngineKind> kinds) {
+        List<String> variants = kinds.stream().flatMap(kind -> Stream.ofNullable(kind.variant())).distinct().toList();
+        return variants.size() <= 1
+                ? Optional.empty()
+                : Optional.of("the engines run with " + String.join(" and with ", variants)
+                        + " (expected: the same platform, kind of file system and ENGINE_OPTIONS on all nodes)");
     }
 }

@@ -135,8 +135,8 @@ public final class NodeRole implements Role {
         publisher.addListener(listener);
     }
 
-    /** Returns the engine's description, or empty before its first start. */
-    Optional<EngineInfo> engineInfo() {
+    @Override
+    public Optional<EngineInfo> engineInfo() {
         return supervisor.info();
     }
 

@@ -1,6 +1,7 @@
 package io.shareddb.cluster.role;
 
 import io.shareddb.cluster.peer.OperationException;
+import io.shareddb.engine.EngineInfo;
 import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.history.LeadershipListener;
@@ -129,5 +130,10 @@ public interface Role extends AutoCloseable {
     /** Acts like {@link #close()}, but a leader first serves for up to {@code patience} until a successor is ready. */
     default void close(Duration patience) {
         close();
+    }
+
+    /** Returns the description of an engine that follows the log, or empty before its first start. */
+    default Optional<EngineInfo> engineInfo() {
+        return Optional.empty();
     }
 }

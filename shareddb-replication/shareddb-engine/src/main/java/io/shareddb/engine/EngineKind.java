@@ -1,12 +1,24 @@
 package io.shareddb.engine;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The product and version of a node's engine, which determine its compatibility with other nodes. Immutable.
  *
  * @param product the display name, for example {@code MariaDB}
  * @param version the version of that product
+ * @param variant a property that depends on the machine, and that all engines of a cluster must share, such as
+ *     {@code lower_case_table_names=2}; null if it is unknown
  */
-public record EngineKind(String product, EngineVersion version) {
+public record EngineKind(String product, EngineVersion version, @Nullable String variant) {
+    public EngineKind(String product, EngineVersion version) {
+        this(product, version, null);
+    }
+
+    public EngineKind withVariant(@Nullable String newVariant) {
+        return new EngineKind(product, version, newVariant);
+    }
+
     /**
      * Parses the product and version that an engine reports.
      *

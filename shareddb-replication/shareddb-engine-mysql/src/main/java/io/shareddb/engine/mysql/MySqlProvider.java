@@ -6,6 +6,7 @@ import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineProbeResult;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.history.changes.ChangeDecoder;
+import io.shareddb.engine.mysql.admin.TableNameCase;
 import io.shareddb.engine.mysql.external.ExternalEngine;
 import io.shareddb.engine.mysql.external.ExternalEngineConfig;
 import io.shareddb.engine.mysql.external.ExternalEngineConfig.OperatorPasswordFile;
@@ -137,6 +138,11 @@ public final class MySqlProvider implements EngineProvider {
         @Override
         public EngineKind kind() {
             return binaries.kind();
+        }
+
+        @Override
+        public EngineKind kind(EngineConfig config, Path directory) {
+            return kind().withVariant(TableNameCase.predict(config.options(), directory));
         }
 
         @Override

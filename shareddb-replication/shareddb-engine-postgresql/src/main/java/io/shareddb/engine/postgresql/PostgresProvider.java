@@ -114,6 +114,11 @@ public final class PostgresProvider implements EngineProvider {
         }
 
         @Override
+        public EngineKind kind(EngineConfig config, Path directory) {
+            return kind().withVariant(Programs.VARIANT);
+        }
+
+        @Override
         public Path server() {
             return programs.directory().resolve("postgres");
         }

@@ -68,6 +68,11 @@ public interface EngineInstallation {
     /** Returns the product and version. */
     EngineKind kind();
 
+    /** Also returns the variant that a managed engine would have in the existing {@code directory}. Blocks. */
+    default EngineKind kind(EngineConfig config, Path directory) {
+        return kind();
+    }
+
     /** Returns the server's executable file. */
     Path server();
 

@@ -161,7 +161,7 @@ public final class NodeEngineFactory {
     }
 
     private EngineProbeResult examineManaged() {
-        return new EngineProbeResult(installation().kind(), managedContent(), null);
+        return new EngineProbeResult(installation().kind(config.engine(), layout.directory()), managedContent(), null);
     }
 
     private EngineContent managedContent() {

@@ -12,7 +12,6 @@ import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.member.StateStore;
 import io.shareddb.cluster.membership.MembershipManager;
 import io.shareddb.cluster.peer.NodeStatus;
-import io.shareddb.cluster.peer.NodeStatus.EngineSummary;
 import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.cluster.peer.PeerReport;
 import io.shareddb.cluster.peer.PeerStatus;
@@ -36,6 +35,7 @@ import io.shareddb.cluster.storage.StorageManager;
 import io.shareddb.engine.CommitTimings;
 import io.shareddb.engine.DataDirectory;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.EngineInfo;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.MachineBoot;
@@ -605,7 +605,8 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     private Optional<EngineKind> engineKind() {
-        return Optional.ofNullable(roleStatus().engine()).map(EngineSummary::kind);
+        String variant = role.engineInfo().map(EngineInfo::variant).orElse(null);
+        return Optional.ofNullable(roleStatus().engine()).map(summary -> summary.kind().withVariant(variant));
     }
 
     private List<PeerStatus> donors() {

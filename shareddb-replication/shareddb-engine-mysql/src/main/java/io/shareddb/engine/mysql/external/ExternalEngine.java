@@ -13,6 +13,7 @@ import io.shareddb.engine.mysql.admin.Content;
 import io.shareddb.engine.mysql.admin.DigestReader;
 import io.shareddb.engine.mysql.admin.OperatorAccountGuard;
 import io.shareddb.engine.mysql.admin.Sessions;
+import io.shareddb.engine.mysql.admin.TableNameCase;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.copy.LoadMarker;
@@ -115,7 +116,7 @@ public final class ExternalEngine implements MySqlProcess {
                 AdminSession session = openSession(config, pool)) {
             MySqlFlavor flavor = detectFlavor(config, session);
             ExternalDialect dialect = dialect(config, flavor);
-            EngineKind kind = EngineKind.of(flavor.product(), session.value("SELECT VERSION()"));
+            EngineKind kind = EngineKind.of(flavor.product(), session.value("SELECT VERSION()")).withVariant(TableNameCase.read(session));
             Optional<OwnerMarker> marker = OwnerMarker.read(session);
             marker.ifPresent(found -> found.requireAbandoned(session, config.address()));
             List<EngineProblem> problems = new ArrayList<>(dialect.problems(session));

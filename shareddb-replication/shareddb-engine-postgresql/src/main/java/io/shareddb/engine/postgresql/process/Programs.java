@@ -27,6 +27,9 @@ import org.slf4j.LoggerFactory;
 public record Programs(Path directory, EngineVersion version) {
     public static final String PRODUCT = "PostgreSQL";
 
+    /** Replication is physical, and the order of index entries depends on the system and the processor. */
+    public static final String VARIANT = Platform.current().describe();
+
     private static final Logger log = LoggerFactory.getLogger(Programs.class);
     private static final int OLDEST_MAJOR = 15;
     private static final int NEWEST_MAJOR = 18;
