@@ -62,3 +62,30 @@ jobs:
           java-version: 25
           cache: maven
       - run: mvn -B verify
+
+  # Only imitation and qemu have preceded these jobs. See "Platforms" in docs/how-to/install.md.
+  platform:
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - runner: ubuntu-24.04-arm
+            install: sudo apt-get update -q && sudo apt-get install -q -y mariadb-server-core
+          - runner: macos-15
+            install: brew install mariadb@11.4
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: ${{ matrix.install }}
+      - run: mvn -B verify
+      - name: Build the images, which starts two nodes in each
+        if: runner.os == 'Linux'
+        run: |
+          docker build .
+          docker build --build-arg ENGINE=postgresql .
