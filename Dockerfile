@@ -35,7 +35,11 @@ FROM system AS complete
 ARG ENGINE
 COPY --from=application /opt/shareddb /opt/shareddb
 COPY docs/deploy/docker/build/record-classes /tmp/
-RUN ln -s /opt/shareddb/bin/* /usr/local/bin/ && /tmp/record-classes "$ENGINE" && rm -rf /tmp/*
+# A build for another processor starts no nodes, because an emulated MariaDB can exhaust the machine's memory.
+ARG BUILDARCH
+ARG TARGETARCH
+RUN ln -s /opt/shareddb/bin/* /usr/local/bin/ \
+    && { [ "$BUILDARCH" != "$TARGETARCH" ] || /tmp/record-classes "$ENGINE"; } && rm -rf /tmp/*
 
 FROM scratch AS empty-mysql
 ENV ENGINE_BINARY=/usr/sbin/mariadbd
