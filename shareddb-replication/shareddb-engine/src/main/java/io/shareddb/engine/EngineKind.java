@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * @param product the display name, for example {@code MariaDB}
  * @param version the version of that product
  * @param variant a property that depends on the machine, and that all engines of a cluster must share, such as
- *     {@code lower_case_table_names=2}; null if it is unknown
+ *     {@code lower_case_table_names=1}; null if it is unknown
  */
 public record EngineKind(String product, EngineVersion version, @Nullable String variant) {
     public EngineKind(String product, EngineVersion version) {

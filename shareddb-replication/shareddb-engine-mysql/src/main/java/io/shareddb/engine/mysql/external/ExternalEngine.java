@@ -123,6 +123,9 @@ public final class ExternalEngine implements MySqlProcess {
             EngineClock.checkSkew(session, System::currentTimeMillis)
                     .map(EngineProblem::new)
                     .ifPresent(problems::add);
+            if (TableNameCase.UNSUPPORTED.equals(kind.variant())) {
+                problems.add(new EngineProblem(TableNameCase.UNSUPPORTED + " (expected: 0 or 1)"));
+            }
             requireNoProblems(config, problems);
             if (marker.isPresent()) { // DDL that waits for the lost operator could block a listing of the tables.
                 return new EngineProbeResult(

@@ -1,5 +1,6 @@
 package io.shareddb.engine.mysql.managed;
 
+import io.shareddb.engine.mysql.admin.TableNameCase;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -59,6 +60,7 @@ final class EngineOptions {
                 "--relay-log-recovery=1"));
         command.addAll(productOptions);
         command.addAll(config.options());
+        command.addAll(TableNameCase.options(config.directory()));
         return command;
     }
 

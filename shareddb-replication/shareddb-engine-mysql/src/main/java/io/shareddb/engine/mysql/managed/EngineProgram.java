@@ -29,8 +29,10 @@ interface EngineProgram {
     /**
      * Creates the system tables in the empty directory {@code data}, without a test database and without accounts that
      * can log in remotely.
+     *
+     * @param options the options that MySQL fixes for the life of the data
      */
-    void initialize(EngineBinaries binaries, Path data, Path workDirectory) throws IOException;
+    void initialize(EngineBinaries binaries, Path data, Path workDirectory, List<String> options) throws IOException;
 
     /** Returns whether {@code data} appears to be a data directory of this product. */
     boolean isDataDirectory(Path data);

@@ -3,12 +3,14 @@ package io.shareddb.engine.mysql.managed;
 import io.shareddb.engine.BrokenEngineException;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineVersion;
+import io.shareddb.engine.mysql.admin.TableNameCase;
 import io.shareddb.log.io.DurableFiles;
 import io.shareddb.log.io.FileIdentity;
 import io.shareddb.log.io.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -52,10 +54,11 @@ final class ManagedData {
             return false;
         }
         String name = binaries.product() == EngineBinaries.Product.MARIADB ? "data-" : "data-mysql-";
-        Path template = cache.resolve(name + binaries.version());
+        List<String> options = TableNameCase.options(path.resolveSibling(""));
+        Path template = cache.resolve(name + binaries.version() + (options.isEmpty() ? "" : "-lower-case"));
         Folders.buildOnce(template, folder -> {
             Path data = Files.createDirectory(folder.resolve("data"));
-            program.initialize(binaries, data, folder);
+            program.initialize(binaries, data, folder, options);
         });
         Folders.buildOnce(path, folder -> Folders.copy(template.resolve("data"), folder));
         return true;

@@ -59,7 +59,7 @@ final class MariaDbProgram implements EngineProgram {
     }
 
     @Override
-    public void initialize(EngineBinaries binaries, Path data, Path workDirectory) throws IOException {
+    public void initialize(EngineBinaries binaries, Path data, Path workDirectory, List<String> options) throws IOException {
         SystemTables.create(binaries, data, workDirectory);
         recordVersion(data, binaries.version());
     }

@@ -66,7 +66,7 @@ final class MySqlProgram implements EngineProgram {
     }
 
     @Override
-    public void initialize(EngineBinaries binaries, Path data, Path workDirectory) throws IOException {
+    public void initialize(EngineBinaries binaries, Path data, Path workDirectory, List<String> options) throws IOException {
         Path sql = workDirectory.resolve("time-zones.sql");
         try (Writer out = Files.newBufferedWriter(sql, StandardCharsets.UTF_8)) {
             TimeZoneTables.write(out);
@@ -83,6 +83,7 @@ final class MySqlProgram implements EngineProgram {
                 "--secure-file-priv=",
                 "--performance-schema=OFF",
                 "--loose-innodb-redo-log-capacity=32M"));
+        command.addAll(options);
         SystemTables.run(command, ChildProcess.NO_INPUT, workDirectory.resolve("initialize.log"));
         Files.deleteIfExists(data.resolve(SERVER_UUID_FILE)); // each copy of the template gets its own UUID
         Files.delete(sql);

@@ -19,6 +19,7 @@ class ManagedDataTest {
     @Test
     void emptyDirectoryIsInitializedOnlyOnce() throws IOException {
         create("cache/data-11.4.5/data", "ibdata1", "mysql/db.MAD");
+        create("cache/data-11.4.5-lower-case/data", "ibdata1", "mysql/db.MAD"); // for macOS
         Path path = Files.createDirectory(directory.resolve("data"));
         ManagedData data = data(Product.MARIADB, "11.4.5");
 

@@ -9,6 +9,7 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.engine.mysql.TestConnections;
 import io.shareddb.engine.mysql.TestEngine;
+import io.shareddb.engine.mysql.admin.TableNameCase;
 import io.shareddb.engine.mysql.flavor.ApiAccount;
 import io.shareddb.engine.mysql.flavor.DataSourceFactory;
 import io.shareddb.testing.Tags;
@@ -261,6 +262,15 @@ class ManagedEngineIT {
                             "1980-07-01 17:30:00"));
             assertThat(engine.query("SELECT @@local_infile = (VERSION() LIKE '%MariaDB%')"))
                     .containsExactly(List.of("1"));
+        }
+    }
+
+    @Test
+    void caseOfTableNamesIsPredictedAndSupportedOnThisFileSystem() throws Exception {
+        try (TestEngine engine = TestEngine.started(directory)) {
+            assertThat(engine.process().administer().info().variant())
+                    .isEqualTo(TableNameCase.predict(List.of(), directory))
+                    .isNotEqualTo(TableNameCase.UNSUPPORTED);
         }
     }
 
