@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Builds the command line of a managed engine: the common options first, then the product's own. Options that depend on
@@ -100,11 +101,10 @@ final class EngineOptions {
 
     /** Returns the path of the engine's Unix socket. */
     static Path socketPath(Path directory) {
-        Path preferred = directory.resolve("engine.sock");
-        return preferred.toString().getBytes(StandardCharsets.UTF_8).length <= MAX_SOCKET_PATH
-                ? preferred
-                : Path.of(
-                        System.getProperty("java.io.tmpdir", "/tmp"),
-                        "shareddb-" + Integer.toHexString(directory.hashCode()) + ".sock");
+        String name = "shareddb-" + Integer.toHexString(directory.hashCode()) + ".sock";
+        return Stream.of(directory.resolve("engine.sock"), Path.of(System.getProperty("java.io.tmpdir"), name))
+                .filter(path -> path.toString().getBytes(StandardCharsets.UTF_8).length <= MAX_SOCKET_PATH)
+                .findFirst()
+                .orElseGet(() -> Path.of("/tmp", name));
     }
 }
