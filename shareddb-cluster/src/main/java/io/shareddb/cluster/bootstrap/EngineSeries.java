@@ -41,7 +41,10 @@ public final class EngineSeries {
     }
 
     private static Optional<String> compareVariants(List<EngineKind> kinds) {
-        List<String> variants = kinds.stream().flatMap(kind -> Stream.ofNullable(kind.variant())).distinct().toList();
+        List<String> variants = kinds.stream()
+                .flatMap(kind -> Stream.ofNullable(kind.variant()))
+                .distinct()
+                .toList();
         return variants.size() <= 1
                 ? Optional.empty()
                 : Optional.of("the engines run with " + String.join(" and with ", variants)

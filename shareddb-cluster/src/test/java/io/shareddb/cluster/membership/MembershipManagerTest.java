@@ -107,7 +107,8 @@ class MembershipManagerTest {
                         "its engine is MySQL 9.7.4, but the cluster uses MariaDB 11.4.5 (expected: any MariaDB 11.4)");
         reportedEngine = new EngineProbeResult(EngineKind.of("MariaDB", "11.8.2-MariaDB"), EngineContent.EMPTY, null);
         assertThat(refusalMessage(join(d))).contains("its engine is MariaDB 11.8.2");
-        reportedEngine = new EngineProbeResult(EngineKind.of("MariaDB", "11.4.5").withVariant("names=2"), EngineContent.EMPTY, null);
+        reportedEngine = new EngineProbeResult(
+                EngineKind.of("MariaDB", "11.4.5").withVariant("names=2"), EngineContent.EMPTY, null);
         assertThat(refusalMessage(join(d))).contains("the engines run with names=0 and with names=2");
         assertThat(log.changes).isEmpty();
         reportedEngine = new EngineProbeResult(EngineKind.of("MariaDB", "11.4.9-MariaDB"), EngineContent.EMPTY, null);

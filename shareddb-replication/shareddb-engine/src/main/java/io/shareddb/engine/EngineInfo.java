@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * @param port the TCP port
  * @param variant the {@linkplain EngineKind#variant variant}, or null if the family has none
  */
-public record EngineInfo(String product, String version, int port, @Nullable String variant) {
+public record EngineInfo(
+        String product, String version, int port, @Nullable String variant) {
     public EngineInfo(String product, String version, int port) {
         this(product, version, port, null);
     }

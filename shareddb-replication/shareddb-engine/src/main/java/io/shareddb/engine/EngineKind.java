@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * @param variant a property that depends on the machine, and that all engines of a cluster must share, such as
  *     {@code lower_case_table_names=1}; null if it is unknown
  */
-public record EngineKind(String product, EngineVersion version, @Nullable String variant) {
+public record EngineKind(
+        String product, EngineVersion version, @Nullable String variant) {
     public EngineKind(String product, EngineVersion version) {
         this(product, version, null);
     }

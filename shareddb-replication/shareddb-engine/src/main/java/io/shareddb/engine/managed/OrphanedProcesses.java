@@ -38,7 +38,10 @@ public final class OrphanedProcesses {
     /** Kills {@code processes}, waits until they have exited, and returns their number. */
     public int kill(List<ProcessHandle> processes) throws InterruptedException {
         if (!processes.isEmpty()) {
-            log.warn("stopping the engine of an earlier operator: pid={} data={}", processes.get(0).pid(), data);
+            log.warn(
+                    "stopping the engine of an earlier operator: pid={} data={}",
+                    processes.get(0).pid(),
+                    data);
         }
         for (ProcessHandle process : processes) {
             kill(process); // A handle includes the start time, so it never signals a successor with the same pid.
@@ -95,10 +98,15 @@ public final class OrphanedProcesses {
                     .filter(process -> isSameFile(proc.resolve(process.pid() + "/cwd"), data))
                     .toList();
         }
-        String lsof = Platform.current().find("lsof").stream().findFirst().map(Path::toString).orElse("lsof");
+        String lsof = Platform.current().find("lsof").stream()
+                .findFirst()
+                .map(Path::toString)
+                .orElse("lsof");
         String[] command = {lsof, "-w", "-Fpf", "-a", "-c/^" + program + "$/", "-dcwd", "-f", "--", data.toString()};
         String found = "\n" + EngineFiles.call("cannot list processes", () -> ChildProcess.readOutput(command));
-        return processes.filter(process -> found.contains("\np" + process.pid() + "\nfcwd")).toList();
+        return processes
+                .filter(process -> found.contains("\np" + process.pid() + "\nfcwd"))
+                .toList();
     }
 
     private String read(ProcessHandle process, String file) {

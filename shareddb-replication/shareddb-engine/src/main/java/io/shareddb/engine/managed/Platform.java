@@ -16,7 +16,14 @@ import java.util.stream.Stream;
  */
 public record Platform(String system, String architecture, List<Path> directories) {
     /** The directories of Linux packages and of Homebrew, which the {@code PATH} often lacks. */
-    private static final List<String> USUAL = List.of("/usr/sbin", "/usr/libexec", "/usr/bin", "/usr/local/bin", "/usr/local/mysql/bin", "/opt/homebrew/bin", "/home/linuxbrew/.linuxbrew/bin");
+    private static final List<String> USUAL = List.of(
+            "/usr/sbin",
+            "/usr/libexec",
+            "/usr/bin",
+            "/usr/local/bin",
+            "/usr/local/mysql/bin",
+            "/opt/homebrew/bin",
+            "/home/linuxbrew/.linuxbrew/bin");
 
     /** The parents of versioned installations, such as {@code mariadb@11.4}, {@code 15} and {@code pgsql-18}. */
     private static final List<String> VERSIONED =

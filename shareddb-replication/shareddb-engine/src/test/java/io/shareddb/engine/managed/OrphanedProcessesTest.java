@@ -31,7 +31,10 @@ class OrphanedProcessesTest {
         Path data = directory.resolve("my data");
         String option = "--datadir=" + data;
         ProcessHandle engine = start(directory, option, "--server");
-        List<ProcessHandle> others = List.of(start(directory, option, "--backup"), start(directory, option + "2", "--server"), start(directory, option + " --server"));
+        List<ProcessHandle> others = List.of(
+                start(directory, option, "--backup"),
+                start(directory, option + "2", "--server"),
+                start(directory, option + " --server"));
         OrphanedProcesses orphans = new OrphanedProcesses(data, proc);
 
         assertThat(orphans.kill(orphans.withArguments(option, "--server"))).isEqualTo(1);
@@ -47,13 +50,15 @@ class OrphanedProcessesTest {
 
         assertThat(new OrphanedProcesses(directory).workingInData("bash")).containsExactly(child);
         assertThat(new OrphanedProcesses(directory).workingInData("bas")).isEmpty();
-        assertThat(new OrphanedProcesses(directory.resolve("missing")).workingInData("bash")).isEmpty();
+        assertThat(new OrphanedProcesses(directory.resolve("missing")).workingInData("bash"))
+                .isEmpty();
     }
 
     @Test
     void engineOfAContainerWithTheSamePathIsSpared() throws IOException {
         Path proc = directory.resolve("proc");
-        Path entry = Files.createDirectories(proc.resolve(String.valueOf(start(directory).pid())));
+        Path entry = Files.createDirectories(
+                proc.resolve(String.valueOf(start(directory).pid())));
         Files.writeString(entry.resolve("cmdline"), "engine\0--data\0--server\0");
         OrphanedProcesses orphans = new OrphanedProcesses(directory.resolve("data"), proc);
         assertThat(orphans.withArguments("--data", "--server")).hasSize(1);
@@ -66,7 +71,8 @@ class OrphanedProcessesTest {
     private ProcessHandle start(Path workingDirectory, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of("bash", "-c", "echo; read line", "name"));
         command.addAll(List.of(arguments));
-        Process process = new ProcessBuilder(command).directory(workingDirectory.toFile()).start();
+        Process process =
+                new ProcessBuilder(command).directory(workingDirectory.toFile()).start();
         started.add(process);
         assertThat(process.getInputStream().read()).isPositive();
         return process.toHandle();

@@ -29,6 +29,7 @@ class PlatformTest {
         Files.createSymbolicLink(directory.resolve("dnf"), Path.of("/bin/sh"));
         Platform fedora = new Platform("Linux", "aarch64", List.of(directory));
 
-        assertThat(fedora.installCommand("a", "apt-get install b", "dnf install c")).isEqualTo("  sudo dnf install c");
+        assertThat(fedora.installCommand("a", "apt-get install b", "dnf install c"))
+                .isEqualTo("  sudo dnf install c");
     }
 }

@@ -104,7 +104,10 @@ public final class Processes {
             return Files.readString(Path.of("/proc", String.valueOf(pid), "cmdline"))
                     .contains(directory + "/");
         } catch (IOException e) { // The system has no /proc, or the process has exited.
-            return ProcessHandle.of(pid).flatMap(process -> process.info().commandLine()).orElse("").contains(directory + "/");
+            return ProcessHandle.of(pid)
+                    .flatMap(process -> process.info().commandLine())
+                    .orElse("")
+                    .contains(directory + "/");
         }
     }
 

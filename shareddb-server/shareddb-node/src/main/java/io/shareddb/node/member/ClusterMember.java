@@ -606,7 +606,8 @@ public final class ClusterMember implements AutoCloseable {
 
     private Optional<EngineKind> engineKind() {
         String variant = role.engineInfo().map(EngineInfo::variant).orElse(null);
-        return Optional.ofNullable(roleStatus().engine()).map(summary -> summary.kind().withVariant(variant));
+        return Optional.ofNullable(roleStatus().engine())
+                .map(summary -> summary.kind().withVariant(variant));
     }
 
     private List<PeerStatus> donors() {

@@ -31,7 +31,9 @@ public record MongodProgram(Path file, EngineVersion version) {
      * @throws EngineException if the program is missing or unsupported
      */
     public static MongodProgram locate(EngineConfig config) {
-        Path file = config.binary().or(() -> Platform.current().find("mongod").stream().findFirst()).orElseThrow(() -> new NoEngineException(MISSING));
+        Path file = config.binary()
+                .or(() -> Platform.current().find("mongod").stream().findFirst())
+                .orElseThrow(() -> new NoEngineException(MISSING));
         String title = EngineFiles.call("cannot run " + file, () -> readTitle(file));
         if (!title.startsWith("db version v") || EngineVersion.parse(title).major() < OLDEST_MAJOR) {
             throw new EngineException(file + " is '" + title + "' (expected: mongod " + OLDEST_MAJOR + " or newer)");

@@ -105,7 +105,8 @@ public abstract class SqlEngine implements MySqlAdministration {
     @Override
     public final EngineInfo info() {
         try (AdminSession session = openSession()) {
-            return new EngineInfo(terms.product(), session.value("SELECT VERSION()"), access.port(), TableNameCase.read(session));
+            return new EngineInfo(
+                    terms.product(), session.value("SELECT VERSION()"), access.port(), TableNameCase.read(session));
         }
     }
 

@@ -32,7 +32,8 @@ public final class TableNameCase {
 
     /** Returns the options that the file system of {@code directory} requires. The directory must not be empty. */
     public static List<String> options(Path directory) {
-        List<String> names = Stream.ofNullable(directory.toFile().list()).flatMap(Stream::of).toList();
+        List<String> names =
+                Stream.ofNullable(directory.toFile().list()).flatMap(Stream::of).toList();
         boolean ignoresCase = names.stream()
                 .map(name -> name.toUpperCase(Locale.ROOT))
                 .anyMatch(upper -> !names.contains(upper) && new File(directory.toFile(), upper).exists());

@@ -116,7 +116,8 @@ public final class ExternalEngine implements MySqlProcess {
                 AdminSession session = openSession(config, pool)) {
             MySqlFlavor flavor = detectFlavor(config, session);
             ExternalDialect dialect = dialect(config, flavor);
-            EngineKind kind = EngineKind.of(flavor.product(), session.value("SELECT VERSION()")).withVariant(TableNameCase.read(session));
+            EngineKind kind = EngineKind.of(flavor.product(), session.value("SELECT VERSION()"))
+                    .withVariant(TableNameCase.read(session));
             Optional<OwnerMarker> marker = OwnerMarker.read(session);
             marker.ifPresent(found -> found.requireAbandoned(session, config.address()));
             List<EngineProblem> problems = new ArrayList<>(dialect.problems(session));

@@ -59,7 +59,8 @@ final class MariaDbProgram implements EngineProgram {
     }
 
     @Override
-    public void initialize(EngineBinaries binaries, Path data, Path workDirectory, List<String> options) throws IOException {
+    public void initialize(EngineBinaries binaries, Path data, Path workDirectory, List<String> options)
+            throws IOException {
         SystemTables.create(binaries, data, workDirectory);
         recordVersion(data, binaries.version());
     }

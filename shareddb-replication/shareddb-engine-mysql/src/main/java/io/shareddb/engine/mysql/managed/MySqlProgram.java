@@ -66,7 +66,8 @@ final class MySqlProgram implements EngineProgram {
     }
 
     @Override
-    public void initialize(EngineBinaries binaries, Path data, Path workDirectory, List<String> options) throws IOException {
+    public void initialize(EngineBinaries binaries, Path data, Path workDirectory, List<String> options)
+            throws IOException {
         Path sql = workDirectory.resolve("time-zones.sql");
         try (Writer out = Files.newBufferedWriter(sql, StandardCharsets.UTF_8)) {
             TimeZoneTables.write(out);

@@ -106,7 +106,8 @@ class EngineFinderTest {
     void appleSiliconUsesThePackagedEngine() throws IOException {
         EngineBinaries packaged = packaged("mariadbd  Ver 11.4.5-MariaDB");
 
-        assertThat(finder("Mac OS X", "aarch64", false).choose(() -> Optional.of(packaged))).isEqualTo(packaged);
+        assertThat(finder("Mac OS X", "aarch64", false).choose(() -> Optional.of(packaged)))
+                .isEqualTo(packaged);
     }
 
     private EngineFinder linux() {
@@ -115,7 +116,8 @@ class EngineFinderTest {
 
     private EngineFinder finder(String system, String architecture, boolean glibc) {
         return new EngineFinder(
-                new Platform(system, architecture, List.of(directory.resolve("bin"), directory.resolve("sbin"))), glibc);
+                new Platform(system, architecture, List.of(directory.resolve("bin"), directory.resolve("sbin"))),
+                glibc);
     }
 
     private EngineBinaries packaged(String output) throws IOException {

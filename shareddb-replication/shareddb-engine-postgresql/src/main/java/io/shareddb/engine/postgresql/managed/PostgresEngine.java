@@ -376,7 +376,8 @@ final class PostgresEngine implements RelayEngine {
 
     @Override
     public EngineInfo info() {
-        return new EngineInfo(Programs.PRODUCT, home.programs().version().toString(), settings.port(), Programs.VARIANT);
+        return new EngineInfo(
+                Programs.PRODUCT, home.programs().version().toString(), settings.port(), Programs.VARIANT);
     }
 
     @Override

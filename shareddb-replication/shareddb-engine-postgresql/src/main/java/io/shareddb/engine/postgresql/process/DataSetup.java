@@ -152,7 +152,7 @@ public record DataSetup(ServerHome home, ServerSettings settings, Credentials ac
                                 "--auth=reject",
                                 "--encoding=UTF8",
                                 "--locale=" + (mac ? "C" : "C.UTF-8"),
-"--lc-ctype=" + (mac ? "en_US.UTF-8" : "C.UTF-8"),
+                                "--lc-ctype=" + (mac ? "en_US.UTF-8" : "C.UTF-8"),
                                 "--data-checksums",
                                 "--no-sync"),
                         "");

@@ -80,7 +80,11 @@ public record Programs(Path directory, EngineVersion version) {
             }
         }
         lines.add("Install PostgreSQL " + OLDEST_MAJOR + " to " + NEWEST_MAJOR + ":");
-        lines.add(platform.installCommand("postgresql@" + NEWEST_MAJOR, "apt-get install postgresql", "dnf install postgresql-server postgresql-contrib", "apk add postgresql postgresql-contrib"));
+        lines.add(platform.installCommand(
+                "postgresql@" + NEWEST_MAJOR,
+                "apt-get install postgresql",
+                "dnf install postgresql-server postgresql-contrib",
+                "apk add postgresql postgresql-contrib"));
         lines.add("If the engine is elsewhere, set ENGINE_BINARY or --engine-binary to its postgres.");
         throw new NoEngineException(String.join("\n", lines));
     }

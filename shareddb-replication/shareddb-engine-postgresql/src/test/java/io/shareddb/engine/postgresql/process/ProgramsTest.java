@@ -56,9 +56,21 @@ class ProgramsTest {
     }
 
     private int choose(String system, String architecture, Path jar) {
-        EngineConfig config = new EngineConfig("postgresql", Optional.empty(), Optional.empty(), Optional.empty(), Optional.of(jar), Optional.empty(), 128, List.of(), directory.resolve("cache"), false);
+        EngineConfig config = new EngineConfig(
+                "postgresql",
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(jar),
+                Optional.empty(),
+                128,
+                List.of(),
+                directory.resolve("cache"),
+                false);
         List<Path> directories = List.of(directory.resolve("first"), directory.resolve("second"));
-        return Programs.choose(config, new Platform(system, architecture, directories)).version().major();
+        return Programs.choose(config, new Platform(system, architecture, directories))
+                .version()
+                .major();
     }
 
     private void install(String name, String version) throws IOException {
