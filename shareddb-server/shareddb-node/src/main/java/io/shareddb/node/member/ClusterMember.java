@@ -16,7 +16,6 @@ import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.member.StateStore;
 import io.shareddb.cluster.membership.MembershipManager;
 import io.shareddb.cluster.peer.NodeStatus;
-import io.shareddb.cluster.peer.NodeStatus.EngineSummary;
 import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.cluster.peer.PeerReport;
 import io.shareddb.cluster.peer.PeerStatus;
@@ -40,6 +39,7 @@ import io.shareddb.cluster.storage.StorageManager;
 import io.shareddb.engine.CommitTimings;
 import io.shareddb.engine.DataDirectory;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.EngineInfo;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.MachineBoot;
@@ -615,7 +615,9 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     private Optional<EngineKind> engineKind() {
-        return Optional.ofNullable(roleStatus().engine()).map(EngineSummary::kind);
+        String variant = role.engineInfo().map(EngineInfo::variant).orElse(null);
+        return Optional.ofNullable(roleStatus().engine())
+                .map(summary -> summary.kind().withVariant(variant));
     }
 
     private List<PeerStatus> donors() {

@@ -13,6 +13,7 @@ import io.shareddb.engine.mysql.admin.Content;
 import io.shareddb.engine.mysql.admin.DigestReader;
 import io.shareddb.engine.mysql.admin.OperatorAccountGuard;
 import io.shareddb.engine.mysql.admin.Sessions;
+import io.shareddb.engine.mysql.admin.TableNameCase;
 import io.shareddb.engine.mysql.client.AdminSession;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.copy.LoadMarker;
@@ -115,13 +116,17 @@ public final class ExternalEngine implements MySqlProcess {
                 AdminSession session = openSession(config, pool)) {
             MySqlFlavor flavor = detectFlavor(config, session);
             ExternalDialect dialect = dialect(config, flavor);
-            EngineKind kind = EngineKind.of(flavor.product(), session.value("SELECT VERSION()"));
+            EngineKind kind = EngineKind.of(flavor.product(), session.value("SELECT VERSION()"))
+                    .withVariant(TableNameCase.read(session));
             Optional<OwnerMarker> marker = OwnerMarker.read(session);
             marker.ifPresent(found -> found.requireAbandoned(session, config.address()));
             List<EngineProblem> problems = new ArrayList<>(dialect.problems(session));
             EngineClock.checkSkew(session, System::currentTimeMillis)
                     .map(EngineProblem::new)
                     .ifPresent(problems::add);
+            if (TableNameCase.UNSUPPORTED.equals(kind.variant())) {
+                problems.add(new EngineProblem(TableNameCase.UNSUPPORTED + " (expected: 0 or 1)"));
+            }
             requireNoProblems(config, problems);
             if (marker.isPresent()) { // DDL that waits for the lost operator could block a listing of the tables.
                 return new EngineProbeResult(

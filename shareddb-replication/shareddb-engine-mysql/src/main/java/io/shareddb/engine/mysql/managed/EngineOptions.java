@@ -1,10 +1,13 @@
 package io.shareddb.engine.mysql.managed;
 
+import io.shareddb.engine.mysql.admin.TableNameCase;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Builds the command line of a managed engine: the common options first, then the product's own. Options that depend on
@@ -14,7 +17,7 @@ final class EngineOptions {
     /** Extra connections for the operator, so that it can connect when clients have used up their limit. */
     private static final int OPERATOR_CONNECTIONS = 32;
 
-    /** The path of a Unix socket has at most 107 bytes. */
+    /** The path of a Unix socket has at most 107 bytes on Linux, and 103 on macOS. */
     private static final int MAX_SOCKET_PATH = 100;
 
     private EngineOptions() {}
@@ -58,6 +61,7 @@ final class EngineOptions {
                 "--relay-log-recovery=1"));
         command.addAll(productOptions);
         command.addAll(config.options());
+        command.addAll(TableNameCase.options(config.directory()));
         return command;
     }
 
@@ -97,11 +101,10 @@ final class EngineOptions {
 
     /** Returns the path of the engine's Unix socket. */
     static Path socketPath(Path directory) {
-        Path preferred = directory.resolve("engine.sock");
-        return preferred.toString().length() <= MAX_SOCKET_PATH
-                ? preferred
-                : Path.of(
-                        System.getProperty("java.io.tmpdir", "/tmp"),
-                        "shareddb-" + Integer.toHexString(directory.hashCode()) + ".sock");
+        String name = "shareddb-" + Integer.toHexString(directory.hashCode()) + ".sock";
+        return Stream.of(directory.resolve("engine.sock"), Path.of(System.getProperty("java.io.tmpdir"), name))
+                .filter(path -> path.toString().getBytes(StandardCharsets.UTF_8).length <= MAX_SOCKET_PATH)
+                .findFirst()
+                .orElseGet(() -> Path.of("/tmp", name));
     }
 }
