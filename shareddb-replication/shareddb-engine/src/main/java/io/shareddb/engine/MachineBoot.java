@@ -1,5 +1,6 @@
 package io.shareddb.engine;
 
+import java.time.Instant;
 import io.shareddb.log.io.FailureText;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +16,12 @@ public final class MachineBoot {
     private static final String BOOT_ID_FILE = "/proc/sys/kernel/random/boot_id";
 
     private MachineBoot() {}
+
+    /** Returns a value that differs after each boot, also without a boot id. It may then change without a boot too. */
+    public static String marker() {
+        String id = id();
+        return !id.isEmpty() ? id : ProcessHandle.of(1).flatMap(init -> init.info().startInstant()).orElseGet(Instant::now).toString();
+    }
 
     /**
      * Returns the boot id, or an empty string if there is none. The system property {@code shareddb.bootIdFile}

@@ -96,6 +96,10 @@ final class PointInTimeInstances implements AutoCloseable {
             StoredBackup stored, ScratchInstance engine, Optional<List<String>> restoreSelection, BackupJob job)
             throws IOException {
         Backup backup = stored.manifest();
+        Optional<String> mismatch = host.engineKind().flatMap(kind -> backup.findVariantProblem(kind.variant()));
+        if (mismatch.isPresent()) {
+            throw new IOException(mismatch.get());
+        }
         boolean createdByCluster = backup.kind() != Backup.Kind.uploaded;
         MessageDigest digest = Sha256.newDigest();
         InputStream file = stored.open(0, backup.bytes(), offset -> job.percent(100.0 * offset / backup.bytes()));

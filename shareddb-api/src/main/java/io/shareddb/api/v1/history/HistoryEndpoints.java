@@ -138,7 +138,7 @@ public final class HistoryEndpoints implements EndpointGroup {
     }
 
     private HistoryFilter filter(Request request) {
-        Optional<String> table = request.query("table");
+        Optional<String> table = table(request);
         Optional<String> key = request.query("key");
         if (table.filter(name -> !name.contains(".")).isPresent()) {
             throw new ProblemException(Problem.badRequest("table: " + table.get() + " (expected: database.table)"));
@@ -150,6 +150,10 @@ public final class HistoryEndpoints implements EndpointGroup {
             throw new ProblemException(Problem.forbidden("only administrators can see the rows of " + table.get()));
         }
         return new HistoryFilter(table, kind(request), request.query("text"), key);
+    }
+
+    private Optional<String> table(Request request) {
+        return request.query("table").map(name -> history().decoder().storedNames(name));
     }
 
     private boolean maySeeRows(Request request, String table) {
@@ -221,7 +225,7 @@ public final class HistoryEndpoints implements EndpointGroup {
         return Response.json(new Chart(
                 period.from().toString(),
                 (to - from) / 1000.0 / BUCKETS,
-                history().chart(from, to, BUCKETS, request.query("table"))));
+                history().chart(from, to, BUCKETS, table(request))));
     }
 
     private Response showTransaction(Request request) throws InterruptedException, IOException {

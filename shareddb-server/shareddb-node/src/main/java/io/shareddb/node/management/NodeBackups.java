@@ -111,7 +111,7 @@ record NodeBackups(ManagementApi.Node node, AdminClient connections) implements 
 
     @Override
     public Optional<EngineKind> engineKind() {
-        return Optional.ofNullable(node.service().status().engine()).map(engine -> engine.kind());
+        return node.member().get().flatMap(ClusterMember::engineKind);
     }
 
     @Override

@@ -614,7 +614,8 @@ public final class ClusterMember implements AutoCloseable {
         peerListeners.add(listener);
     }
 
-    private Optional<EngineKind> engineKind() {
+    /** Returns the kind of the engine, or empty before its first start. */
+    public Optional<EngineKind> engineKind() {
         String variant = role.engineInfo().map(EngineInfo::variant).orElse(null);
         return Optional.ofNullable(roleStatus().engine())
                 .map(summary -> summary.kind().withVariant(variant));

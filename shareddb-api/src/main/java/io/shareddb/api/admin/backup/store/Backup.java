@@ -1,5 +1,6 @@
 package io.shareddb.api.admin.backup.store;
 
+import java.util.Optional;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.backup.TableChecksum;
@@ -63,8 +64,9 @@ public record Backup(
      * @param position the engine's position
      * @param mark the {@link LogMark} of the donor at the end of the backup; only a log with this mark may continue it
      * @param key the {@linkplain BackupCodec#keyId ID of the key} that encrypted the file
+     * @param variant the engine's {@linkplain EngineKind#variant variant}, or null if it is unknown
      */
-    public record Source(String cluster, String engine, String position, String mark, String key) {
+    public record Source(String cluster, String engine, String position, String mark, String key, @Nullable String variant) {
         public Source {
             mark = LogMark.parse(mark).text();
         }
@@ -131,6 +133,15 @@ public record Backup(
     /** Returns whether an engine of the same series as {@code engine} wrote this backup. */
     public boolean runsOn(EngineKind engine) {
         return source != null && (source.engine() + ".").startsWith(engine.series() + ".");
+    }
+
+    /** Returns why an engine of {@code variant} would misread the files of this backup, or empty if it would not. */
+    public Optional<String> findVariantProblem(@Nullable String variant) {
+        return Optional.ofNullable(source)
+                .map(Source::variant)
+                .filter(written -> variant != null && !written.equals(variant) && !file.startsWith(id + ".sql"))
+                .map(written -> id + " has the files of an engine with " + written + ", but this node has " + variant
+                        + ". Use the same platform, or move the data with a dump");
     }
 
     /** Returns whether a rebuild can start from this backup. An SQL dump lacks the exact accounts and settings. */

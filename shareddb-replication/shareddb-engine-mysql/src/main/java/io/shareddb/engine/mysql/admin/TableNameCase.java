@@ -15,6 +15,9 @@ public final class TableNameCase {
     /** The default on a case-insensitive file system. The binlog and the catalog then spell names differently. */
     public static final String UNSUPPORTED = "lower_case_table_names=2";
 
+    /** The engine stores and logs all names in lower case. */
+    public static final String LOWER = "lower_case_table_names=1";
+
     private static final String PREFIX = "lower_case_table_names=";
 
     private TableNameCase() {}

@@ -1,5 +1,7 @@
 package io.shareddb.engine.mysql.history;
 
+import java.util.Locale;
+import io.shareddb.engine.mysql.admin.TableNameCase;
 import io.netty.buffer.ByteBuf;
 import io.shareddb.engine.history.changes.ChangeDecoder;
 import io.shareddb.engine.history.changes.ChangeStream;
@@ -98,6 +100,15 @@ public final class BinlogDecoder implements ChangeDecoder {
 
     @Override
     public ChangeStream openStream(String tables) {
-        return new BinlogChangeStream(tables, engine, largeEventPermit);
+        return new BinlogChangeStream(storedNames(tables), engine, largeEventPermit);
+    }
+
+    @Override
+    public String storedNames(String tables) {
+        String lower = tables.toLowerCase(Locale.ROOT);
+        return engine.filter(process -> !lower.equals(tables) && process.isAlive())
+                        .map(process -> process.administer().info().variant())
+                        .filter(TableNameCase.LOWER::equals)
+                        .isPresent() ? lower : tables;
     }
 }

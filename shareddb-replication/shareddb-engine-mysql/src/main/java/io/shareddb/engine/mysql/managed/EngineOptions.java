@@ -60,9 +60,15 @@ final class EngineOptions {
                 "--relay-log=relay",
                 "--relay-log-recovery=1"));
         command.addAll(productOptions);
-        command.addAll(config.options());
-        command.addAll(TableNameCase.options(config.directory()));
+        command.addAll(localOptions(config));
         return command;
+    }
+
+    /** Returns the options of the administrator and of the file system, with which intact data can fail to start. */
+    static List<String> localOptions(ManagedEngineConfig config) {
+        List<String> options = new ArrayList<>(config.options());
+        options.addAll(TableNameCase.options(config.directory()));
+        return options;
     }
 
     /**

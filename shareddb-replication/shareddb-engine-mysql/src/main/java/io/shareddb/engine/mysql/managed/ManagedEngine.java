@@ -81,7 +81,6 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
     private final MySqlFlavor flavor;
     private final ManagedFileSnapshots snapshots;
     private final PowerLossCheck powerLoss; // guarded by this
-    private final LastGoodOptions lastGoodOptions; // guarded by this
     private volatile Optional<String> distrustReason = Optional.empty();
     private volatile @Nullable StartedProcess lastStarted; // the last process that completed its start
     private volatile Supplier<EnginePosition> committedPosition;
@@ -103,8 +102,7 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
         this.flavor = program.flavor();
         this.committedPosition = () -> flavor.parsePosition("");
         this.data = new ManagedData(config.directory().resolve("data"), config.cache(), config.binaries());
-        this.powerLoss = new PowerLossCheck(config.directory().resolve("engine.boot"), data.path(), MachineBoot.id());
-        this.lastGoodOptions = new LastGoodOptions(config.directory(), config.bufferPoolMegabytes(), config.options());
+        this.powerLoss = new PowerLossCheck(config.directory().resolve("engine.boot"), data.path(), MachineBoot.marker());
         this.snapshots = new ManagedFileSnapshots(config, data.path(), flavor, this::access, this::replaceData);
     }
 
@@ -155,12 +153,12 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
                     data.markAccountsCreated();
                 });
             }
-            EngineFiles.run("cannot write to " + config.directory(), lastGoodOptions::record);
+            EngineFiles.run("cannot write to " + config.directory(), lastGoodOptions()::record);
             startOperatorGuard();
             lastStarted = new StartedProcess(Objects.requireNonNull(process), data.identity());
         } catch (BrokenEngineException e) {
             kill();
-            throw lastGoodOptions.explain(e);
+            throw lastGoodOptions().explain(e);
         } catch (EngineException | InterruptedException e) {
             kill();
             throw e;
@@ -337,6 +335,10 @@ public final class ManagedEngine implements MySqlProcess, DataDirectory {
                 throw new EngineException("cannot use " + directory + " for an engine: " + FailureText.of(e), e);
             }
         }
+    }
+
+    private LastGoodOptions lastGoodOptions() {
+        return new LastGoodOptions(config.directory(), config.bufferPoolMegabytes(), EngineOptions.localOptions(config));
     }
 
     /** Kills the engines that a killed operator has left on {@code data}, and returns their number. */
