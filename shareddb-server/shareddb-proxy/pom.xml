@@ -28,6 +28,11 @@
       <artifactId>caffeine</artifactId>
     </dependency>
     <dependency>
+      <!-- Decodes the PROXY protocol, with which a load balancer passes a client's address. -->
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-haproxy</artifactId>
+    </dependency>
+    <dependency>
       <!-- Epoll on Linux: fewer and cheaper system calls on the path of each packet. -->
       <groupId>io.netty</groupId>
       <artifactId>netty-transport-native-epoll</artifactId>

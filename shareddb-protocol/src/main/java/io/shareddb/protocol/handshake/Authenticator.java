@@ -1,10 +1,12 @@
 package io.shareddb.protocol.handshake;
 
+import io.netty.channel.Channel;
 import io.shareddb.protocol.auth.Credential;
 import io.shareddb.protocol.auth.LoginSecret;
 import io.shareddb.protocol.capability.ServerStatus;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.OkPacket;
+import java.net.SocketAddress;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -62,5 +64,10 @@ public interface Authenticator {
                 "28000",
                 "Access denied for user '" + attempt.user() + "'@'" + attempt.host() + "' (using password: "
                         + (attempt.passwordGiven() ? "YES" : "NO") + ")");
+    }
+
+    /** Returns the address for {@link LoginAttempt#peer}. A server behind a load balancer can override it. */
+    default SocketAddress clientAddress(Channel channel) {
+        return channel.remoteAddress();
     }
 }

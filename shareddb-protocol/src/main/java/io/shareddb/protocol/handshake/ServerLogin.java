@@ -208,7 +208,7 @@ public final class ServerLogin extends ChannelInboundHandlerAdapter {
         LoginAttempt attempt = new LoginAttempt(
                 login,
                 offeredCapabilities().and(login.capabilities()),
-                ctx.channel().remoteAddress(),
+                authenticator.clientAddress(ctx.channel()),
                 currentPhase.encrypted(),
                 !CachingSha2Password.isEmptyPassword(login.authResponse()),
                 currentPhase.nonce());

@@ -185,6 +185,11 @@ public enum Setting {
             "127.0.0.1,::1,10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,100.64.0.0/10,fc00::/7",
             "The addresses and CIDR networks that may use CLIENT_PORT and ADMIN_PORT, separated by commas."
                     + " Clients still need a password. The default admits private networks."),
+    PROXY_PROTOCOL_FROM(
+            Group.SECURITY,
+            "",
+            "The addresses and CIDR networks of load balancers, separated by commas. Their connections to CLIENT_PORT"
+                    + " must begin with a PROXY protocol header, and the node trusts the client address in it."),
     SECRETS_BY_ADDRESS(
             Group.SECURITY,
             "false",

@@ -2,9 +2,11 @@ package io.shareddb.node.proxy;
 
 import io.shareddb.node.config.internal.NodeConfig;
 import io.shareddb.node.config.internal.NodeConfig.LimitsConfig;
+import io.shareddb.proxy.config.AddressAllowList;
 import io.shareddb.proxy.config.ClientAddresses;
 import io.shareddb.proxy.config.ClientTls;
 import io.shareddb.proxy.config.ProxyConfig;
+import java.util.List;
 
 /** Derives the configuration of the proxy from the node's configuration. */
 public final class ProxySettings {
@@ -14,6 +16,7 @@ public final class ProxySettings {
         LimitsConfig limits = config.limits();
         ProxyConfig defaults =
                 ProxyConfig.of(config.ports().bindAddress(), config.ports().client(), clients);
+        List<String> balancers = config.access().balancers();
         return defaults.with(new ProxyConfig.Limits(
                         limits.maxConnections(),
                         limits.maxConnectionsPerAddress(),
@@ -30,6 +33,7 @@ public final class ProxySettings {
                 .with(config.access().consistency())
                 .withTransactionReplay(config.access().transactionReplay())
                 .withUnsafeRowChanges(config.access().unsafeRowChanges())
+                .withBalancers(balancers.isEmpty() ? defaults.balancers() : AddressAllowList.of(balancers))
                 .with(tls);
     }
 }

@@ -11,6 +11,7 @@ import io.shareddb.engine.postgresql.wire.StartupPacket;
 import io.shareddb.engine.postgresql.wire.TransactionStatus;
 import io.shareddb.proxy.endpoint.ManagedSession;
 import io.shareddb.proxy.endpoint.Origin;
+import io.shareddb.proxy.endpoint.ProxyProtocol;
 import io.shareddb.proxy.endpoint.Pump;
 import io.shareddb.proxy.endpoint.SessionTable;
 import io.shareddb.proxy.postgresql.link.FatalException;
@@ -81,7 +82,7 @@ final class ClientConnection implements ManagedSession, Handshake.Listener {
     }
 
     private static InetAddress addressOf(Channel channel) {
-        return ((InetSocketAddress) channel.remoteAddress()).getAddress();
+        return ProxyProtocol.clientAddress(channel).getAddress();
     }
 
     private void advance() {

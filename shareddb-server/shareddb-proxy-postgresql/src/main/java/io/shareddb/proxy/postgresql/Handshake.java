@@ -18,6 +18,7 @@ import io.shareddb.engine.role.RoleView;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.endpoint.Admission;
 import io.shareddb.proxy.endpoint.Origin;
+import io.shareddb.proxy.endpoint.ProxyProtocol;
 import io.shareddb.proxy.endpoint.Pump;
 import io.shareddb.proxy.postgresql.auth.Challenge;
 import io.shareddb.proxy.postgresql.auth.Login;
@@ -84,7 +85,7 @@ final class Handshake {
         this.port = port;
         this.pump = pump;
         this.listener = listener;
-        this.address = (InetSocketAddress) client.channel().remoteAddress();
+        this.address = ProxyProtocol.clientAddress(client.channel());
     }
 
     /**

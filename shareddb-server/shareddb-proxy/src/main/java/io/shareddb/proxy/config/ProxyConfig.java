@@ -9,6 +9,7 @@ import java.time.Duration;
  * @param host the address to listen on
  * @param port the TCP port; 0 selects a free port
  * @param clients the addresses from which clients may connect
+ * @param balancers the addresses whose connections begin with a PROXY protocol header
  * @param eventLoops the number of event loop threads
  * @param consistency the consistency level of reads on followers, unless the session or the statement overrides it
  * @param transactionReplay whether work that a failover has interrupted is replayed, unless the session overrides it
@@ -21,6 +22,7 @@ public record ProxyConfig(
         String host,
         int port,
         ClientAddresses clients,
+        ClientAddresses balancers,
         int eventLoops,
         Consistency consistency,
         boolean transactionReplay,
@@ -67,7 +69,7 @@ public record ProxyConfig(
         return new ProxyConfig(
                 host,
                 port,
-                clients,
+                clients, address -> false,
                 // One core is left to the engine. With fewer loops, one wake-up also serves more sessions.
                 Math.max(1, Math.min(8, Runtime.getRuntime().availableProcessors() - 1)),
                 Consistency.NODE,
@@ -85,11 +87,15 @@ public record ProxyConfig(
                 ClientTls.NONE);
     }
 
+    public ProxyConfig withBalancers(ClientAddresses listed) {
+        return new ProxyConfig(host, port, clients, listed, eventLoops, consistency, transactionReplay, unsafeRowChanges, limits, timeouts, tls);
+    }
+
     public ProxyConfig with(Limits newLimits) {
         return new ProxyConfig(
                 host,
                 port,
-                clients,
+                clients, balancers,
                 eventLoops,
                 consistency,
                 transactionReplay,
@@ -103,7 +109,7 @@ public record ProxyConfig(
         return new ProxyConfig(
                 host,
                 port,
-                clients,
+                clients, balancers,
                 eventLoops,
                 consistency,
                 transactionReplay,
@@ -117,7 +123,7 @@ public record ProxyConfig(
         return new ProxyConfig(
                 host,
                 port,
-                clients,
+                clients, balancers,
                 eventLoops,
                 newConsistency,
                 transactionReplay,
@@ -129,19 +135,19 @@ public record ProxyConfig(
 
     public ProxyConfig withTransactionReplay(boolean enabled) {
         return new ProxyConfig(
-                host, port, clients, eventLoops, consistency, enabled, unsafeRowChanges, limits, timeouts, tls);
+                host, port, clients, balancers, eventLoops, consistency, enabled, unsafeRowChanges, limits, timeouts, tls);
     }
 
     public ProxyConfig withUnsafeRowChanges(boolean allowed) {
         return new ProxyConfig(
-                host, port, clients, eventLoops, consistency, transactionReplay, allowed, limits, timeouts, tls);
+                host, port, clients, balancers, eventLoops, consistency, transactionReplay, allowed, limits, timeouts, tls);
     }
 
     public ProxyConfig with(ClientTls newTls) {
         return new ProxyConfig(
                 host,
                 port,
-                clients,
+                clients, balancers,
                 eventLoops,
                 consistency,
                 transactionReplay,

@@ -20,7 +20,7 @@ public final class Admission {
     /** The maximum number of connections of the management API, including those that have not logged in. */
     static final int API_RESERVE = 200;
 
-    private static final RefusalLog REFUSALS =
+    static final RefusalLog REFUSALS =
             new RefusalLog(LoggerFactory.getLogger(Admission.class), System::nanoTime);
 
     /** The reason why a client may not log in. Each protocol has its own error for it. */
@@ -52,6 +52,10 @@ public final class Admission {
     public Admission(Supplier<ProxyConfig> config, ProxyMetrics metrics) {
         this.config = config;
         this.metrics = metrics;
+    }
+
+    ProxyConfig config() {
+        return config.get();
     }
 
     /** Returns whether {@code address} belongs to this machine or to an allowed client. */

@@ -8,6 +8,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.shareddb.log.io.EventLoops;
+import io.shareddb.log.tls.PendingConnections;
 import io.shareddb.log.transport.ChannelHandover;
 import io.shareddb.log.transport.Multiplexer;
 import io.shareddb.log.transport.WindowBudget;
@@ -66,7 +67,8 @@ public final class ClientListener implements AutoCloseable {
      */
     public synchronized void listen(Consumer<Channel> acceptor) throws IOException {
         if (listener == null && !closed) {
-            Channel bound = bind(config.host(), config.port(), acceptor);
+            var pending = new PendingConnections(config.limits().maxUnauthenticated());
+            Channel bound = bind(config.host(), config.port(), channel -> ProxyProtocol.accept(channel, sessions.admission().config(), pending, acceptor));
             listener = bound;
             log.info(
                     "listening for clients: address={} maxConnections={} sockets={}",

@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param initialDatabase the database that the first leader creates
  * @param initialScripts a directory of SQL files that the first leader runs
  * @param allowedClients the addresses and networks from which clients may connect
+ * @param balancers the addresses and networks that use the PROXY protocol
  * @param flux the Flux application whose instances may also connect
  * @param leaderOnly whether only the leader accepts clients
  * @param replicaSetName the name under which MongoDB drivers see the nodes as a replica set, or an empty string
@@ -35,6 +36,7 @@ public record AccessConfig(
         Optional<String> initialDatabase,
         Optional<Path> initialScripts,
         List<String> allowedClients,
+        List<String> balancers,
         Optional<FluxApplication> flux,
         boolean leaderOnly,
         String replicaSetName,
@@ -49,6 +51,7 @@ public record AccessConfig(
         boolean historyStatements) {
     public AccessConfig {
         allowedClients = List.copyOf(allowedClients);
+        balancers = List.copyOf(balancers);
     }
 
     AccessConfig with(List<String> newAllowedClients, Consistency newConsistency) {
@@ -59,6 +62,7 @@ public record AccessConfig(
                 initialDatabase,
                 initialScripts,
                 newAllowedClients,
+                balancers,
                 flux,
                 leaderOnly,
                 replicaSetName,

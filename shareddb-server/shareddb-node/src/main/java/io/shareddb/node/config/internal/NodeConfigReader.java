@@ -207,6 +207,7 @@ final class NodeConfigReader {
                 database.isEmpty() ? Optional.empty() : Optional.of(database),
                 readablePath(reader, Setting.INIT_SQL_DIR),
                 reader.list(Setting.ALLOWED_CLIENTS, NodeConfigReader::allowedClient),
+                reader.list(Setting.PROXY_PROTOCOL_FROM, NodeConfigReader::allowedClient),
                 clientApplication(reader),
                 reader.flag(Setting.LOGIN_ON_LEADER_ONLY),
                 reader.text(Setting.REPLICA_SET_NAME),

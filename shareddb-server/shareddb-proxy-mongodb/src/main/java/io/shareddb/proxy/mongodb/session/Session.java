@@ -8,6 +8,7 @@ import io.shareddb.proxy.core.FailedLogins;
 import io.shareddb.proxy.core.SessionMemory;
 import io.shareddb.proxy.endpoint.ManagedSession;
 import io.shareddb.proxy.endpoint.Origin;
+import io.shareddb.proxy.endpoint.ProxyProtocol;
 import io.shareddb.proxy.endpoint.Pump;
 import io.shareddb.proxy.mongodb.auth.Identity;
 import io.shareddb.proxy.mongodb.auth.Login;
@@ -74,7 +75,7 @@ public final class Session implements ManagedSession {
         this.node = node;
         this.client = client;
         this.origin = origin;
-        this.address = (InetSocketAddress) client.channel().remoteAddress();
+        this.address = ProxyProtocol.clientAddress(client.channel());
         this.id = node.sessions().nextId(node.host().nodeNumber());
         this.pump = new Pump(client.channel().eventLoop(), this::advance);
         this.login = new Login(address, user -> origin != Origin.CLIENT || node.admits(user));

@@ -9,6 +9,7 @@ import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.core.ApiLogin;
 import io.shareddb.proxy.core.NodeMemory;
 import io.shareddb.proxy.core.SessionMemory;
+import io.shareddb.proxy.endpoint.ProxyProtocol;
 import io.shareddb.proxy.mysql.auth.Accounts;
 import io.shareddb.proxy.mysql.auth.PeerLogin;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
@@ -187,9 +188,9 @@ public final class Session {
     /** Returns the client's address and port; empty before the login. */
     public String clientAddress() {
         SessionLogin currentLogin = login;
-        return currentLogin != null && channel().remoteAddress() instanceof InetSocketAddress remote
+        return currentLogin != null && channel().remoteAddress() instanceof InetSocketAddress
                 ? NetUtil.toSocketAddressString(
-                        currentLogin.principal().address().getHostAddress(), remote.getPort())
+                        currentLogin.principal().address().getHostAddress(), ProxyProtocol.clientAddress(channel()).getPort())
                 : "";
     }
 

@@ -119,7 +119,7 @@ public final class BinlogCommands {
                 "session {} is reading the binlog: account={} client={} serverId={}",
                 session.id(),
                 session.account().map(Accounts.Account::user).orElse(""),
-                session.channel().remoteAddress(),
+                session.clientAddress(),
                 request.serverId());
         beginDump.run();
         scheduleCheck(

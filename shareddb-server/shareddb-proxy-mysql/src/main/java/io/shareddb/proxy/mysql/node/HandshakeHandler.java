@@ -19,6 +19,7 @@ import io.shareddb.protocol.wire.SequenceCounter;
 import io.shareddb.proxy.core.NodeMemory;
 import io.shareddb.proxy.endpoint.Admission;
 import io.shareddb.proxy.endpoint.Origin;
+import io.shareddb.proxy.endpoint.ProxyProtocol;
 import io.shareddb.proxy.mysql.auth.Accounts;
 import io.shareddb.proxy.mysql.auth.Authentication;
 import io.shareddb.proxy.mysql.auth.ClientCapabilities;
@@ -73,7 +74,7 @@ final class HandshakeHandler implements Authenticator {
     /** Sends the greeting to the client of {@code channel}, or rejects the client if a connection limit is reached. */
     void accept(Channel channel) {
         long id = sessions.nextId(node.cluster().nodeNumber());
-        if (!sessions.admission().open(id, port, ((InetSocketAddress) channel.remoteAddress()).getAddress())) {
+        if (!sessions.admission().open(id, port, clientAddress(channel).getAddress())) {
             channel.pipeline().addLast(new io.netty.channel.ChannelInboundHandlerAdapter() {
                 @Override
                 public void channelActive(io.netty.channel.ChannelHandlerContext ctx) {
@@ -104,7 +105,7 @@ final class HandshakeHandler implements Authenticator {
                         channel.pipeline(),
                         config,
                         this,
-                        auth.authWorker().forClient(channel.remoteAddress()),
+                        auth.authWorker().forClient(clientAddress(channel)),
                         auth.random())
                 .session()
                 .whenComplete((attempt, failure) -> {
@@ -112,6 +113,11 @@ final class HandshakeHandler implements Authenticator {
                         installSession(channel, proxySession);
                     }
                 });
+    }
+
+    @Override
+    public InetSocketAddress clientAddress(Channel channel) {
+        return ProxyProtocol.clientAddress(channel);
     }
 
     private static void installSession(Channel channel, ProxySession session) {

@@ -19,6 +19,7 @@ import io.shareddb.protocol.packet.SqlException;
 import io.shareddb.protocol.wire.Bytes;
 import io.shareddb.protocol.wire.Fields;
 import io.shareddb.protocol.wire.MalformedPacketException;
+import io.shareddb.proxy.endpoint.ProxyProtocol;
 import io.shareddb.proxy.mysql.auth.Accounts;
 import io.shareddb.proxy.mysql.auth.Authentication;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
@@ -129,7 +130,7 @@ final class ChangeUser {
         boolean supportsClientMethod = credential.methods().contains(method)
                 || credential.fallbackMethods().contains(method);
         String selected = supportsClientMethod ? method : credential.methods().get(0);
-        AuthWorker worker = auth.authWorker().forClient(session.channel().remoteAddress());
+        AuthWorker worker = auth.authWorker().forClient(ProxyProtocol.clientAddress(session.channel()));
         exchange = ServerExchange.of(selected, credential, nonce, isEncrypted(), worker);
         Bytes response = initialResponse;
         initialResponse = Bytes.EMPTY;
@@ -161,10 +162,7 @@ final class ChangeUser {
     }
 
     private InetAddress address() {
-        if (session.channel().remoteAddress() instanceof InetSocketAddress remote) {
-            return remote.getAddress();
-        }
-        throw new MalformedPacketException("no client address");
+        return ProxyProtocol.clientAddress(session.channel()).getAddress();
     }
 
     /** Handles the client's authentication response. The caller keeps ownership of {@code body}. */
