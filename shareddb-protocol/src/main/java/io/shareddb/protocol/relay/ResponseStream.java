@@ -20,6 +20,7 @@ import io.shareddb.protocol.wire.MalformedPacketException;
 import io.shareddb.protocol.wire.Payload;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ResponseStream {
     private static final int MAX_CONTROL_BYTES = 1 << 20;
+    private static final int MAX_EDITED_ROW_BYTES = 256;
     private static final int SPARE_BYTES = 64; // Room for inserted packets and session changes.
     private static final int MAX_LOOKAHEAD_BYTES = 2048; // The rest of a chunk may belong to later results.
 
@@ -125,6 +127,7 @@ public final class ResponseStream {
 
     private @Nullable ByteBuf edited; // Owned. Output that precedes the bytes in the buffer; null between chunks.
     private @Nullable Consumer<ByteBuf> rowObserver;
+    private @Nullable Function<ByteBuf, Optional<Payload>> rowEditor;
     private ServerStatus initialStatus;
     private @Nullable ServerStatus sessionFlags;
     private boolean forwardsRow;
@@ -178,6 +181,11 @@ public final class ResponseStream {
     /** Passes the bodies of all definitions and rows to {@code observer}, as views that stay this stream's. */
     public void observeRows(Consumer<ByteBuf> observer) {
         rowObserver = observer;
+    }
+
+    /** Lets {@code editor} replace rows of up to 256 bytes. The body that it receives stays this stream's. */
+    public void editShortRows(Function<ByteBuf, Optional<Payload>> editor) {
+        rowEditor = editor;
     }
 
     /** Replaces the {@linkplain ServerStatus#sessionFlags session flags} in the response with {@code flags}. */
@@ -354,7 +362,18 @@ public final class ResponseStream {
         boolean end = firstByte == EofPacket.HEADER && length < MAX_BODY_BYTES;
         if (!end && firstByte != ErrPacket.HEADER) {
             insertPendingEof();
-            forward(length);
+            Optional<Payload> replacement = Optional.empty();
+            if (rowEditor != null && length <= MAX_EDITED_ROW_BYTES) {
+                if (!isFullyBuffered(length)) {
+                    return false;
+                }
+                replacement = rowEditor.apply(buffer.view(HEADER_BYTES, length));
+            }
+            if (replacement.isPresent()) {
+                replace(length, replacement.get());
+            } else {
+                forward(length);
+            }
             rows++;
             return true;
         }
@@ -490,7 +509,7 @@ public final class ResponseStream {
         }
     }
 
-    /** Replaces the packet that ends a result, and forwards the result. */
+    /** Replaces the next packet, and forwards the response up to its end. */
     private void replace(int length, Payload payload) {
         insert(payload, (buffer.sequence() + sequenceOffset) & 0xff);
         buffer.skip(HEADER_BYTES + length);

@@ -65,6 +65,7 @@ final class Handshake {
     private final Set<StartupPacket.EncryptionRequest> requested =
             EnumSet.noneOf(StartupPacket.EncryptionRequest.class);
     private final long startNanos = System.nanoTime();
+    private final InetSocketAddress server;
     private InetSocketAddress address;
     private long minSeq;
     private @Nullable BooleanSupplier step = this::readStartup; // Returns false if it needs more input.
@@ -85,6 +86,7 @@ final class Handshake {
         this.port = port;
         this.pump = pump;
         this.listener = listener;
+        this.server = ProxyProtocol.serverAddress(client.channel(), node.config());
         this.address = ProxyProtocol.clientAddress(client.channel());
     }
 
@@ -199,7 +201,7 @@ final class Handshake {
                 node.api().isReadOnly(login.attributes()) ? Principal.Origin.READ_ONLY_API : Principal.Origin.API;
         if (login.attributes().containsKey(Login.TRUSTED)) {
             minSeq = node.host().history().committedSeq();
-            accept(login.complete(address, Map.of()), origin, "");
+            accept(login.complete(address, server, Map.of()), origin, "");
         } else {
             authenticate(login, origin);
         }
@@ -290,7 +292,7 @@ final class Handshake {
                 throw new FatalException(
                         ProxyErrors.loginRefused("the role \"" + login.user() + "\" may not log in (NOLOGIN)"));
             }
-            accept(login.complete(address, role.defaults()), origin, role.identity());
+            accept(login.complete(address, server, role.defaults()), origin, role.identity());
         });
     }
 

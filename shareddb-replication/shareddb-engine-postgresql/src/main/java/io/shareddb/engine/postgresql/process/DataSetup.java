@@ -31,7 +31,7 @@ public record DataSetup(ServerHome home, ServerSettings settings, Credentials ac
     private static final String MARKER_FILE = "shareddb.managed";
 
     /**
-     * Makes two built-in functions return the address that the proxy passes at login. They keep their OIDs, so stored
+     * Makes built-in functions return the addresses that the proxy passes at login. They keep their OIDs, so stored
      * expressions and dumps do not change. The planner inlines each body once, and the call within the body then
      * reaches the original code. Resetting a setting yields its value at login, which {@code SET} cannot forge.
      */
@@ -41,7 +41,11 @@ public record DataSetup(ServerHome home, ServerSettings settings, Credentials ac
             CREATE OR REPLACE FUNCTION pg_catalog.inet_client_addr() RETURNS inet LANGUAGE sql STABLE
                 RETURN coalesce(nullif(shareddb_client('address'), '')::inet, inet_client_addr());
             CREATE OR REPLACE FUNCTION pg_catalog.inet_client_port() RETURNS integer LANGUAGE sql STABLE
-                RETURN coalesce(nullif(shareddb_client('port'), '')::integer, inet_client_port())""";
+                RETURN coalesce(nullif(shareddb_client('port'), '')::integer, inet_client_port());
+            CREATE OR REPLACE FUNCTION pg_catalog.inet_server_addr() RETURNS inet LANGUAGE sql STABLE
+                RETURN coalesce(nullif(shareddb_client('dialed_address'), '')::inet, inet_server_addr());
+            CREATE OR REPLACE FUNCTION pg_catalog.inet_server_port() RETURNS integer LANGUAGE sql STABLE
+                RETURN coalesce(nullif(shareddb_client('dialed_port'), '')::integer, inet_server_port())""";
 
     /**
      * In PostgreSQL 15, {@code CREATEROLE} lets an account grant itself any role that is not a superuser. These roles

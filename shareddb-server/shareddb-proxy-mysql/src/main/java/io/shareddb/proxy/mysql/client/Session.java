@@ -185,6 +185,11 @@ public final class Session {
         watermark.recordSeen(seq);
     }
 
+    /** Returns the port that the client has dialed. */
+    public int serverPort() {
+        return ProxyProtocol.serverAddress(channel(), config()).getPort();
+    }
+
     /** Returns the client's address and port; empty before the login. */
     public String clientAddress() {
         SessionLogin currentLogin = login;

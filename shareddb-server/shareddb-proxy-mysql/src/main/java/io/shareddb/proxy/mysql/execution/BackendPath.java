@@ -83,6 +83,7 @@ abstract class BackendPath {
         if (role == ConnectionRole.READER && request.isContinuation()) { // A transaction may have begun on the leader.
             response.stream().replaceSessionFlags(session.state().lastStatus());
         }
+        request.editRows(response.stream());
         events.sending(response);
         response.stream().setRequestSequence(session.client().commands().lastSequence());
         TracedCommit trace = response.trace();

@@ -38,7 +38,7 @@ final class BackendSelector implements Router.RoutingContext {
             return Router.EngineRequirement.LEADER;
         }
         Target target = request.statement().target();
-        if (target == Target.ANY || target == Target.NO_TABLES) {
+        if (target == Target.ANY || target == Target.NODE || target == Target.NO_TABLES) {
             // Warnings and counts can outlast a command without tables.
             return request.statement().needsNoData() && hasLeaderConnection()
                     ? Router.EngineRequirement.LAST_ENGINE

@@ -4,9 +4,12 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.shareddb.engine.mysql.hazard.Footprint;
+import io.shareddb.protocol.packet.TextRow;
 import io.shareddb.protocol.relay.ResponseStream.ResponseType;
+import io.shareddb.protocol.relay.ResponseStream;
 import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.protocol.wire.Packets;
+import io.shareddb.protocol.wire.Payload;
 import io.shareddb.proxy.core.ReadHint;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.client.Session;
@@ -23,7 +26,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +49,7 @@ public final class ClientCommand implements Request, TransactionReplay.Command {
     private @Nullable StatementCounter counter;
     private @Nullable PreparedStatement prepared;
     private @Nullable Statement statementToPrepare;
+    private Map<String, Long> shownValues = Map.of();
     private boolean includesTypes;
     private Set<StateKind> mentioned = Set.of();
     private ReadHint hint = ReadHint.NONE;
@@ -147,6 +153,24 @@ public final class ClientCommand implements Request, TransactionReplay.Command {
     @Override
     public String text() {
         return text;
+    }
+
+    /** Makes the result of a {@code SHOW} statement report {@code values} for the variables with these names. */
+    public ClientCommand showing(Map<String, Long> values) {
+        shownValues = values;
+        return this;
+    }
+
+    /** Applies {@link #showing} to the response. */
+    void editRows(ResponseStream response) {
+        if (!shownValues.isEmpty()) {
+            response.editShortRows(row -> {
+                // A binary row of two strings differs from a text row only by its header and its NULL bitmap.
+                int prefixBytes = isExecute() ? 2 : 0;
+                String name = TextRow.read(row.skipBytes(prefixBytes)).text(0);
+                return Optional.ofNullable(name).map(shownValues::get).<Payload>map(value -> out -> TextRow.of(name, value.toString()).write(out.writeZero(prefixBytes)));
+            });
+        }
     }
 
     /** Returns the SQL that this command executes, as a query or as a prepared statement. */
@@ -276,7 +300,7 @@ public final class ClientCommand implements Request, TransactionReplay.Command {
                 command, statement, responseType, Unpooled.wrappedBuffer(ByteBufUtil.getBytes(typed)));
         typed.release();
         copy.prepared = prepared;
-        return copy.withText(text).withTypesIncluded(true).countedBy(counter);
+        return copy.withText(text).showing(shownValues).withTypesIncluded(true).countedBy(counter);
     }
 
     @Override

@@ -63,6 +63,7 @@ public sealed interface Request permits ClientCommand, Request.Login, Request.Pr
     default boolean readsRows() {
         return statement().kind() == Statement.Kind.READ
                 && statement().target() != Statement.Target.NO_TABLES
+                && statement().target() != Statement.Target.NODE
                 && !isContinuation();
     }
 

@@ -10,12 +10,15 @@ import io.shareddb.proxy.mysql.client.SessionRegistry;
 import io.shareddb.proxy.mysql.sql.KillStatement;
 import io.shareddb.proxy.mysql.sql.ProxyStatement;
 import io.shareddb.proxy.mysql.sql.SessionReferences;
+import io.shareddb.proxy.mysql.sql.Statement;
 import io.shareddb.proxy.mysql.state.PreparedStatement;
+import io.shareddb.proxy.stats.ProxyCounter;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /**
  * Rewrites statements about sessions, which an engine would answer only for its own connections. The cluster-wide
@@ -52,7 +55,7 @@ public final class SessionQueries {
 
     /** Rewrites {@code text}. Completes on the event loop with the statement to execute instead. */
     public CompletionStage<String> rewrite(String text) {
-        String sql = withSessionId(text);
+        String sql = withSessionValues(text);
         boolean multiStatements = session.capabilities().has(Capability.MULTI_STATEMENTS);
         List<SessionReferences.Kill> embeddedKills =
                 multiStatements ? SessionReferences.findKills(sql, backslashEscapes()) : List.of();
@@ -65,13 +68,27 @@ public final class SessionQueries {
         return rewritten.thenApply(ClientCharset::unmarkTrailingBytes);
     }
 
+    /** Returns the variables that {@code statement} must report for this node, instead of for an engine. */
+    public Map<String, Long> shownValues(Statement statement, Supplier<String> sql) {
+        if (session.isPeer() || statement.changesRows()) {
+            return Map.of();
+        }
+        if (statement.target() == Statement.Target.NODE) {
+            long connections = session.metrics().count(ProxyCounter.CONNECTIONS);
+            return Map.of("Threads_connected", (long) sessions.clientCount(), "Connections", connections);
+        }
+        return statement.target() == Statement.Target.LEADER && SessionReferences.isShowVariables(sql.get(), backslashEscapes())
+                ? Map.of("port", (long) session.serverPort(), "report_port", (long) session.serverPort())
+                : Map.of();
+    }
+
     public Preparation prepare(String text) {
         if (!mayNeedRewrite(text)) {
             return new Preparation(text, "");
         }
         String sql = ProxyStatement.parse(text).orElse(null) instanceof ProxyStatement.ShowProcessList show
                 ? ProcessList.query(show.full(), session.engine().isMariaDb())
-                : withSessionId(text);
+                : withSessionValues(text);
         String placeholder = KillStatement.Computed.parse(sql)
                 .map(kill -> "DO " + kill.id())
                 .orElseGet(() -> withProcessList(
@@ -110,8 +127,9 @@ public final class SessionQueries {
                 : withOwners;
     }
 
-    private String withSessionId(String text) {
-        String sql = session.state().charset().markTrailingBytes(text);
+    private String withSessionValues(String text) {
+        String marked = session.state().charset().markTrailingBytes(text);
+        String sql = SessionReferences.withPort(marked, backslashEscapes(), session.serverPort());
         boolean unqualified = session.state().variables().database().equalsIgnoreCase("information_schema");
         return SessionReferences.withConnectionId(
                 unqualified ? SessionReferences.withQualifiedProcessList(sql, backslashEscapes()) : sql,

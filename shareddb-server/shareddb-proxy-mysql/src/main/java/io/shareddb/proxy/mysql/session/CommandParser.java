@@ -290,6 +290,7 @@ final class CommandParser {
         String replaySql = statement.kind() == Kind.SET ? text : "";
         ClientCommand request = new ClientCommand(CommandCode.QUERY, statement, ResponseType.RESULTS, packet)
                 .withReplaySql(replaySql)
+                .showing(sessionQueries.shownValues(statement, () -> sql))
                 .withText(sql)
                 .countedBy(recorder.counter(normalizedSql.orElse(sql), sql));
         return new Plan.Forward(mayConcernProxy ? request.withHint(ReadHint.of(sql)) : request);
@@ -399,6 +400,7 @@ final class CommandParser {
         ClientCommand request = new ClientCommand(
                         command, prepared.statementFor(packet), ResponseType.EXECUTION, packet)
                 .withPrepared(prepared)
+                .showing(sessionQueries.shownValues(prepared.statement(), prepared::text))
                 .withReplaySql(prepared.statement().kind() == Kind.SET ? prepared.text() : "")
                 .countedBy(recorder.counter(prepared))
                 .withHint(prepared.hint())

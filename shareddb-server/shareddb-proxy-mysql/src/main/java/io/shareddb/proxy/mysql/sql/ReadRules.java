@@ -279,6 +279,9 @@ final class ReadRules {
             index++;
         }
         String subject = index < tokens.size() ? tokens.get(index).text() : "";
+        if (subject.equals("GLOBAL") && showsNodeStatus(tokens)) {
+            return Statement.of(Kind.READ, Target.NODE);
+        }
         if (subject.equals("STATUS")) {
             return Statement.of(Kind.READ, readsSessionCounters(tokens, index) ? Target.LAST : Target.LEADER);
         }
@@ -297,6 +300,15 @@ final class ReadRules {
                 : SHOW_ANYWHERE.contains(subject) ? Target.ANY : Target.LEADER;
         boolean variables = tokens.stream().anyMatch(token -> token.kind() == Token.Kind.USER_VARIABLE);
         return Statement.of(Kind.READ, variables ? Target.LEADER : target);
+    }
+
+    /** Detects {@code SHOW GLOBAL STATUS}. Tools throttle their writes by the leader's {@code Threads_running}. */
+    private static boolean showsNodeStatus(List<Token> tokens) {
+        return tokens.size() > 2
+                && tokens.get(2).isWord("STATUS")
+                && !tokens.get(tokens.size() - 1).text().replace("\\", "").equalsIgnoreCase("threads_running")
+                && !namesTable(tokens)
+                && classifyRead(tokens).target() == Target.ANY;
     }
 
     /** Detects {@code SHOW SESSION STATUS}, and {@code SHOW STATUS} for counters that measure a session's own work. */

@@ -1,22 +1,27 @@
 package io.shareddb.proxy.mysql.sql;
 
 import io.shareddb.engine.mysql.sql.HintScanner;
+import io.shareddb.engine.mysql.sql.SqlTokens;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntPredicate;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 
 /**
  * Finds and rewrites references to sessions, which an engine would resolve against its own connections. These are
- * {@code CONNECTION_ID()}, the table {@code information_schema.PROCESSLIST}, and {@code KILL} in a multi-statement
- * query. Stateless.
+ * {@code CONNECTION_ID()}, the server's port, the table {@code information_schema.PROCESSLIST}, and {@code KILL} in a
+ * multi-statement query. Stateless.
  */
 public final class SessionReferences {
     private static final String CONNECTION_ID = "CONNECTION_ID";
     private static final String PROCESSLIST = "PROCESSLIST";
     private static final String KILL = "KILL";
     private static final String IS_USED_LOCK = "IS_USED_LOCK";
+    private static final Pattern PORT = Pattern.compile("(?i)(global\\.)?(report_)?port");
     private static final int MAX_ALIAS_LENGTH = 255;
     private static final int MAX_REWRITTEN_LENGTH = 4 << 20;
 
@@ -56,7 +61,7 @@ public final class SessionReferences {
             "OFFSET");
 
     private static final HintScanner HINTS =
-            new HintScanner(List.of("connection_id", "processlist", "kill", "is_used_lock"));
+            new HintScanner(List.of("connection_id", "processlist", "kill", "is_used_lock", "@@port", "global.port", "@@report_port", "global.report_port", "global_variables", "session_variables"));
 
     private SessionReferences() {}
 
@@ -85,24 +90,66 @@ public final class SessionReferences {
         if (tokens.stream().anyMatch(token -> isDdlKeyword(token) || isEngineIdTable(token))) {
             return sql;
         }
+        return replace(sql, tokens, i -> isCall(tokens, i, CONNECTION_ID), 3, call -> Long.toString(id));
+    }
+
+    /** Makes {@code @@port}, and a query for it in a table of variables, return {@code port}. DDL is not changed. */
+    public static String withPort(String sql, boolean backslashEscapes, int port) {
+        List<Token> tokens = Tokenizer.tokenize(sql, backslashEscapes).list();
+        if (tokens.stream().anyMatch(SessionReferences::isDdlKeyword)) {
+            return sql;
+        }
+        // The variable stays in the expression, so that the engine still determines the type and checks the scope.
+        String text = replace(sql, tokens, i -> readsPort(tokens, i), 1, name -> "(" + name + " * 0 + " + port + ")");
+        if (tokens.stream().anyMatch(token -> namesPort(token, Token.Kind.STRING))) {
+            for (String schema : List.of("information_schema", "performance_schema")) {
+                for (String name : List.of("global_variables", "session_variables")) {
+                    String table = "(SELECT VARIABLE_NAME, IF(VARIABLE_NAME IN ('port', 'report_port'), '" + port
+                            + "', VARIABLE_VALUE) AS VARIABLE_VALUE FROM " + schema + "." + name + ")";
+                    text = withTable(text, Tokenizer.tokenize(text, backslashEscapes).list(), schema, name, table);
+                }
+            }
+        }
+        return text;
+    }
+
+    private static boolean readsPort(List<Token> tokens, int index) {
+        return index > 0 && namesPort(tokens.get(index), Token.Kind.SYSTEM_VARIABLE) && !tokens.get(index - 1).isWord("SET");
+    }
+
+    private static boolean namesPort(Token token, Token.Kind kind) {
+        return token.kind() == kind && PORT.matcher(token.text()).matches();
+    }
+
+    /** Returns whether {@code sql} is a single {@code SHOW VARIABLES} statement. */
+    public static boolean isShowVariables(String sql, boolean backslashEscapes) {
+        SqlTokens cursor = new SqlTokens(sql, backslashEscapes);
+        cursor.advance();
+        List<Token> tokens = cursor.is("SHOW") ? Tokenizer.tokenize(sql, backslashEscapes).list() : List.of();
+        return tokens.stream().limit(3).anyMatch(token -> token.isWord("VARIABLES"))
+                && StatementClassifier.split(tokens).size() == 1;
+    }
+
+    /** Replaces each expression of {@code length} tokens whose first index matches, and keeps its column's name. */
+    private static String replace(String sql, List<Token> tokens, IntPredicate matches, int length, UnaryOperator<String> replacement) {
         StringBuilder text = new StringBuilder(sql.length() + 32);
         int copied = 0;
         int depth = 0;
         boolean inSelectList = false;
-        for (int i = 0; i < tokens.size(); i++) {
+        for (int i = 0; i < tokens.size() && text.length() < MAX_REWRITTEN_LENGTH; i++) {
             Token token = tokens.get(i);
             depth += token.isSymbol("(") ? 1 : token.isSymbol(")") ? -1 : 0;
             if (depth == 0 && token.kind() == Token.Kind.WORD) {
                 inSelectList = token.isWord("SELECT") || (inSelectList && !AFTER_SELECT_LIST.contains(token.text()));
             }
-            if (!isCall(tokens, i, CONNECTION_ID)) {
+            if (!matches.test(i)) {
                 continue;
             }
             int start = token.begin();
-            int end = tokens.get(i + 2).begin() + 1;
-            text.append(sql, copied, start).append(id);
-            if (inSelectList && depth == 0 && isWholeColumn(tokens, i, i + 2)) {
-                text.append(" AS `").append(sql, start, end).append('`');
+            int end = tokens.get(i + length - 1).end();
+            text.append(sql, copied, start).append(replacement.apply(sql.substring(start, end)));
+            if (inSelectList && depth == 0 && isWholeColumn(tokens, i, i + length - 1)) {
+                text.append(" AS `").append(sql.substring(start, end).replace("`", "``")).append('`');
             }
             copied = end;
         }
@@ -197,7 +244,7 @@ public final class SessionReferences {
             return startsColumn;
         }
         Token next = tokens.get(last + 1);
-        return startsColumn && (next.isSymbol(",") || next.isSymbol(";") || next.isWord("FROM"));
+        return startsColumn && (next.isSymbol(",") || next.isSymbol(";") || next.isWord("FROM") || next.isWord("LIMIT"));
     }
 
     /** Qualifies the table {@code PROCESSLIST}, for a session whose default database is {@code information_schema}. */
@@ -220,15 +267,18 @@ public final class SessionReferences {
 
     /** Replaces {@code information_schema.PROCESSLIST} in a query with the table expression {@code table}. */
     public static String withProcessList(String sql, boolean backslashEscapes, String table) {
-        Tokenizer.Tokens tokenized = Tokenizer.tokenize(sql, backslashEscapes);
-        List<Token> tokens = tokenized.list();
+        List<Token> tokens = Tokenizer.tokenize(sql, backslashEscapes).list();
+        return tokens.stream().anyMatch(SessionReferences::isEngineIdTable) ? sql : withTable(sql, tokens, "INFORMATION_SCHEMA", PROCESSLIST, table);
+    }
+
+    private static String withTable(String sql, List<Token> tokens, String schema, String tableName, String table) {
         boolean query = tokens.stream()
                 .filter(token -> !token.isSymbol("("))
                 .findFirst()
                 .filter(first ->
                         first.isWord("SELECT") || first.isWord("WITH") || first.isWord("SET") || first.isWord("INSERT"))
                 .isPresent();
-        if (!query || tokens.stream().anyMatch(SessionReferences::isEngineIdTable)) {
+        if (!query) {
             return sql;
         }
         StringBuilder text = new StringBuilder(sql.length() + table.length() + 32);
@@ -236,16 +286,15 @@ public final class SessionReferences {
         for (int i = 0;
                 i + 2 < tokens.size() && !isDdlKeyword(tokens.get(i)) && text.length() < MAX_REWRITTEN_LENGTH;
                 i++) {
-            if (!hasName(tokens.get(i), "INFORMATION_SCHEMA")
+            if (!hasName(tokens.get(i), schema)
                     || !tokens.get(i + 1).isSymbol(".")
-                    || !hasName(tokens.get(i + 2), PROCESSLIST)) {
+                    || !hasName(tokens.get(i + 2), tableName)) {
                 continue;
             }
-            int name = tokenized.list().get(i + 2).begin();
-            boolean quoted = tokens.get(i + 2).kind() == Token.Kind.QUOTED_NAME;
-            int end = name + PROCESSLIST.length() + (quoted ? 2 : 0);
+            int name = tokens.get(i + 2).begin();
+            int end = tokens.get(i + 2).end();
             Token next = i + 3 < tokens.size() ? tokens.get(i + 3) : Token.word("WHERE");
-            text.append(sql, copied, tokenized.list().get(i).begin());
+            text.append(sql, copied, tokens.get(i).begin());
             if (next.isSymbol(".")) {
                 text.append(sql, name, end); // The name qualifies a column.
             } else {

@@ -79,6 +79,8 @@ public record Statement(
         NO_TABLES,
         /** Any engine that has applied the session's writes. */
         ANY,
+        /** This node's engine, regardless of its lag, because the statement reports that engine's work. */
+        NODE,
         /** The engine that ran the previous statement, because this statement refers to it. */
         LAST,
         /** The leader's engine. */

@@ -53,6 +53,10 @@ final class Token {
         return begin;
     }
 
+    int end() {
+        return end;
+    }
+
     /** Returns {@link #originalText}, converted to upper case if the token is a word. */
     String text() {
         return kind == Kind.WORD ? originalText().toUpperCase(Locale.ROOT) : originalText();

@@ -68,7 +68,9 @@ class StatementClassifierTest {
                 "SHOW EVENTS",
                 "SHOW CREATE EVENT e",
                 "SELECT status FROM `information_schema`.events",
-                "SHOW GLOBAL STATUS LIKE 'Com_select'",
+                "SHOW GLOBAL STATUS LIKE 'Threads_running'",
+"SHOW GLOBAL STATUS WHERE Variable_name = @name",
+"SHOW GLOBAL STATUS WHERE Variable_name IN (SELECT name FROM t)",
                 "SHOW STATUS LIKE 'Threads_connected'"
             })
     void readsThatDifferOnFollowersRunOnLeader(String sql) {

@@ -131,12 +131,14 @@ public record Login(String user, String database, Map<String, String> settings, 
         return new FatalException(ErrorResponse.fatal("42601", message));
     }
 
-    /** Returns a copy with the client's address, and with those {@code defaults} that the client has not replaced. */
-    public Login complete(InetSocketAddress client, Map<String, String> defaults) {
+    /** Returns a copy with both addresses, and with those {@code defaults} that the client has not replaced. */
+    public Login complete(InetSocketAddress client, InetSocketAddress server, Map<String, String> defaults) {
         Map<String, String> all = new LinkedHashMap<>(defaults);
         all.putAll(settings);
         all.put("shareddb.client_address", NetUtil.toAddressString(client.getAddress()));
         all.put("shareddb.client_port", Integer.toString(client.getPort()));
+        all.put("shareddb.client_dialed_address", NetUtil.toAddressString(server.getAddress()));
+        all.put("shareddb.client_dialed_port", Integer.toString(server.getPort()));
         return new Login(user, database, all, attributes);
     }
 
