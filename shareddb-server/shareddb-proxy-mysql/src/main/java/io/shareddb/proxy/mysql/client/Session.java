@@ -5,6 +5,7 @@ import io.netty.util.NetUtil;
 import io.shareddb.protocol.auth.Nonce;
 import io.shareddb.protocol.capability.Capabilities;
 import io.shareddb.protocol.handshake.LoginAttempt;
+import io.shareddb.protocol.packet.TextRow;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.core.ApiLogin;
 import io.shareddb.proxy.core.NodeMemory;
@@ -41,6 +42,7 @@ public final class Session {
     private Map<String, String> attributes = Map.of();
     private @Nullable SessionLogin login;
     private @Nullable Nonce nonce;
+    private @Nullable TextRow replica;
     private boolean readOnly;
     private SessionState state = new SessionState();
     private int writerRound = -1;
@@ -183,6 +185,15 @@ public final class Session {
     public void recordSeen(long seq) {
         state.position().advanceMinSeq(seq);
         watermark.recordSeen(seq);
+    }
+
+    /** Returns the server id, host, port and UUID with which the client has registered as a replica. */
+    public Optional<TextRow> replica() {
+        return Optional.ofNullable(replica);
+    }
+
+    public void replica(TextRow registration) {
+        replica = registration;
     }
 
     /** Returns the port that the client has dialed. */

@@ -2,6 +2,7 @@ package io.shareddb.proxy.mysql.client;
 
 import io.shareddb.engine.ReadEviction;
 import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.protocol.packet.TextRow;
 import io.shareddb.proxy.endpoint.ManagedSession;
 import io.shareddb.proxy.mysql.auth.Accounts;
 import java.util.Optional;
@@ -27,6 +28,9 @@ public interface SessionHandle extends ManagedSession {
 
     /** Returns the session's row of the process list; empty before the login and after the session has closed. */
     Optional<ProcessEntry> processEntry();
+
+    /** Returns {@link Session#replica()}. */
+    Optional<TextRow> replica();
 
     /** Acts for this session as {@link ReadEviction.Readers#evictReads} describes. */
     Optional<Long> evictRead(Set<Long> connections, ReadEviction eviction);

@@ -8,6 +8,7 @@ import io.shareddb.protocol.command.ComRegisterReplica;
 import io.shareddb.protocol.command.Command;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.OkPacket;
+import io.shareddb.protocol.packet.TextRow;
 import io.shareddb.protocol.relay.ProtocolErrors;
 import io.shareddb.protocol.wire.MalformedPacketException;
 import io.shareddb.protocol.wire.Packets;
@@ -16,6 +17,7 @@ import io.shareddb.proxy.mysql.client.BinlogReaders;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.cluster.ClusterAccess;
 import io.shareddb.proxy.mysql.cluster.LocalEngine;
+import io.shareddb.proxy.mysql.sql.BinlogStatement.Variable;
 import io.shareddb.proxy.mysql.state.BinlogSettings;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -85,7 +87,9 @@ public final class BinlogCommands {
                 session.client().reply(UNAVAILABLE);
             } else if (!granted.get().contains(BINLOG_PRIVILEGE)) {
                 session.client().reply(DENIED);
-            } else if (command instanceof ComRegisterReplica) {
+            } else if (command instanceof ComRegisterReplica replica) {
+                String address = session.login().orElseThrow().principal().address().getHostAddress();
+                session.replica(TextRow.of(Long.toString(replica.serverId()), replica.host().isEmpty() ? address : replica.host(), Integer.toString(replica.port()), session.state().binlog().values().getOrDefault(Variable.UUID, "")));
                 session.client().reply(OkPacket.of(session.state().lastStatus()));
             } else {
                 dump(command, granted.get().contains(ACCOUNTS_PRIVILEGE), accountsSeq);

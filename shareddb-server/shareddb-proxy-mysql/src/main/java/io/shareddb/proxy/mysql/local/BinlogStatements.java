@@ -1,14 +1,22 @@
 package io.shareddb.proxy.mysql.local;
 
+import static io.shareddb.protocol.packet.ColumnDefinition.number;
+import static io.shareddb.protocol.packet.ColumnDefinition.text;
+
 import io.shareddb.engine.mysql.relay.BinlogFile;
+import io.shareddb.engine.mysql.relay.EventListing;
 import io.shareddb.log.history.CommitPoint;
 import io.shareddb.log.history.LogHistory;
 import io.shareddb.protocol.packet.ColumnDefinition;
+import io.shareddb.protocol.packet.SqlException;
 import io.shareddb.protocol.packet.TextResult;
 import io.shareddb.protocol.packet.TextRow;
 import io.shareddb.proxy.mysql.auth.Accounts;
 import io.shareddb.proxy.mysql.client.BinlogReaders;
+import io.shareddb.proxy.mysql.client.OneShotQueries;
 import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.client.SessionHandle;
+import io.shareddb.proxy.mysql.client.SessionRegistry;
 import io.shareddb.proxy.mysql.sql.BinlogStatement;
 import io.shareddb.proxy.mysql.sql.BinlogStatement.Query;
 import java.util.Arrays;
@@ -31,8 +39,12 @@ public final class BinlogStatements {
     private final Session session;
     private final Accounts accounts;
     private final BinlogReaders binlogReaders;
+    private final SessionRegistry sessions;
+    private final OneShotQueries queries;
 
-    public BinlogStatements(Session session, Accounts accounts, BinlogReaders binlogReaders) {
+    public BinlogStatements(Session session, Accounts accounts, BinlogReaders binlogReaders, SessionRegistry sessions, OneShotQueries queries) {
+        this.sessions = sessions;
+        this.queries = queries;
         this.session = session;
         this.accounts = accounts;
         this.binlogReaders = binlogReaders;
@@ -63,6 +75,46 @@ public final class BinlogStatements {
                         session.channel().eventLoop());
     }
 
+    /** Returns whether this node, as the leader, lists the replicas and the events. */
+    public boolean answersListings() {
+        return session.cluster().transactions().isPresent() && isAnsweredLocally(Query.FILES);
+    }
+
+    /** Lists the external replicas of all nodes. The caller must check the privilege. Completes on the event loop. */
+    public CompletionStage<Reply> replicas(BinlogStatement.Replicas statement, String sourceId) {
+        int count = isMySql() ? 5 : 4;
+        List<ColumnDefinition> columns = statement.sql().endsWith("HOSTS")
+                ? List.of(number("Server_id"), text("Host"), number("Port"), number("Master_id"), text("Slave_UUID"))
+                : List.of(number("Server_Id"), text("Host"), number("Port"), number("Source_Id"), text("Replica_UUID"));
+        var others = queries.broadcast(session, "SHOW SHAREDDB READERS", OneShotQueries.PEER_TIMEOUT);
+        return sessions.collect(SessionHandle::replica)
+                .thenCombine(others, (local, remote) -> Stream.concat(local.stream(), remote.stream())
+                        .distinct()
+                        .map(row -> TextRow.of(row.text(0), row.text(1), row.text(2), sourceId, row.text(3)))
+                        .map(row -> new TextRow(row.values().subList(0, count)))
+                        .toList())
+                .thenApplyAsync(rows -> new Reply.Result(new TextResult(columns.subList(0, count), rows)), session.channel().eventLoop());
+    }
+
+    /** Lists events of the cluster's binlog. The caller must check the privilege. Completes on the event loop. */
+    public CompletionStage<Reply> events(EventListing listing) {
+        return CompletableFuture.supplyAsync(() -> readEvents(listing), binlogReaders.lookups())
+                .thenApplyAsync(reply -> reply, session.channel().eventLoop());
+    }
+
+    private Reply readEvents(EventListing listing) {
+        List<ColumnDefinition> columns = List.of(text("Log_name"), number("Pos"), text("Event_type"), number("Server_id"), number("End_log_pos"), text("Info"));
+        LogHistory history = session.cluster().transactions().orElseThrow();
+        var dialect = session.engine().lastKnown().orElseThrow().flavor().relay();
+        try {
+            return new Reply.Result(new TextResult(columns, listing.rows(history, dialect)));
+        } catch (SqlException e) {
+            return new Reply.Failure(e.error());
+        } catch (InterruptedException e) {
+            throw new IllegalStateException("a thread that reads the log was interrupted", e);
+        }
+    }
+
     /**
      * Returns whether this node answers the query. The current binlog position must come from the leader, because a
      * snapshot taken under a lock relies on it.
@@ -84,10 +136,10 @@ public final class BinlogStatements {
             case STATUS -> status(commitPoint);
             case REPLICA_STATUS ->
                 new TextResult(
-                        List.of(ColumnDefinition.text(isMySql() ? "Replica_IO_State" : "Slave_IO_State")), List.of());
+                        List.of(text(isMySql() ? "Replica_IO_State" : "Slave_IO_State")), List.of());
             case FILES ->
                 new TextResult(
-                        List.of(ColumnDefinition.text("Log_name"), ColumnDefinition.number("File_size")),
+                        List.of(text("Log_name"), number("File_size")),
                         Stream.of(firstSeq, commitPoint.seq() + 1)
                                 .distinct()
                                 .map(seq -> TextRow.of(BinlogFile.name(seq), START_POSITION))
@@ -104,17 +156,17 @@ public final class BinlogStatements {
 
     private static TextResult variable(String name, String value) {
         return new TextResult(
-                List.of(ColumnDefinition.text("Variable_name"), ColumnDefinition.text("Value")),
+                List.of(text("Variable_name"), text("Value")),
                 List.of(TextRow.of(name, value)));
     }
 
     private TextResult status(CommitPoint commitPoint) {
         List<ColumnDefinition> columns = List.of(
-                ColumnDefinition.text("File"),
-                ColumnDefinition.number("Position"),
-                ColumnDefinition.text("Binlog_Do_DB"),
-                ColumnDefinition.text("Binlog_Ignore_DB"),
-                ColumnDefinition.text("Executed_Gtid_Set"));
+                text("File"),
+                number("Position"),
+                text("Binlog_Do_DB"),
+                text("Binlog_Ignore_DB"),
+                text("Executed_Gtid_Set"));
         String[] values = {
             BinlogFile.name(commitPoint.seq() + 1),
             START_POSITION,

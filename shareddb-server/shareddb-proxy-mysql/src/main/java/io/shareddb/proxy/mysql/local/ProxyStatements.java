@@ -15,6 +15,7 @@ import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.client.OneShotQueries;
 import io.shareddb.proxy.mysql.client.ProcessEntry;
 import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.client.SessionHandle;
 import io.shareddb.proxy.mysql.client.SessionRegistry;
 import io.shareddb.proxy.mysql.cluster.ClusterAccess;
 import io.shareddb.proxy.mysql.programs.ProgramState;
@@ -77,7 +78,10 @@ public final class ProxyStatements {
             return Optional.of(peer ? sessions() : refusePeerStatement());
         }
         if (statement instanceof ProxyStatement.Writers) {
-            return Optional.of(peer ? writers() : refusePeerStatement());
+            return Optional.of(peer ? peerRows(LockOwners.COLUMNS, LockOwners.localRows(sessions)) : refusePeerStatement());
+        }
+        if (statement instanceof ProxyStatement.Readers) {
+            return Optional.of(peer ? peerRows(4, sessions.collect(SessionHandle::replica)) : refusePeerStatement());
         }
         if (statement instanceof ProxyStatement.ShowProcessList query) {
             return peer ? Optional.empty() : Optional.of(showProcessList(text, query.full()));
@@ -266,9 +270,9 @@ public final class ProxyStatements {
                         session.channel().eventLoop());
     }
 
-    private CompletionStage<Reply> writers() {
-        List<ColumnDefinition> columns = Collections.nCopies(LockOwners.COLUMNS, ColumnDefinition.text("id"));
-        return LockOwners.localRows(sessions)
+    private CompletionStage<Reply> peerRows(int columnCount, CompletionStage<List<TextRow>> found) {
+        List<ColumnDefinition> columns = Collections.nCopies(columnCount, ColumnDefinition.text("id"));
+        return found
                 .thenApplyAsync(
                         rows -> new Reply.Result(new TextResult(columns, rows)),
                         session.channel().eventLoop());

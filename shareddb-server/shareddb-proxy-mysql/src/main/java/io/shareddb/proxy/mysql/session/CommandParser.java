@@ -223,7 +223,11 @@ final class CommandParser {
                     .countedBy(recorder.counter(normalizedSql.get(), sql)));
         }
         Optional<BinlogStatement> binlog = normalizedSql.isEmpty() ? BinlogStatement.parse(sql) : Optional.empty();
-        if (sessionQueries.mayNeedRewrite(sql)) {
+        Optional<Plan> listing = binlog.filter(any -> binlogStatements.answersListings()).flatMap(this::planListing);
+        if (listing.isPresent()) {
+            packet.release();
+            return listing.get();
+        } else if (sessionQueries.mayNeedRewrite(sql)) {
             return planSessionQuery(text.get(), packet);
         } else if (binlog.isPresent()) {
             // The copy needs no release if it is never sent.
@@ -235,6 +239,17 @@ final class CommandParser {
         } else {
             return query(sql, text.get(), normalizedSql, packet);
         }
+    }
+
+    /** Plans a list of replicas or events. The engine runs such a statement first, and so checks the privilege. */
+    private Optional<Plan> planListing(BinlogStatement statement) {
+        if (statement instanceof BinlogStatement.Replicas replicas) {
+            Plan list = new Plan.Ask("SELECT @@server_id LIMIT 1", id -> Plan.replyWith(binlogStatements.replicas(replicas, id.value().orElse("0"))));
+            return Optional.of(new Plan.Ask(replicas.sql(), allowed -> list));
+        }
+        return statement instanceof BinlogStatement.Events events
+                ? Optional.of(new Plan.Ask("SHOW BINLOG EVENTS LIMIT 1", allowed -> Plan.replyWith(binlogStatements.events(events.listing()))))
+                : Optional.empty();
     }
 
     private Plan planSessionQuery(String text, ByteBuf packet) {

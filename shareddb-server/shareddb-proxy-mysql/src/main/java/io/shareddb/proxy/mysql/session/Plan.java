@@ -1,11 +1,13 @@
 package io.shareddb.proxy.mysql.session;
 
 import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.proxy.mysql.backend.InternalQuery;
 import io.shareddb.proxy.mysql.execution.ClientCommand;
 import io.shareddb.proxy.mysql.execution.LongStatementCheck;
 import io.shareddb.proxy.mysql.local.Reply;
 import io.shareddb.proxy.mysql.sql.KillStatement;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /** The action that a client command requires. The {@link ProxySession} executes it. */
 sealed interface Plan {
@@ -48,6 +50,9 @@ sealed interface Plan {
 
     /** Waits for a plan that depends on a lookup. The stage completes on the session's event loop. */
     record Deferred(CompletionStage<Plan> plan) implements Plan {}
+
+    /** Runs a query on the leader in the client's session. The client gets its error, or else {@code next}. */
+    record Ask(String sql, Function<InternalQuery.Result, Plan> next) implements Plan {}
 
     /** Lets an engine compute the id of the session to kill. */
     record ComputeKill(KillStatement.Computed kill) implements Plan {}

@@ -111,7 +111,7 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
                 killHandler,
                 new ProxyStatements(session, sessions, queries, factory.binlogReaders.lookups()),
                 new SessionQueries(session, sessions, queries, killHandler),
-                new BinlogStatements(session, auth.accounts(), factory.binlogReaders));
+                new BinlogStatements(session, auth.accounts(), factory.binlogReaders, sessions, queries));
         this.handle = new RegisteredSession(session, killHandler, executor, idleTimeout);
     }
 
@@ -291,6 +291,8 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
             client.finish();
         } else if (plan instanceof Plan.Deferred deferred) {
             runLater(deferred.plan().toCompletableFuture());
+        } else if (plan instanceof Plan.Ask ask) {
+            executor.start(new Request.ProxyQuery(Statement.of(Statement.Kind.READ, Statement.Target.LEADER), ask.sql(), result -> run(result.error().map(Plan::reject).orElseGet(() -> ask.next().apply(result)))));
         } else if (plan instanceof Plan.ComputeKill computed) {
             kill(computed.kill());
         } else if (plan instanceof Plan.ReceiveLong text) {

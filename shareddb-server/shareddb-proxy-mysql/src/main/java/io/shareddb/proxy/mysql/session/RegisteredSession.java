@@ -3,6 +3,7 @@ package io.shareddb.proxy.mysql.session;
 import io.netty.channel.EventLoop;
 import io.shareddb.engine.ReadEviction;
 import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.protocol.packet.TextRow;
 import io.shareddb.proxy.mysql.auth.Accounts;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
 import io.shareddb.proxy.mysql.backend.Backend;
@@ -60,6 +61,11 @@ final class RegisteredSession implements SessionHandle {
     @Override
     public boolean isPeer() {
         return session.isPeer();
+    }
+
+    @Override
+    public Optional<TextRow> replica() {
+        return session.replica();
     }
 
     @Override

@@ -1,10 +1,12 @@
 package io.shareddb.proxy.mysql.sql;
 
+import io.shareddb.engine.mysql.relay.EventListing;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +34,12 @@ public sealed interface BinlogStatement {
         REPLICA_UPDATES
     }
 
+    /** {@code SHOW REPLICAS} or a synonym, in upper case. An engine would list only the node's capture. */
+    record Replicas(String sql) implements BinlogStatement {}
+
+    /** {@code SHOW BINLOG EVENTS}. */
+    record Events(EventListing listing) implements BinlogStatement {}
+
     /** A user variable with which a reader configures its stream. */
     enum Variable {
         GTIDS,
@@ -39,6 +47,7 @@ public sealed interface BinlogStatement {
         HEARTBEAT,
         CHECKSUM,
         CAPABILITY,
+        UUID,
         SEMI_SYNC
     }
 
@@ -57,6 +66,10 @@ public sealed interface BinlogStatement {
 
     /** Matches the keywords of these statements; each statement contains at least one. */
     Pattern KEYWORDS = Pattern.compile("(?i)master|slave|@source_|@rpl_|binlog|binary|gtid_purged|replica");
+
+    /** Matches the tokens of {@link Events}. The engine answers for the names of its own files. */
+    Pattern EVENTS = Pattern.compile("SHOW BINLOG EVENTS(?: IN (shareddb\\.\\d+))?(?: FROM (\\d{1,18}))?"
+            + "(?: LIMIT(?: (\\d{1,18}) ,)? (\\d{1,18})(?: OFFSET (\\d{1,18}))?)?");
 
     /** Parses {@code sql}, or returns empty if it is not a binlog statement. */
     static Optional<BinlogStatement> parse(String sql) {
@@ -77,11 +90,18 @@ public sealed interface BinlogStatement {
         return statements.size() == 1 ? Optional.ofNullable(parseQuery(statements.get(0))) : Optional.empty();
     }
 
-    private static @Nullable Query parseQuery(List<Token> tokens) {
+    private static @Nullable BinlogStatement parseQuery(List<Token> tokens) {
         String words = tokens.stream()
                 .map(token -> token.kind() == Token.Kind.SYSTEM_VARIABLE ? "@@" + token.text() : token.text())
                 .collect(Collectors.joining(" "));
+        Matcher events = EVENTS.matcher(words);
+        if (events.matches()) {
+            String file = events.group(1) == null ? "" : events.group(1);
+            long offset = number(events, 3, number(events, 5, 0));
+            return new Events(new EventListing(file, number(events, 2, 0), offset, number(events, 4, Long.MAX_VALUE)));
+        }
         return switch (words.toUpperCase(Locale.ROOT)) {
+            case "SHOW SLAVE HOSTS", "SHOW REPLICA HOSTS", "SHOW REPLICAS" -> new Replicas(words);
             case "SHOW MASTER STATUS", "SHOW BINLOG STATUS", "SHOW BINARY LOG STATUS" -> Query.STATUS;
             case "SHOW SLAVE STATUS", "SHOW REPLICA STATUS", "SHOW ALL SLAVES STATUS", "SHOW ALL REPLICAS STATUS" ->
                 Query.REPLICA_STATUS;
@@ -94,6 +114,10 @@ public sealed interface BinlogStatement {
                 Query.REPLICA_UPDATES;
             default -> null;
         };
+    }
+
+    private static long number(Matcher matcher, int group, long fallback) {
+        return matcher.group(group) == null ? fallback : Long.parseLong(matcher.group(group));
     }
 
     private static void collectAssignments(List<Token> tokens, Map<Variable, String> values) {
@@ -113,6 +137,7 @@ public sealed interface BinlogStatement {
     private static @Nullable Variable variable(Token name) {
         return switch (name.text().toLowerCase(Locale.ROOT)) {
             case "slave_connect_state" -> Variable.GTIDS;
+            case "slave_uuid", "replica_uuid" -> Variable.UUID;
             case "slave_until_gtid" -> Variable.UNTIL;
             case "master_heartbeat_period", "source_heartbeat_period" -> Variable.HEARTBEAT;
             case "master_binlog_checksum", "source_binlog_checksum" -> Variable.CHECKSUM;

@@ -24,6 +24,9 @@ public sealed interface ProxyStatement {
     /** {@code SHOW SHAREDDB WRITERS}, for peers only. Returns the connections that sessions use for writes. */
     record Writers() implements ProxyStatement {}
 
+    /** {@code SHOW SHAREDDB READERS}, for peers only. Returns the replicas that have registered with this node. */
+    record Readers() implements ProxyStatement {}
+
     /**
      * {@code SHOW PROCESSLIST}.
      *
@@ -130,6 +133,7 @@ public sealed interface ProxyStatement {
         return switch (tokens.get(2).text()) {
             case "STATUS" -> Optional.of(new ShowStatus());
             case "BARRIER" -> Optional.of(new Barrier());
+            case "READERS" -> Optional.of(new Readers());
             case "WRITERS" -> Optional.of(new Writers());
             case "SESSIONS" -> Optional.of(new Sessions());
             default -> Optional.empty();
