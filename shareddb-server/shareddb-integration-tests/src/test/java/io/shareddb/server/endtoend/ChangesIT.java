@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.engine.mysql.EngineUnderTest;
+import io.shareddb.engine.mysql.relay.BinlogFile;
 import io.shareddb.junit.NodeMode;
 import io.shareddb.junit.SharedDbTest;
 import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Poll;
@@ -17,11 +19,14 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,6 +58,10 @@ class ChangesIT {
             steps.secretsStayInTheCluster();
             steps.positionsSurviveAChangeOfLeaderAndNode();
             steps.logSlaveUpdatesIsReportedAsOn();
+            steps.everyNodeListsOnlyTheExternalReplica();
+            steps.listedEventsHaveThePositionsOfReaders();
+            steps.portIsTheClientPort();
+            steps.globalStatusCountsTheWorkOfTheNode();
             steps.invalidRequestsAreRefused();
             steps.hugeRowsReachReplicasAndAreReportedOverHttp();
             steps.readerThatLosesItsPrivilegeIsDisconnected();
@@ -238,6 +247,75 @@ class ChangesIT {
                 assertThat(row.next()).isTrue();
                 assertThat(row.getString("Value")).isEqualTo("ON");
             }
+        }
+
+        void everyNodeListsOnlyTheExternalReplica() throws SQLException {
+            String sql = mySql ? "SHOW REPLICAS" : "SHOW SLAVE HOSTS";
+            for (TestNode node : cluster.nodes()) {
+                try (Connection root = node.connect(""); Connection app = connectAsApp(node, false)) {
+                    assertThat(column(root, sql, "Server_id")).containsExactly("7");
+                    assertThat(column(root, sql, mySql ? "Source_Id" : "Master_id")).isEqualTo(column(root, "SELECT @@server_id AS id", "id"));
+                    assertThatThrownBy(() -> column(app, sql, "Host")).hasMessageContaining("Access denied");
+                    assertThatThrownBy(() -> column(app, "SHOW BINLOG EVENTS", "Info")).hasMessageContaining("Access denied");
+                    assertThatThrownBy(() -> column(app, "SHOW SHAREDDB READERS", "id")).isInstanceOf(SQLException.class);
+                }
+            }
+        }
+
+        void listedEventsHaveThePositionsOfReaders() throws Exception {
+            String file = BinlogFile.name(nextSeq());
+            execute("INSERT INTO shop.other VALUES (70)", "CREATE USER hidden", "INSERT INTO shop.other VALUES (71)");
+            String sql = "SHOW BINLOG EVENTS IN '" + file + "'";
+            try (Connection root = cluster.follower().connect("")) {
+                assertThat(column(root, sql, "Info").toString()).contains("(shop.other)").doesNotContain("hidden", "(shareddb.");
+                List<String> info = column(root, sql, "Info");
+                int map = IntStream.range(0, info.size()).filter(i -> info.get(i).contains("shop.other")).min().orElseThrow();
+                String end = column(root, sql + " LIMIT " + (map + 2) + ", 1", "End_log_pos").get(0);
+                assertThat(column(root, sql + " FROM " + end + " LIMIT 1", "Event_type")).containsExactly("Gtid");
+                cluster.awaitHealthy();
+                assertThat(reader("cdc").atPosition(file, Long.parseLong(end)).readRows()).containsExactly("row 71");
+            }
+        }
+
+        void portIsTheClientPort() throws SQLException {
+            String table = (mySql ? "performance_schema" : "information_schema") + ".global_variables";
+            for (TestNode node : cluster.nodes()) {
+                for (boolean prepared : List.of(false, true)) {
+                    try (Connection app = connectAsApp(node, prepared)) {
+                        assertThat(List.of(
+                                column(app, "SELECT 1, @@global.port LIMIT 1", "@@global.port"),
+                                column(app, "SELECT CONCAT(@@port) AS p", "p"),
+                                column(app, "SHOW VARIABLES LIKE 'port'", "Value"),
+                                column(app, "SELECT * FROM " + table + " WHERE variable_name = 'port'", "VARIABLE_VALUE")))
+                                .containsOnly(List.of(String.valueOf(node.clientPort())));
+                    }
+                }
+            }
+        }
+
+        void globalStatusCountsTheWorkOfTheNode() throws SQLException {
+            try (Connection app = connectAsApp(cluster.follower(), false); Connection onLeader = connectAsApp(cluster.leader(), false)) {
+                column(app, "SHOW PRIVILEGES", "Privilege");
+                column(app, "SHOW GLOBAL VARIABLES", "Value"); // The leader runs this statement.
+                String sql = "SHOW GLOBAL STATUS LIKE 'Com_show_privileges'";
+                assertThat(column(app, sql, "Value")).containsExactly("1");
+                assertThat(column(onLeader, sql, "Value")).containsExactly("0");
+            }
+        }
+
+        private static Connection connectAsApp(TestNode node, boolean prepared) throws SQLException {
+            String url = "jdbc:mariadb://127.0.0.1:" + node.clientPort() + "/?sslMode=trust&useServerPrepStmts=";
+            return DriverManager.getConnection(url + prepared, "app", TestCluster.DEFAULT_PASSWORD);
+        }
+
+        private static List<String> column(Connection connection, String sql, String name) throws SQLException {
+            List<String> values = new ArrayList<>();
+            try (var statement = connection.prepareStatement(sql); ResultSet rows = statement.executeQuery()) {
+                while (rows.next()) {
+                    values.add(rows.getString(name));
+                }
+            }
+            return values;
         }
 
         void invalidRequestsAreRefused() throws Exception {

@@ -81,6 +81,14 @@ class PostgresAdministrationIT {
     }
 
     @Test
+    void serverAddressIsTheOneThatTheClientDialed() throws IOException {
+        int port = cluster.follower().clientPort();
+        try (WireClient forwarded = WireClient.open(port, database, Map.of())) {
+            assertThat(forwarded.query("SELECT host(inet_server_addr()) || ':' || inet_server_port()")).contains("[127.0.0.1:" + port + "]");
+        }
+    }
+
+    @Test
     void onlyTheAdministratorInheritsTheRolesThatItCreates() throws IOException {
         String query = "SELECT pg_has_role('%s', 'tenant', 'USAGE')";
         client.succeed("BEGIN", "CREATE ROLE tenant");

@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -167,8 +166,8 @@ public final class ClientCommand implements Request, TransactionReplay.Command {
             response.editShortRows(row -> {
                 // A binary row of two strings differs from a text row only by its header and its NULL bitmap.
                 int prefixBytes = isExecute() ? 2 : 0;
-                String name = TextRow.read(row.skipBytes(prefixBytes)).text(0);
-                return Optional.ofNullable(name).map(shownValues::get).<Payload>map(value -> out -> TextRow.of(name, value.toString()).write(out.writeZero(prefixBytes)));
+                String bytes = row.toString(StandardCharsets.ISO_8859_1);
+                return shownValues.keySet().stream().filter(name -> bytes.startsWith((char) name.length() + name, prefixBytes)).findAny().<Payload>map(name -> out -> TextRow.of(name, String.valueOf(shownValues.get(name))).write(out.writeZero(prefixBytes)));
             });
         }
     }

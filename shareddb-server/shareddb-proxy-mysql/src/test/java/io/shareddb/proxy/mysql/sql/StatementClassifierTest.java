@@ -77,6 +77,12 @@ class StatementClassifierTest {
         assertThat(StatementClassifier.classify(sql)).isEqualTo(Statement.of(Kind.READ, Target.LEADER));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"show global status", "SHOW /*!50002 GLOBAL */ STATUS", "SHOW GLOBAL STATUS WHERE Variable_name IN ('Uptime', 'Threads_running')"})
+    void globalStatusRunsOnTheNode(String sql) {
+        assertThat(StatementClassifier.classify(sql)).isEqualTo(Statement.of(Kind.READ, Target.NODE));
+    }
+
     @Test
     void flushStatusPinsTheSession() {
         assertThat(StatementClassifier.classify("FLUSH STATUS").addsPins())
