@@ -252,12 +252,16 @@ class ChangesIT {
         void everyNodeListsOnlyTheExternalReplica() throws SQLException {
             String sql = mySql ? "SHOW REPLICAS" : "SHOW SLAVE HOSTS";
             for (TestNode node : cluster.nodes()) {
-                try (Connection root = node.connect(""); Connection app = connectAsApp(node, false)) {
+                try (Connection root = node.connect("");
+                        Connection app = connectAsApp(node, false)) {
                     assertThat(column(root, sql, "Server_id")).containsExactly("7");
-                    assertThat(column(root, sql, mySql ? "Source_Id" : "Master_id")).isEqualTo(column(root, "SELECT @@server_id AS id", "id"));
+                    assertThat(column(root, sql, mySql ? "Source_Id" : "Master_id"))
+                            .isEqualTo(column(root, "SELECT @@server_id AS id", "id"));
                     assertThatThrownBy(() -> column(app, sql, "Host")).hasMessageContaining("Access denied");
-                    assertThatThrownBy(() -> column(app, "SHOW BINLOG EVENTS", "Info")).hasMessageContaining("Access denied");
-                    assertThatThrownBy(() -> column(app, "SHOW SHAREDDB READERS", "id")).isInstanceOf(SQLException.class);
+                    assertThatThrownBy(() -> column(app, "SHOW BINLOG EVENTS", "Info"))
+                            .hasMessageContaining("Access denied");
+                    assertThatThrownBy(() -> column(app, "SHOW SHAREDDB READERS", "id"))
+                            .isInstanceOf(SQLException.class);
                 }
             }
         }
@@ -267,13 +271,21 @@ class ChangesIT {
             execute("INSERT INTO shop.other VALUES (70)", "CREATE USER hidden", "INSERT INTO shop.other VALUES (71)");
             String sql = "SHOW BINLOG EVENTS IN '" + file + "'";
             try (Connection root = cluster.follower().connect("")) {
-                assertThat(column(root, sql, "Info").toString()).contains("(shop.other)").doesNotContain("hidden", "(shareddb.");
+                assertThat(column(root, sql, "Info").toString())
+                        .contains("(shop.other)")
+                        .doesNotContain("hidden", "(shareddb.");
                 List<String> info = column(root, sql, "Info");
-                int map = IntStream.range(0, info.size()).filter(i -> info.get(i).contains("shop.other")).min().orElseThrow();
-                String end = column(root, sql + " LIMIT " + (map + 2) + ", 1", "End_log_pos").get(0);
-                assertThat(column(root, sql + " FROM " + end + " LIMIT 1", "Event_type")).containsExactly("Gtid");
+                int map = IntStream.range(0, info.size())
+                        .filter(i -> info.get(i).contains("shop.other"))
+                        .min()
+                        .orElseThrow();
+                String end = column(root, sql + " LIMIT " + (map + 2) + ", 1", "End_log_pos")
+                        .get(0);
+                assertThat(column(root, sql + " FROM " + end + " LIMIT 1", "Event_type"))
+                        .containsExactly("Gtid");
                 cluster.awaitHealthy();
-                assertThat(reader("cdc").atPosition(file, Long.parseLong(end)).readRows()).containsExactly("row 71");
+                assertThat(reader("cdc").atPosition(file, Long.parseLong(end)).readRows())
+                        .containsExactly("row 71");
             }
         }
 
@@ -283,10 +295,13 @@ class ChangesIT {
                 for (boolean prepared : List.of(false, true)) {
                     try (Connection app = connectAsApp(node, prepared)) {
                         assertThat(List.of(
-                                column(app, "SELECT 1, @@global.port LIMIT 1", "@@global.port"),
-                                column(app, "SELECT CONCAT(@@port) AS p", "p"),
-                                column(app, "SHOW VARIABLES LIKE 'port'", "Value"),
-                                column(app, "SELECT * FROM " + table + " WHERE variable_name = 'port'", "VARIABLE_VALUE")))
+                                        column(app, "SELECT 1, @@global.port LIMIT 1", "@@global.port"),
+                                        column(app, "SELECT CONCAT(@@port) AS p", "p"),
+                                        column(app, "SHOW VARIABLES LIKE 'port'", "Value"),
+                                        column(
+                                                app,
+                                                "SELECT * FROM " + table + " WHERE variable_name = 'port'",
+                                                "VARIABLE_VALUE")))
                                 .containsOnly(List.of(String.valueOf(node.clientPort())));
                     }
                 }
@@ -294,7 +309,8 @@ class ChangesIT {
         }
 
         void globalStatusCountsTheWorkOfTheNode() throws SQLException {
-            try (Connection app = connectAsApp(cluster.follower(), false); Connection onLeader = connectAsApp(cluster.leader(), false)) {
+            try (Connection app = connectAsApp(cluster.follower(), false);
+                    Connection onLeader = connectAsApp(cluster.leader(), false)) {
                 column(app, "SHOW PRIVILEGES", "Privilege");
                 column(app, "SHOW GLOBAL VARIABLES", "Value"); // The leader runs this statement.
                 String sql = "SHOW GLOBAL STATUS LIKE 'Com_show_privileges'";
@@ -310,7 +326,8 @@ class ChangesIT {
 
         private static List<String> column(Connection connection, String sql, String name) throws SQLException {
             List<String> values = new ArrayList<>();
-            try (var statement = connection.prepareStatement(sql); ResultSet rows = statement.executeQuery()) {
+            try (var statement = connection.prepareStatement(sql);
+                    ResultSet rows = statement.executeQuery()) {
                 while (rows.next()) {
                     values.add(rows.getString(name));
                 }

@@ -84,7 +84,8 @@ class PostgresAdministrationIT {
     void serverAddressIsTheOneThatTheClientDialed() throws IOException {
         int port = cluster.follower().clientPort();
         try (WireClient forwarded = WireClient.open(port, database, Map.of())) {
-            assertThat(forwarded.query("SELECT host(inet_server_addr()) || ':' || inet_server_port()")).contains("[127.0.0.1:" + port + "]");
+            assertThat(forwarded.query("SELECT host(inet_server_addr()) || ':' || inet_server_port()"))
+                    .contains("[127.0.0.1:" + port + "]");
         }
     }
 

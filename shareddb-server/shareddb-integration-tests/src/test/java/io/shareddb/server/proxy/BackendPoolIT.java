@@ -52,7 +52,8 @@ class BackendPoolIT {
         ProxyConfig config = new ProxyConfig(
                 defaults.host(),
                 defaults.port(),
-                defaults.clients(), defaults.balancers(),
+                defaults.clients(),
+                defaults.balancers(),
                 1,
                 defaults.consistency(),
                 defaults.transactionReplay(),

@@ -26,7 +26,6 @@ import io.shareddb.proxy.postgresql.sql.Effects;
 import io.shareddb.proxy.stats.Observation;
 import io.shareddb.proxy.stats.SessionActivity;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

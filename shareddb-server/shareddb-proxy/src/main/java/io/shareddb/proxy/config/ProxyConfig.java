@@ -69,7 +69,8 @@ public record ProxyConfig(
         return new ProxyConfig(
                 host,
                 port,
-                clients, address -> false,
+                clients,
+                address -> false,
                 // One core is left to the engine. With fewer loops, one wake-up also serves more sessions.
                 Math.max(1, Math.min(8, Runtime.getRuntime().availableProcessors() - 1)),
                 Consistency.NODE,
@@ -88,14 +89,26 @@ public record ProxyConfig(
     }
 
     public ProxyConfig withBalancers(ClientAddresses listed) {
-        return new ProxyConfig(host, port, clients, listed, eventLoops, consistency, transactionReplay, unsafeRowChanges, limits, timeouts, tls);
+        return new ProxyConfig(
+                host,
+                port,
+                clients,
+                listed,
+                eventLoops,
+                consistency,
+                transactionReplay,
+                unsafeRowChanges,
+                limits,
+                timeouts,
+                tls);
     }
 
     public ProxyConfig with(Limits newLimits) {
         return new ProxyConfig(
                 host,
                 port,
-                clients, balancers,
+                clients,
+                balancers,
                 eventLoops,
                 consistency,
                 transactionReplay,
@@ -109,7 +122,8 @@ public record ProxyConfig(
         return new ProxyConfig(
                 host,
                 port,
-                clients, balancers,
+                clients,
+                balancers,
                 eventLoops,
                 consistency,
                 transactionReplay,
@@ -123,7 +137,8 @@ public record ProxyConfig(
         return new ProxyConfig(
                 host,
                 port,
-                clients, balancers,
+                clients,
+                balancers,
                 eventLoops,
                 newConsistency,
                 transactionReplay,
@@ -135,19 +150,40 @@ public record ProxyConfig(
 
     public ProxyConfig withTransactionReplay(boolean enabled) {
         return new ProxyConfig(
-                host, port, clients, balancers, eventLoops, consistency, enabled, unsafeRowChanges, limits, timeouts, tls);
+                host,
+                port,
+                clients,
+                balancers,
+                eventLoops,
+                consistency,
+                enabled,
+                unsafeRowChanges,
+                limits,
+                timeouts,
+                tls);
     }
 
     public ProxyConfig withUnsafeRowChanges(boolean allowed) {
         return new ProxyConfig(
-                host, port, clients, balancers, eventLoops, consistency, transactionReplay, allowed, limits, timeouts, tls);
+                host,
+                port,
+                clients,
+                balancers,
+                eventLoops,
+                consistency,
+                transactionReplay,
+                allowed,
+                limits,
+                timeouts,
+                tls);
     }
 
     public ProxyConfig with(ClientTls newTls) {
         return new ProxyConfig(
                 host,
                 port,
-                clients, balancers,
+                clients,
+                balancers,
                 eventLoops,
                 consistency,
                 transactionReplay,

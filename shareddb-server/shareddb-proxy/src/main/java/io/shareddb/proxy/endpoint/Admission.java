@@ -20,8 +20,7 @@ public final class Admission {
     /** The maximum number of connections of the management API, including those that have not logged in. */
     static final int API_RESERVE = 200;
 
-    static final RefusalLog REFUSALS =
-            new RefusalLog(LoggerFactory.getLogger(Admission.class), System::nanoTime);
+    static final RefusalLog REFUSALS = new RefusalLog(LoggerFactory.getLogger(Admission.class), System::nanoTime);
 
     /** The reason why a client may not log in. Each protocol has its own error for it. */
     public enum Refusal {

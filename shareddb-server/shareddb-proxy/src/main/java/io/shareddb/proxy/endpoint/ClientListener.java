@@ -68,7 +68,11 @@ public final class ClientListener implements AutoCloseable {
     public synchronized void listen(Consumer<Channel> acceptor) throws IOException {
         if (listener == null && !closed) {
             var pending = new PendingConnections(config.limits().maxUnauthenticated());
-            Channel bound = bind(config.host(), config.port(), channel -> ProxyProtocol.accept(channel, sessions.admission().config(), pending, acceptor));
+            Channel bound = bind(
+                    config.host(),
+                    config.port(),
+                    channel ->
+                            ProxyProtocol.accept(channel, sessions.admission().config(), pending, acceptor));
             listener = bound;
             log.info(
                     "listening for clients: address={} maxConnections={} sockets={}",

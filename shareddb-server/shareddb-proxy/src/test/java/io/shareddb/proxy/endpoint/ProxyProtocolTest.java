@@ -22,7 +22,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ProxyProtocolTest {
     private static final String BALANCER = "10.0.0.9";
     private static final String HEADER = "PROXY TCP4 192.0.2.7 10.0.0.9 5000 3306\r\n";
-    private static final ProxyConfig CONFIG = ProxyConfig.of("127.0.0.1", 3307, address -> true).withBalancers(AddressAllowList.parse(BALANCER));
+    private static final ProxyConfig CONFIG =
+            ProxyConfig.of("127.0.0.1", 3307, address -> true).withBalancers(AddressAllowList.parse(BALANCER));
 
     private final PendingConnections pending = new PendingConnections(2);
     private final List<String> accepted = new ArrayList<>();
@@ -36,7 +37,12 @@ class ProxyProtocolTest {
                 return peer;
             }
         };
-        ProxyProtocol.accept(channel, CONFIG, pending, ready -> accepted.add(ProxyProtocol.clientAddress(ready).getAddress().getHostAddress()));
+        ProxyProtocol.accept(
+                channel,
+                CONFIG,
+                pending,
+                ready -> accepted.add(
+                        ProxyProtocol.clientAddress(ready).getAddress().getHostAddress()));
         return channel;
     }
 
@@ -52,7 +58,8 @@ class ProxyProtocolTest {
     }
 
     private static String version2(String hex) {
-        return "\r\n\r\n\0\r\nQUIT\n" + new String(HexFormat.of().parseHex(hex.replace(" ", "")), StandardCharsets.ISO_8859_1);
+        return "\r\n\r\n\0\r\nQUIT\n"
+                + new String(HexFormat.of().parseHex(hex.replace(" ", "")), StandardCharsets.ISO_8859_1);
     }
 
     @Test
@@ -71,13 +78,22 @@ class ProxyProtocolTest {
                 assertThat(send(channel, header.substring(0, i))).isEmpty();
                 assertThat(send(channel, header.substring(i) + forged)).isEqualTo(forged);
                 assertThat(accepted).containsExactly("192.0.2.7");
-                assertThat(ProxyProtocol.serverAddress(channel, CONFIG).getPort()).isEqualTo(3306);
+                assertThat(ProxyProtocol.serverAddress(channel, CONFIG).getPort())
+                        .isEqualTo(3306);
             }
         }
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"UNKNOWN", "TCP4 127.0.0.1 127.0.0.1 1 2", "TCP4 0.0.0.0 127.0.0.1 1 2", "TCP6 ::1 ::1 1 2", "TCP6 ::ffff:7f00:1 ::1 1 2", "TCP6 ::7f00:1 ::1 1 2"})
+    @ValueSource(
+            strings = {
+                "UNKNOWN",
+                "TCP4 127.0.0.1 127.0.0.1 1 2",
+                "TCP4 0.0.0.0 127.0.0.1 1 2",
+                "TCP6 ::1 ::1 1 2",
+                "TCP6 ::ffff:7f00:1 ::1 1 2",
+                "TCP6 ::7f00:1 ::1 1 2"
+            })
     void localOrUnknownClientCountsAsTheBalancer(String fields) {
         send(connect(BALANCER), "PROXY " + fields + "\r\n");
         assertThat(accepted).containsExactly(BALANCER);
@@ -91,7 +107,10 @@ class ProxyProtocolTest {
 
     @Test
     void invalidOrHugeHeaderClosesTheConnection() {
-        for (String header : List.of("PROXY TCP4 localhost 10.0.0.9 1 2\r\n" + HEADER, "x".repeat(200), version2("21 11 ffff" + "00".repeat(3000)))) {
+        for (String header : List.of(
+                "PROXY TCP4 localhost 10.0.0.9 1 2\r\n" + HEADER,
+                "x".repeat(200),
+                version2("21 11 ffff" + "00".repeat(3000)))) {
             EmbeddedChannel channel = connect(BALANCER);
             send(channel, header);
             assertThat(channel.isOpen()).isFalse();

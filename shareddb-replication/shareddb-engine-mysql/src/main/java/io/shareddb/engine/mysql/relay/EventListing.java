@@ -26,7 +26,8 @@ public record EventListing(String file, long position, long offset, long limit) 
 
     /** Returns the events that every reader may see. Blocks on file I/O, and fails with an {@code SqlException}. */
     public List<TextRow> rows(LogHistory history, RelayDialect dialect) throws InterruptedException {
-        long seq = file.isEmpty() ? history.firstSeq() : BinlogFile.firstSeq(file).orElse(-1);
+        long seq =
+                file.isEmpty() ? history.firstSeq() : BinlogFile.firstSeq(file).orElse(-1);
         if (seq < history.firstSeq() || seq > history.committed().seq() + 1) {
             throw ReaderStart.fatalError("unknown binlog file (expected: a name from SHOW BINARY LOGS)");
         }
@@ -43,10 +44,17 @@ public record EventListing(String file, long position, long offset, long limit) 
                         throw ReaderStart.fatalError("too many events; add a LIMIT, or name a later file");
                     }
                     if (filter.accept(event) && start + event.start() >= position && skipped++ >= offset) {
-                        long server = dialect.rewritesServerId() ? dialect.serverId() : EventHeader.serverId(event.head());
+                        long server =
+                                dialect.rewritesServerId() ? dialect.serverId() : EventHeader.serverId(event.head());
                         String info = info(event, transaction);
                         bytes += ROW_BYTES + info.length();
-                        rows.add(TextRow.of(BinlogFile.name(seq), Long.toString(start + event.start()), typeName(event.type()), Long.toString(server), Long.toString(start + event.end()), info));
+                        rows.add(TextRow.of(
+                                BinlogFile.name(seq),
+                                Long.toString(start + event.start()),
+                                typeName(event.type()),
+                                Long.toString(server),
+                                Long.toString(start + event.end()),
+                                info));
                     }
                 }
                 start += transaction.eventBytes();
@@ -79,7 +87,8 @@ public record EventListing(String file, long position, long offset, long limit) 
             case EventType.GTID, EventType.GTID_TAGGED -> "SET @@SESSION.GTID_NEXT= '" + gtid + "'";
             case EventType.QUERY -> event.statement().withoutPasswords();
             case EventType.XID -> "COMMIT";
-            case EventType.TABLE_MAP -> "table_id: " + event.tableId() + " (" + event.database() + "." + event.table() + ")";
+            case EventType.TABLE_MAP ->
+                "table_id: " + event.tableId() + " (" + event.database() + "." + event.table() + ")";
             default -> event.hasRows() ? "table_id: " + event.tableId() : "";
         };
     }

@@ -206,7 +206,8 @@ public final class Session {
         SessionLogin currentLogin = login;
         return currentLogin != null && channel().remoteAddress() instanceof InetSocketAddress
                 ? NetUtil.toSocketAddressString(
-                        currentLogin.principal().address().getHostAddress(), ProxyProtocol.clientAddress(channel()).getPort())
+                        currentLogin.principal().address().getHostAddress(),
+                        ProxyProtocol.clientAddress(channel()).getPort())
                 : "";
     }
 

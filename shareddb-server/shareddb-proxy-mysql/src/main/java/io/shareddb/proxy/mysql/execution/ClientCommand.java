@@ -5,8 +5,8 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.shareddb.engine.mysql.hazard.Footprint;
 import io.shareddb.protocol.packet.TextRow;
-import io.shareddb.protocol.relay.ResponseStream.ResponseType;
 import io.shareddb.protocol.relay.ResponseStream;
+import io.shareddb.protocol.relay.ResponseStream.ResponseType;
 import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.protocol.wire.Packets;
 import io.shareddb.protocol.wire.Payload;
@@ -167,7 +167,11 @@ public final class ClientCommand implements Request, TransactionReplay.Command {
                 // A binary row of two strings differs from a text row only by its header and its NULL bitmap.
                 int prefixBytes = isExecute() ? 2 : 0;
                 String bytes = row.toString(StandardCharsets.ISO_8859_1);
-                return shownValues.keySet().stream().filter(name -> bytes.startsWith((char) name.length() + name, prefixBytes)).findAny().<Payload>map(name -> out -> TextRow.of(name, String.valueOf(shownValues.get(name))).write(out.writeZero(prefixBytes)));
+                return shownValues.keySet().stream()
+                        .filter(name -> bytes.startsWith((char) name.length() + name, prefixBytes))
+                        .findAny()
+                        .<Payload>map(name -> out -> TextRow.of(name, String.valueOf(shownValues.get(name)))
+                                .write(out.writeZero(prefixBytes)));
             });
         }
     }

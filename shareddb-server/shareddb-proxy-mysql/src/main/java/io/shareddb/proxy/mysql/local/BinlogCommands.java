@@ -88,8 +88,13 @@ public final class BinlogCommands {
             } else if (!granted.get().contains(BINLOG_PRIVILEGE)) {
                 session.client().reply(DENIED);
             } else if (command instanceof ComRegisterReplica replica) {
-                String address = session.login().orElseThrow().principal().address().getHostAddress();
-                session.replica(TextRow.of(Long.toString(replica.serverId()), replica.host().isEmpty() ? address : replica.host(), Integer.toString(replica.port()), session.state().binlog().values().getOrDefault(Variable.UUID, "")));
+                String address =
+                        session.login().orElseThrow().principal().address().getHostAddress();
+                session.replica(TextRow.of(
+                        Long.toString(replica.serverId()),
+                        replica.host().isEmpty() ? address : replica.host(),
+                        Integer.toString(replica.port()),
+                        session.state().binlog().values().getOrDefault(Variable.UUID, "")));
                 session.client().reply(OkPacket.of(session.state().lastStatus()));
             } else {
                 dump(command, granted.get().contains(ACCOUNTS_PRIVILEGE), accountsSeq);

@@ -42,7 +42,12 @@ public final class BinlogStatements {
     private final SessionRegistry sessions;
     private final OneShotQueries queries;
 
-    public BinlogStatements(Session session, Accounts accounts, BinlogReaders binlogReaders, SessionRegistry sessions, OneShotQueries queries) {
+    public BinlogStatements(
+            Session session,
+            Accounts accounts,
+            BinlogReaders binlogReaders,
+            SessionRegistry sessions,
+            OneShotQueries queries) {
         this.sessions = sessions;
         this.queries = queries;
         this.session = session;
@@ -93,7 +98,9 @@ public final class BinlogStatements {
                         .map(row -> TextRow.of(row.text(0), row.text(1), row.text(2), sourceId, row.text(3)))
                         .map(row -> new TextRow(row.values().subList(0, count)))
                         .toList())
-                .thenApplyAsync(rows -> new Reply.Result(new TextResult(columns.subList(0, count), rows)), session.channel().eventLoop());
+                .thenApplyAsync(
+                        rows -> new Reply.Result(new TextResult(columns.subList(0, count), rows)),
+                        session.channel().eventLoop());
     }
 
     /** Lists events of the cluster's binlog. The caller must check the privilege. Completes on the event loop. */
@@ -103,7 +110,13 @@ public final class BinlogStatements {
     }
 
     private Reply readEvents(EventListing listing) {
-        List<ColumnDefinition> columns = List.of(text("Log_name"), number("Pos"), text("Event_type"), number("Server_id"), number("End_log_pos"), text("Info"));
+        List<ColumnDefinition> columns = List.of(
+                text("Log_name"),
+                number("Pos"),
+                text("Event_type"),
+                number("Server_id"),
+                number("End_log_pos"),
+                text("Info"));
         LogHistory history = session.cluster().transactions().orElseThrow();
         var dialect = session.engine().lastKnown().orElseThrow().flavor().relay();
         try {
@@ -135,8 +148,7 @@ public final class BinlogStatements {
         return switch (query) {
             case STATUS -> status(commitPoint);
             case REPLICA_STATUS ->
-                new TextResult(
-                        List.of(text(isMySql() ? "Replica_IO_State" : "Slave_IO_State")), List.of());
+                new TextResult(List.of(text(isMySql() ? "Replica_IO_State" : "Slave_IO_State")), List.of());
             case FILES ->
                 new TextResult(
                         List.of(text("Log_name"), number("File_size")),
@@ -155,9 +167,7 @@ public final class BinlogStatements {
     }
 
     private static TextResult variable(String name, String value) {
-        return new TextResult(
-                List.of(text("Variable_name"), text("Value")),
-                List.of(TextRow.of(name, value)));
+        return new TextResult(List.of(text("Variable_name"), text("Value")), List.of(TextRow.of(name, value)));
     }
 
     private TextResult status(CommitPoint commitPoint) {

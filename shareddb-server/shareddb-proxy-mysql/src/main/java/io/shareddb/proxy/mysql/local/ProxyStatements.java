@@ -78,7 +78,8 @@ public final class ProxyStatements {
             return Optional.of(peer ? sessions() : refusePeerStatement());
         }
         if (statement instanceof ProxyStatement.Writers) {
-            return Optional.of(peer ? peerRows(LockOwners.COLUMNS, LockOwners.localRows(sessions)) : refusePeerStatement());
+            return Optional.of(
+                    peer ? peerRows(LockOwners.COLUMNS, LockOwners.localRows(sessions)) : refusePeerStatement());
         }
         if (statement instanceof ProxyStatement.Readers) {
             return Optional.of(peer ? peerRows(4, sessions.collect(SessionHandle::replica)) : refusePeerStatement());
@@ -272,10 +273,9 @@ public final class ProxyStatements {
 
     private CompletionStage<Reply> peerRows(int columnCount, CompletionStage<List<TextRow>> found) {
         List<ColumnDefinition> columns = Collections.nCopies(columnCount, ColumnDefinition.text("id"));
-        return found
-                .thenApplyAsync(
-                        rows -> new Reply.Result(new TextResult(columns, rows)),
-                        session.channel().eventLoop());
+        return found.thenApplyAsync(
+                rows -> new Reply.Result(new TextResult(columns, rows)),
+                session.channel().eventLoop());
     }
 
     private CompletionStage<Reply> sessions() {

@@ -77,7 +77,8 @@ public final class SessionQueries {
             long connections = session.metrics().count(ProxyCounter.CONNECTIONS);
             return Map.of("Threads_connected", (long) sessions.clientCount(), "Connections", connections);
         }
-        return statement.target() == Statement.Target.LEADER && SessionReferences.isShowVariables(sql.get(), backslashEscapes())
+        return statement.target() == Statement.Target.LEADER
+                        && SessionReferences.isShowVariables(sql.get(), backslashEscapes())
                 ? Map.of("port", (long) session.serverPort(), "report_port", (long) session.serverPort())
                 : Map.of();
     }

@@ -223,7 +223,8 @@ final class CommandParser {
                     .countedBy(recorder.counter(normalizedSql.get(), sql)));
         }
         Optional<BinlogStatement> binlog = normalizedSql.isEmpty() ? BinlogStatement.parse(sql) : Optional.empty();
-        Optional<Plan> listing = binlog.filter(any -> binlogStatements.answersListings()).flatMap(this::planListing);
+        Optional<Plan> listing =
+                binlog.filter(any -> binlogStatements.answersListings()).flatMap(this::planListing);
         if (listing.isPresent()) {
             packet.release();
             return listing.get();
@@ -244,11 +245,16 @@ final class CommandParser {
     /** Plans a list of replicas or events. The engine runs such a statement first, and so checks the privilege. */
     private Optional<Plan> planListing(BinlogStatement statement) {
         if (statement instanceof BinlogStatement.Replicas replicas) {
-            Plan list = new Plan.Ask("SELECT @@server_id LIMIT 1", id -> Plan.replyWith(binlogStatements.replicas(replicas, id.value().orElse("0"))));
+            Plan list = new Plan.Ask(
+                    "SELECT @@server_id LIMIT 1",
+                    id -> Plan.replyWith(
+                            binlogStatements.replicas(replicas, id.value().orElse("0"))));
             return Optional.of(new Plan.Ask(replicas.sql(), allowed -> list));
         }
         return statement instanceof BinlogStatement.Events events
-                ? Optional.of(new Plan.Ask("SHOW BINLOG EVENTS LIMIT 1", allowed -> Plan.replyWith(binlogStatements.events(events.listing()))))
+                ? Optional.of(new Plan.Ask(
+                        "SHOW BINLOG EVENTS LIMIT 1",
+                        allowed -> Plan.replyWith(binlogStatements.events(events.listing()))))
                 : Optional.empty();
     }
 

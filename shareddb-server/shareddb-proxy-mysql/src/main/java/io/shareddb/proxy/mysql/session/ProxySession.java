@@ -292,7 +292,11 @@ public final class ProxySession extends ChannelInboundHandlerAdapter {
         } else if (plan instanceof Plan.Deferred deferred) {
             runLater(deferred.plan().toCompletableFuture());
         } else if (plan instanceof Plan.Ask ask) {
-            executor.start(new Request.ProxyQuery(Statement.of(Statement.Kind.READ, Statement.Target.LEADER), ask.sql(), result -> run(result.error().map(Plan::reject).orElseGet(() -> ask.next().apply(result)))));
+            executor.start(new Request.ProxyQuery(
+                    Statement.of(Statement.Kind.READ, Statement.Target.LEADER),
+                    ask.sql(),
+                    result -> run(result.error().map(Plan::reject).orElseGet(() -> ask.next()
+                            .apply(result)))));
         } else if (plan instanceof Plan.ComputeKill computed) {
             kill(computed.kill());
         } else if (plan instanceof Plan.ReceiveLong text) {

@@ -60,8 +60,17 @@ public final class SessionReferences {
             "FETCH",
             "OFFSET");
 
-    private static final HintScanner HINTS =
-            new HintScanner(List.of("connection_id", "processlist", "kill", "is_used_lock", "@@port", "global.port", "@@report_port", "global.report_port", "global_variables", "session_variables"));
+    private static final HintScanner HINTS = new HintScanner(List.of(
+            "connection_id",
+            "processlist",
+            "kill",
+            "is_used_lock",
+            "@@port",
+            "global.port",
+            "@@report_port",
+            "global.report_port",
+            "global_variables",
+            "session_variables"));
 
     private SessionReferences() {}
 
@@ -106,7 +115,8 @@ public final class SessionReferences {
                 for (String name : List.of("global_variables", "session_variables")) {
                     String table = "(SELECT VARIABLE_NAME, IF(VARIABLE_NAME IN ('port', 'report_port'), '" + port
                             + "', VARIABLE_VALUE) AS VARIABLE_VALUE FROM " + schema + "." + name + ")";
-                    text = withTable(text, Tokenizer.tokenize(text, backslashEscapes).list(), schema, name, table);
+                    text = withTable(
+                            text, Tokenizer.tokenize(text, backslashEscapes).list(), schema, name, table);
                 }
             }
         }
@@ -114,7 +124,9 @@ public final class SessionReferences {
     }
 
     private static boolean readsPort(List<Token> tokens, int index) {
-        return index > 0 && namesPort(tokens.get(index), Token.Kind.SYSTEM_VARIABLE) && !tokens.get(index - 1).isWord("SET");
+        return index > 0
+                && namesPort(tokens.get(index), Token.Kind.SYSTEM_VARIABLE)
+                && !tokens.get(index - 1).isWord("SET");
     }
 
     private static boolean namesPort(Token token, Token.Kind kind) {
@@ -125,13 +137,15 @@ public final class SessionReferences {
     public static boolean isShowVariables(String sql, boolean backslashEscapes) {
         SqlTokens cursor = new SqlTokens(sql, backslashEscapes);
         cursor.advance();
-        List<Token> tokens = cursor.is("SHOW") ? Tokenizer.tokenize(sql, backslashEscapes).list() : List.of();
+        List<Token> tokens =
+                cursor.is("SHOW") ? Tokenizer.tokenize(sql, backslashEscapes).list() : List.of();
         return tokens.stream().limit(3).anyMatch(token -> token.isWord("VARIABLES"))
                 && StatementClassifier.split(tokens).size() == 1;
     }
 
     /** Replaces each expression of {@code length} tokens whose first index matches, and keeps its column's name. */
-    private static String replace(String sql, List<Token> tokens, IntPredicate matches, int length, UnaryOperator<String> replacement) {
+    private static String replace(
+            String sql, List<Token> tokens, IntPredicate matches, int length, UnaryOperator<String> replacement) {
         StringBuilder text = new StringBuilder(sql.length() + 32);
         int copied = 0;
         int depth = 0;
@@ -149,7 +163,9 @@ public final class SessionReferences {
             int end = tokens.get(i + length - 1).end();
             text.append(sql, copied, start).append(replacement.apply(sql.substring(start, end)));
             if (inSelectList && depth == 0 && isWholeColumn(tokens, i, i + length - 1)) {
-                text.append(" AS `").append(sql.substring(start, end).replace("`", "``")).append('`');
+                text.append(" AS `")
+                        .append(sql.substring(start, end).replace("`", "``"))
+                        .append('`');
             }
             copied = end;
         }
@@ -244,7 +260,8 @@ public final class SessionReferences {
             return startsColumn;
         }
         Token next = tokens.get(last + 1);
-        return startsColumn && (next.isSymbol(",") || next.isSymbol(";") || next.isWord("FROM") || next.isWord("LIMIT"));
+        return startsColumn
+                && (next.isSymbol(",") || next.isSymbol(";") || next.isWord("FROM") || next.isWord("LIMIT"));
     }
 
     /** Qualifies the table {@code PROCESSLIST}, for a session whose default database is {@code information_schema}. */
@@ -268,7 +285,9 @@ public final class SessionReferences {
     /** Replaces {@code information_schema.PROCESSLIST} in a query with the table expression {@code table}. */
     public static String withProcessList(String sql, boolean backslashEscapes, String table) {
         List<Token> tokens = Tokenizer.tokenize(sql, backslashEscapes).list();
-        return tokens.stream().anyMatch(SessionReferences::isEngineIdTable) ? sql : withTable(sql, tokens, "INFORMATION_SCHEMA", PROCESSLIST, table);
+        return tokens.stream().anyMatch(SessionReferences::isEngineIdTable)
+                ? sql
+                : withTable(sql, tokens, "INFORMATION_SCHEMA", PROCESSLIST, table);
     }
 
     private static String withTable(String sql, List<Token> tokens, String schema, String tableName, String table) {

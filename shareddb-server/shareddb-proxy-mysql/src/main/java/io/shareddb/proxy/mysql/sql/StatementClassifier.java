@@ -116,7 +116,8 @@ public final class StatementClassifier {
         }
         Statement statement = classifySingle(statements.get(0));
         // Monitors put GLOBAL into an executable comment. No selection of these three words has an effect.
-        boolean plainStatus = statement.target() == Target.NODE && statements.get(0).size() == 3;
+        boolean plainStatus =
+                statement.target() == Target.NODE && statements.get(0).size() == 3;
         if (tokens.executableComments() && statement.kind() != Kind.OTHER && !plainStatus) {
             return Statement.of(Kind.OTHER, Target.LEADER)
                     .addingPins(statement.addsPins())

@@ -40,7 +40,13 @@ class SessionReferencesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"SELECT '@@port', 'port', @port, t.port, @@port_x FROM t", "SET @@global.port = 1", "CREATE PROCEDURE p() SELECT @@port", "SHOW VARIABLES; SELECT 'port', 1"})
+    @ValueSource(
+            strings = {
+                "SELECT '@@port', 'port', @port, t.port, @@port_x FROM t",
+                "SET @@global.port = 1",
+                "CREATE PROCEDURE p() SELECT @@port",
+                "SHOW VARIABLES; SELECT 'port', 1"
+            })
     void changesOnlyReadsOfThePort(String sql) {
         assertThat(SessionReferences.withPort(sql, true, 7)).isEqualTo(sql);
         assertThat(SessionReferences.isShowVariables(sql, true)).isFalse();

@@ -69,8 +69,8 @@ class StatementClassifierTest {
                 "SHOW CREATE EVENT e",
                 "SELECT status FROM `information_schema`.events",
                 "SHOW GLOBAL STATUS LIKE 'Threads_running'",
-"SHOW GLOBAL STATUS WHERE Variable_name = @name",
-"SHOW GLOBAL STATUS WHERE Variable_name IN (SELECT name FROM t)",
+                "SHOW GLOBAL STATUS WHERE Variable_name = @name",
+                "SHOW GLOBAL STATUS WHERE Variable_name IN (SELECT name FROM t)",
                 "SHOW STATUS LIKE 'Threads_connected'"
             })
     void readsThatDifferOnFollowersRunOnLeader(String sql) {
@@ -78,7 +78,12 @@ class StatementClassifierTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"show global status", "SHOW /*!50002 GLOBAL */ STATUS", "SHOW GLOBAL STATUS WHERE Variable_name IN ('Uptime', 'Threads_running')"})
+    @ValueSource(
+            strings = {
+                "show global status",
+                "SHOW /*!50002 GLOBAL */ STATUS",
+                "SHOW GLOBAL STATUS WHERE Variable_name IN ('Uptime', 'Threads_running')"
+            })
     void globalStatusRunsOnTheNode(String sql) {
         assertThat(StatementClassifier.classify(sql)).isEqualTo(Statement.of(Kind.READ, Target.NODE));
     }
