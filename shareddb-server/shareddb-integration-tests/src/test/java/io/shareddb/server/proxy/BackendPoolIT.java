@@ -53,6 +53,7 @@ class BackendPoolIT {
                 defaults.host(),
                 defaults.port(),
                 defaults.clients(),
+                defaults.balancers(),
                 1,
                 defaults.consistency(),
                 defaults.transactionReplay(),

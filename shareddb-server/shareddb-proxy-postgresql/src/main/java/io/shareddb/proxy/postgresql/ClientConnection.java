@@ -11,6 +11,7 @@ import io.shareddb.engine.postgresql.wire.StartupPacket;
 import io.shareddb.engine.postgresql.wire.TransactionStatus;
 import io.shareddb.proxy.endpoint.ManagedSession;
 import io.shareddb.proxy.endpoint.Origin;
+import io.shareddb.proxy.endpoint.ProxyProtocol;
 import io.shareddb.proxy.endpoint.Pump;
 import io.shareddb.proxy.endpoint.SessionTable;
 import io.shareddb.proxy.postgresql.link.FatalException;
@@ -25,7 +26,6 @@ import io.shareddb.proxy.postgresql.sql.Effects;
 import io.shareddb.proxy.stats.Observation;
 import io.shareddb.proxy.stats.SessionActivity;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -81,7 +81,7 @@ final class ClientConnection implements ManagedSession, Handshake.Listener {
     }
 
     private static InetAddress addressOf(Channel channel) {
-        return ((InetSocketAddress) channel.remoteAddress()).getAddress();
+        return ProxyProtocol.clientAddress(channel).getAddress();
     }
 
     private void advance() {

@@ -9,6 +9,7 @@ import java.time.Duration;
  * @param host the address to listen on
  * @param port the TCP port; 0 selects a free port
  * @param clients the addresses from which clients may connect
+ * @param balancers the addresses whose connections begin with a PROXY protocol header
  * @param eventLoops the number of event loop threads
  * @param consistency the consistency level of reads on followers, unless the session or the statement overrides it
  * @param transactionReplay whether work that a failover has interrupted is replayed, unless the session overrides it
@@ -21,6 +22,7 @@ public record ProxyConfig(
         String host,
         int port,
         ClientAddresses clients,
+        ClientAddresses balancers,
         int eventLoops,
         Consistency consistency,
         boolean transactionReplay,
@@ -68,6 +70,7 @@ public record ProxyConfig(
                 host,
                 port,
                 clients,
+                address -> false,
                 // One core is left to the engine. With fewer loops, one wake-up also serves more sessions.
                 Math.max(1, Math.min(8, Runtime.getRuntime().availableProcessors() - 1)),
                 Consistency.NODE,
@@ -85,11 +88,27 @@ public record ProxyConfig(
                 ClientTls.NONE);
     }
 
+    public ProxyConfig withBalancers(ClientAddresses listed) {
+        return new ProxyConfig(
+                host,
+                port,
+                clients,
+                listed,
+                eventLoops,
+                consistency,
+                transactionReplay,
+                unsafeRowChanges,
+                limits,
+                timeouts,
+                tls);
+    }
+
     public ProxyConfig with(Limits newLimits) {
         return new ProxyConfig(
                 host,
                 port,
                 clients,
+                balancers,
                 eventLoops,
                 consistency,
                 transactionReplay,
@@ -104,6 +123,7 @@ public record ProxyConfig(
                 host,
                 port,
                 clients,
+                balancers,
                 eventLoops,
                 consistency,
                 transactionReplay,
@@ -118,6 +138,7 @@ public record ProxyConfig(
                 host,
                 port,
                 clients,
+                balancers,
                 eventLoops,
                 newConsistency,
                 transactionReplay,
@@ -129,12 +150,32 @@ public record ProxyConfig(
 
     public ProxyConfig withTransactionReplay(boolean enabled) {
         return new ProxyConfig(
-                host, port, clients, eventLoops, consistency, enabled, unsafeRowChanges, limits, timeouts, tls);
+                host,
+                port,
+                clients,
+                balancers,
+                eventLoops,
+                consistency,
+                enabled,
+                unsafeRowChanges,
+                limits,
+                timeouts,
+                tls);
     }
 
     public ProxyConfig withUnsafeRowChanges(boolean allowed) {
         return new ProxyConfig(
-                host, port, clients, eventLoops, consistency, transactionReplay, allowed, limits, timeouts, tls);
+                host,
+                port,
+                clients,
+                balancers,
+                eventLoops,
+                consistency,
+                transactionReplay,
+                allowed,
+                limits,
+                timeouts,
+                tls);
     }
 
     public ProxyConfig with(ClientTls newTls) {
@@ -142,6 +183,7 @@ public record ProxyConfig(
                 host,
                 port,
                 clients,
+                balancers,
                 eventLoops,
                 consistency,
                 transactionReplay,

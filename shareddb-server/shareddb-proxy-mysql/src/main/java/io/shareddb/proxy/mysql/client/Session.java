@@ -5,10 +5,12 @@ import io.netty.util.NetUtil;
 import io.shareddb.protocol.auth.Nonce;
 import io.shareddb.protocol.capability.Capabilities;
 import io.shareddb.protocol.handshake.LoginAttempt;
+import io.shareddb.protocol.packet.TextRow;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.core.ApiLogin;
 import io.shareddb.proxy.core.NodeMemory;
 import io.shareddb.proxy.core.SessionMemory;
+import io.shareddb.proxy.endpoint.ProxyProtocol;
 import io.shareddb.proxy.mysql.auth.Accounts;
 import io.shareddb.proxy.mysql.auth.PeerLogin;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
@@ -40,6 +42,7 @@ public final class Session {
     private Map<String, String> attributes = Map.of();
     private @Nullable SessionLogin login;
     private @Nullable Nonce nonce;
+    private @Nullable TextRow replica;
     private boolean readOnly;
     private SessionState state = new SessionState();
     private int writerRound = -1;
@@ -184,12 +187,27 @@ public final class Session {
         watermark.recordSeen(seq);
     }
 
+    /** Returns the server id, host, port and UUID with which the client has registered as a replica. */
+    public Optional<TextRow> replica() {
+        return Optional.ofNullable(replica);
+    }
+
+    public void replica(TextRow registration) {
+        replica = registration;
+    }
+
+    /** Returns the port that the client has dialed. */
+    public int serverPort() {
+        return ProxyProtocol.serverAddress(channel(), config()).getPort();
+    }
+
     /** Returns the client's address and port; empty before the login. */
     public String clientAddress() {
         SessionLogin currentLogin = login;
-        return currentLogin != null && channel().remoteAddress() instanceof InetSocketAddress remote
+        return currentLogin != null && channel().remoteAddress() instanceof InetSocketAddress
                 ? NetUtil.toSocketAddressString(
-                        currentLogin.principal().address().getHostAddress(), remote.getPort())
+                        currentLogin.principal().address().getHostAddress(),
+                        ProxyProtocol.clientAddress(channel()).getPort())
                 : "";
     }
 

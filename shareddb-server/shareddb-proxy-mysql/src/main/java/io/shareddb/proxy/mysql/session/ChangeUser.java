@@ -19,13 +19,13 @@ import io.shareddb.protocol.packet.SqlException;
 import io.shareddb.protocol.wire.Bytes;
 import io.shareddb.protocol.wire.Fields;
 import io.shareddb.protocol.wire.MalformedPacketException;
+import io.shareddb.proxy.endpoint.ProxyProtocol;
 import io.shareddb.proxy.mysql.auth.Accounts;
 import io.shareddb.proxy.mysql.auth.Authentication;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
 import io.shareddb.proxy.mysql.client.Session;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -129,7 +129,7 @@ final class ChangeUser {
         boolean supportsClientMethod = credential.methods().contains(method)
                 || credential.fallbackMethods().contains(method);
         String selected = supportsClientMethod ? method : credential.methods().get(0);
-        AuthWorker worker = auth.authWorker().forClient(session.channel().remoteAddress());
+        AuthWorker worker = auth.authWorker().forClient(ProxyProtocol.clientAddress(session.channel()));
         exchange = ServerExchange.of(selected, credential, nonce, isEncrypted(), worker);
         Bytes response = initialResponse;
         initialResponse = Bytes.EMPTY;
@@ -161,10 +161,7 @@ final class ChangeUser {
     }
 
     private InetAddress address() {
-        if (session.channel().remoteAddress() instanceof InetSocketAddress remote) {
-            return remote.getAddress();
-        }
-        throw new MalformedPacketException("no client address");
+        return ProxyProtocol.clientAddress(session.channel()).getAddress();
     }
 
     /** Handles the client's authentication response. The caller keeps ownership of {@code body}. */

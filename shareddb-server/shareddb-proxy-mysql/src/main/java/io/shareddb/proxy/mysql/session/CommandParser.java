@@ -223,7 +223,12 @@ final class CommandParser {
                     .countedBy(recorder.counter(normalizedSql.get(), sql)));
         }
         Optional<BinlogStatement> binlog = normalizedSql.isEmpty() ? BinlogStatement.parse(sql) : Optional.empty();
-        if (sessionQueries.mayNeedRewrite(sql)) {
+        Optional<Plan> listing =
+                binlog.filter(any -> binlogStatements.answersListings()).flatMap(this::planListing);
+        if (listing.isPresent()) {
+            packet.release();
+            return listing.get();
+        } else if (sessionQueries.mayNeedRewrite(sql)) {
             return planSessionQuery(text.get(), packet);
         } else if (binlog.isPresent()) {
             // The copy needs no release if it is never sent.
@@ -235,6 +240,22 @@ final class CommandParser {
         } else {
             return query(sql, text.get(), normalizedSql, packet);
         }
+    }
+
+    /** Plans a list of replicas or events. The engine runs such a statement first, and so checks the privilege. */
+    private Optional<Plan> planListing(BinlogStatement statement) {
+        if (statement instanceof BinlogStatement.Replicas replicas) {
+            Plan list = new Plan.Ask(
+                    "SELECT @@server_id LIMIT 1",
+                    id -> Plan.replyWith(
+                            binlogStatements.replicas(replicas, id.value().orElse("0"))));
+            return Optional.of(new Plan.Ask(replicas.sql(), allowed -> list));
+        }
+        return statement instanceof BinlogStatement.Events events
+                ? Optional.of(new Plan.Ask(
+                        "SHOW BINLOG EVENTS LIMIT 1",
+                        allowed -> Plan.replyWith(binlogStatements.events(events.listing()))))
+                : Optional.empty();
     }
 
     private Plan planSessionQuery(String text, ByteBuf packet) {
@@ -290,6 +311,7 @@ final class CommandParser {
         String replaySql = statement.kind() == Kind.SET ? text : "";
         ClientCommand request = new ClientCommand(CommandCode.QUERY, statement, ResponseType.RESULTS, packet)
                 .withReplaySql(replaySql)
+                .showing(sessionQueries.shownValues(statement, () -> sql))
                 .withText(sql)
                 .countedBy(recorder.counter(normalizedSql.orElse(sql), sql));
         return new Plan.Forward(mayConcernProxy ? request.withHint(ReadHint.of(sql)) : request);
@@ -399,6 +421,7 @@ final class CommandParser {
         ClientCommand request = new ClientCommand(
                         command, prepared.statementFor(packet), ResponseType.EXECUTION, packet)
                 .withPrepared(prepared)
+                .showing(sessionQueries.shownValues(prepared.statement(), prepared::text))
                 .withReplaySql(prepared.statement().kind() == Kind.SET ? prepared.text() : "")
                 .countedBy(recorder.counter(prepared))
                 .withHint(prepared.hint())
