@@ -313,9 +313,10 @@ class ChangesIT {
                     Connection onLeader = connectAsApp(cluster.leader(), false)) {
                 column(app, "SHOW PRIVILEGES", "Privilege");
                 column(app, "SHOW GLOBAL VARIABLES", "Value"); // The leader runs this statement.
-                String sql = "SHOW GLOBAL STATUS LIKE 'Com_show_privileges'";
-                assertThat(column(app, sql, "Value")).containsExactly("1");
-                assertThat(column(onLeader, sql, "Value")).containsExactly("0");
+                String sql = "SHOW GLOBAL STATUS";
+                int row = column(app, sql, "Variable_name").indexOf("Com_show_privileges");
+                assertThat(column(app, sql, "Value").get(row)).isEqualTo("1");
+                assertThat(column(onLeader, sql, "Value").get(row)).isEqualTo("0");
             }
         }
 

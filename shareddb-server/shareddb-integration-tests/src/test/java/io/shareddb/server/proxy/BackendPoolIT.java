@@ -53,7 +53,7 @@ class BackendPoolIT {
                 defaults.host(),
                 defaults.port(),
                 defaults.clients(),
-                defaults.balancers(),
+                defaults.ingress(),
                 1,
                 defaults.consistency(),
                 defaults.transactionReplay(),

@@ -33,7 +33,7 @@ public final class ProxySettings {
                 .with(config.access().consistency())
                 .withTransactionReplay(config.access().transactionReplay())
                 .withUnsafeRowChanges(config.access().unsafeRowChanges())
-                .withBalancers(balancers.isEmpty() ? defaults.balancers() : AddressAllowList.of(balancers))
+                .with(new ProxyConfig.Ingress(balancers.isEmpty() ? address -> false : AddressAllowList.of(balancers), config.ports().advertisedClient()))
                 .with(tls);
     }
 }

@@ -9,7 +9,7 @@ import java.time.Duration;
  * @param host the address to listen on
  * @param port the TCP port; 0 selects a free port
  * @param clients the addresses from which clients may connect
- * @param balancers the addresses whose connections begin with a PROXY protocol header
+ * @param ingress the load balancers and the port mapping in front of the port
  * @param eventLoops the number of event loop threads
  * @param consistency the consistency level of reads on followers, unless the session or the statement overrides it
  * @param transactionReplay whether work that a failover has interrupted is replayed, unless the session overrides it
@@ -22,7 +22,7 @@ public record ProxyConfig(
         String host,
         int port,
         ClientAddresses clients,
-        ClientAddresses balancers,
+        Ingress ingress,
         int eventLoops,
         Consistency consistency,
         boolean transactionReplay,
@@ -70,7 +70,7 @@ public record ProxyConfig(
                 host,
                 port,
                 clients,
-                address -> false,
+                new Ingress(address -> false, 0),
                 // One core is left to the engine. With fewer loops, one wake-up also serves more sessions.
                 Math.max(1, Math.min(8, Runtime.getRuntime().availableProcessors() - 1)),
                 Consistency.NODE,
@@ -88,12 +88,20 @@ public record ProxyConfig(
                 ClientTls.NONE);
     }
 
-    public ProxyConfig withBalancers(ClientAddresses listed) {
+    /**
+     * The path on which remote clients reach the proxy.
+     *
+     * @param balancers the addresses whose connections begin with a PROXY protocol header
+     * @param advertisedPort the port that remote clients dial, or 0 for the proxy's own
+     */
+    public record Ingress(ClientAddresses balancers, int advertisedPort) {}
+
+    public ProxyConfig with(Ingress newIngress) {
         return new ProxyConfig(
                 host,
                 port,
                 clients,
-                listed,
+                newIngress,
                 eventLoops,
                 consistency,
                 transactionReplay,
@@ -108,7 +116,7 @@ public record ProxyConfig(
                 host,
                 port,
                 clients,
-                balancers,
+                ingress,
                 eventLoops,
                 consistency,
                 transactionReplay,
@@ -123,7 +131,7 @@ public record ProxyConfig(
                 host,
                 port,
                 clients,
-                balancers,
+                ingress,
                 eventLoops,
                 consistency,
                 transactionReplay,
@@ -138,7 +146,7 @@ public record ProxyConfig(
                 host,
                 port,
                 clients,
-                balancers,
+                ingress,
                 eventLoops,
                 newConsistency,
                 transactionReplay,
@@ -153,7 +161,7 @@ public record ProxyConfig(
                 host,
                 port,
                 clients,
-                balancers,
+                ingress,
                 eventLoops,
                 consistency,
                 enabled,
@@ -168,7 +176,7 @@ public record ProxyConfig(
                 host,
                 port,
                 clients,
-                balancers,
+                ingress,
                 eventLoops,
                 consistency,
                 transactionReplay,
@@ -183,7 +191,7 @@ public record ProxyConfig(
                 host,
                 port,
                 clients,
-                balancers,
+                ingress,
                 eventLoops,
                 consistency,
                 transactionReplay,

@@ -46,7 +46,7 @@ public final class ProxyProtocol extends SimpleChannelInboundHandler<HAProxyMess
 
     /** Passes a new connection to {@code acceptor}: after its header if it comes from a balancer, or else at once. */
     static void accept(Channel channel, ProxyConfig config, PendingConnections pending, Consumer<Channel> acceptor) {
-        if (config.balancers().allows(clientAddress(channel).getAddress())) {
+        if (config.ingress().balancers().allows(clientAddress(channel).getAddress())) {
             pending.add(clientAddress(channel), channel::isOpen, channel::close);
             channel.pipeline().addLast(new HAProxyMessageDecoder(MAX_EXTENSION_BYTES));
             channel.pipeline().addLast(new ProxyProtocol(channel, config, pending, acceptor));
@@ -65,9 +65,12 @@ public final class ProxyProtocol extends SimpleChannelInboundHandler<HAProxyMess
         if (channel.hasAttr(SERVER)) {
             return channel.attr(SERVER).get();
         }
-        return channel.localAddress() instanceof InetSocketAddress local
-                ? new InetSocketAddress(local.getAddress(), config.port() == 0 ? local.getPort() : config.port())
-                : new InetSocketAddress(config.port());
+        if (!(channel.localAddress() instanceof InetSocketAddress local)) {
+            return new InetSocketAddress(config.port());
+        }
+        boolean loopback = local.isUnresolved() || local.getAddress().isLoopbackAddress();
+        int port = loopback ? config.port() : config.ingress().advertisedPort();
+        return new InetSocketAddress(local.getAddress(), port == 0 ? local.getPort() : port);
     }
 
     @Override

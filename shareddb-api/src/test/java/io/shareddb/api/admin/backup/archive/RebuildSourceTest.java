@@ -168,6 +168,14 @@ class RebuildSourceTest {
     }
 
     @Test
+    void engineThatWouldMisreadTheFilesIsRefused() {
+        EngineKind engine = EngineKind.of("MariaDB", "10.11.5").withVariant("lower_case_table_names=1");
+
+        assertThatThrownBy(() -> source(key).resolve(new RequestedState.Latest(), Optional.of(engine), reason -> {}))
+                .hasMessageContaining("has the files of an engine with lower_case_table_names=0");
+    }
+
+    @Test
     void engineOfAnotherSeriesIsRefusedButAWitnessIsNot() throws Exception {
         assertThatThrownBy(() -> source(key)
                         .resolve(

@@ -302,13 +302,9 @@ final class ReadRules {
         return Statement.of(Kind.READ, variables ? Target.LEADER : target);
     }
 
-    /** Detects {@code SHOW GLOBAL STATUS}. Tools throttle their writes by the leader's {@code Threads_running}. */
+    /** Detects an unfiltered {@code SHOW GLOBAL STATUS}. Tools throttle their writes by single values of the leader. */
     private static boolean showsNodeStatus(List<Token> tokens) {
-        return tokens.size() > 2
-                && tokens.get(2).isWord("STATUS")
-                && !tokens.get(tokens.size() - 1).text().replace("\\", "").equalsIgnoreCase("threads_running")
-                && !namesTable(tokens)
-                && classifyRead(tokens).target() == Target.ANY;
+        return tokens.size() == 3 && tokens.get(2).isWord("STATUS");
     }
 
     /** Detects {@code SHOW SESSION STATUS}, and {@code SHOW STATUS} for counters that measure a session's own work. */

@@ -69,7 +69,7 @@ class StatementClassifierTest {
                 "SHOW CREATE EVENT e",
                 "SELECT status FROM `information_schema`.events",
                 "SHOW GLOBAL STATUS LIKE 'Threads_running'",
-                "SHOW GLOBAL STATUS WHERE Variable_name = @name",
+                "SHOW GLOBAL STATUS LIKE 'Innodb_row_lock_current_waits'",
                 "SHOW GLOBAL STATUS WHERE Variable_name IN (SELECT name FROM t)",
                 "SHOW STATUS LIKE 'Threads_connected'"
             })
@@ -81,8 +81,7 @@ class StatementClassifierTest {
     @ValueSource(
             strings = {
                 "show global status",
-                "SHOW /*!50002 GLOBAL */ STATUS",
-                "SHOW GLOBAL STATUS WHERE Variable_name IN ('Uptime', 'Threads_running')"
+                "SHOW /*!50002 GLOBAL */ STATUS", "SHOW GLOBAL STATUS;"
             })
     void globalStatusRunsOnTheNode(String sql) {
         assertThat(StatementClassifier.classify(sql)).isEqualTo(Statement.of(Kind.READ, Target.NODE));
