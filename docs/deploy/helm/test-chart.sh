@@ -127,8 +127,34 @@ for i in range(600):
 
 upgrade() { helm upgrade shareddb "$chart" --namespace "$namespace" --reuse-values --timeout 10m "$@" >/dev/null; }
 
-step "Install one voter beside a Service named db, under the restricted Pod Security Standard"
+render() { helm template shareddb "$chart" --namespace "$namespace" "$@"; }
+sync_secrets() { render --show-only templates/secrets.yaml | k apply -f - "$@"; }
+
+# Runs a command that must fail with the given message.
+refused() {
+  if "${@:2}" >/dev/null 2>"$work/refusal"; then
+    fail "no refusal of: ${*:2}"
+  fi
+  grep -q "$1" "$work/refusal" || fail "the refusal lacks '$1': $(<"$work/refusal")"
+}
+
+verify_sync_keeps_secrets() {
+  local before
+  before=$(secrets)
+  refused 'field is immutable' sync_secrets
+  refused 'field is immutable' sync_secrets --server-side --force-conflicts
+  expect "the checksum of the secrets" "$(secrets)" "$before"
+}
+
+step "Render the chart twice, as Argo CD does"
 kubectl create namespace "$namespace"
+sync_secrets
+verify_sync_keeps_secrets
+k delete secret shareddb shareddb-tls
+existing=auth.existingSecret=shareddb,tls.existingSecret=shareddb-tls
+cmp <(render --set "$existing") <(render --set "$existing")
+
+step "Install one voter beside a Service named db, under the restricted Pod Security Standard"
 kubectl label namespace "$namespace" pod-security.kubernetes.io/enforce=restricted
 k create service clusterip db --tcp 3306
 echo "CREATE TABLE writes (id INT PRIMARY KEY);" >"$work/schema.sql"
@@ -140,6 +166,7 @@ MYSQL_PWD=$(k get secret shareddb -o jsonpath='{.data.password}' | base64 -d)
 export MYSQL_PWD PGPASSWORD=$MYSQL_PWD
 service=$(k get service shareddb -o jsonpath='{.spec.clusterIP}')
 first_secrets=$(secrets)
+verify_sync_keeps_secrets
 first_pod=$(k get pod shareddb-0 -o jsonpath='{.metadata.uid}')
 touch "$work/acknowledged" "$work/errors"
 write &
@@ -164,10 +191,7 @@ await sql "$(k get service shareddb-replica -o jsonpath='{.spec.clusterIP}')" "S
 verify_pool
 
 step "Try to scale up on the volumes of the removed nodes"
-if upgrade --set voters=5 2>"$work/refusal"; then
-  fail "the chart reused the volumes of removed nodes"
-fi
-grep -o 'kubectl delete pvc .* data-shareddb-3 data-shareddb-4' "$work/refusal"
+refused 'kubectl delete pvc .* data-shareddb-3 data-shareddb-4' upgrade --set voters=5
 
 step "Remove the replica"
 upgrade --set replicas=0

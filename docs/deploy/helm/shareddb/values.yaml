@@ -24,6 +24,7 @@ auth:
   # The chart generates the password if this value is empty. Only the first installation reads it.
   password: ""
   # A Secret with the keys "password" and "cluster-secret", in place of the generated one.
+  # With Argo CD or "helm template", set this value and tls.existingSecret. Otherwise, the second sync is refused.
   existingSecret: ""
 
 tls:
