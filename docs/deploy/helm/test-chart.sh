@@ -154,14 +154,34 @@ k delete secret shareddb shareddb-tls
 existing=auth.existingSecret=shareddb,tls.existingSecret=shareddb-tls
 cmp <(render --set "$existing") <(render --set "$existing")
 
+step "Render the chart as three subcharts, of which one is disabled"
+mkdir -p "$work/parent/charts"
+cp -r "$chart" "$work/parent/charts"
+cat >"$work/parent/Chart.yaml" <<END
+apiVersion: v2
+name: parent
+version: 1.0.0
+dependencies:
+  - {name: shareddb, version: "*", alias: first, condition: first.enabled}
+  - {name: shareddb, version: "*", alias: second, condition: second.enabled}
+  - {name: shareddb, version: "*", alias: third, condition: third.enabled}
+END
+expect "the list of Services" "$(helm template shop "$work/parent" --set second.nameOverride=logs,third.enabled=false |
+  k create --dry-run=server -o name -f - | sed -n 's|^service/||p' | sort | xargs)" \
+  "shop-logs shop-logs-nodes shop-shareddb shop-shareddb-nodes"
+refused 'podLabels cannot set' render --set 'podLabels.app\.kubernetes\.io/name=other'
+
 step "Install one voter beside a Service named db, under the restricted Pod Security Standard"
 kubectl label namespace "$namespace" pod-security.kubernetes.io/enforce=restricted
 k create service clusterip db --tcp 3306
+k create serviceaccount backups
 echo "CREATE TABLE writes (id INT PRIMARY KEY);" >"$work/schema.sql"
 helm install shareddb "$chart" --namespace "$namespace" --wait --timeout 10m --set "engine=$engine,voters=1" \
   --set "image.repository=${image%:*}" --set-string "image.tag=${image##*:}" \
+  --set serviceAccountName=backups,podLabels.team=shop \
   "${initial[@]}" --set networkPolicy.enabled=true --set settings.LEADER_TIMEOUT=3s >/dev/null
 expect "the number of service variables" "$(k exec shareddb-0 -- env | grep -Ec '^(SHARED)?DB_PORT=tcp:')" 2
+expect "the labelled pod's account" "$(k get pods --selector team=shop -o jsonpath='{..serviceAccountName}')" backups
 MYSQL_PWD=$(k get secret shareddb -o jsonpath='{.data.password}' | base64 -d)
 export MYSQL_PWD PGPASSWORD=$MYSQL_PWD
 service=$(k get service shareddb -o jsonpath='{.spec.clusterIP}')

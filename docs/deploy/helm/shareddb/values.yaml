@@ -1,5 +1,11 @@
 # The guide for this chart is docs/how-to/kubernetes.md.
 
+# The value for the "condition" of a dependency in a parent chart.
+enabled: true
+
+# Replaces "shareddb" in the names of the objects, RELEASE-shareddb. A later change starts a new, empty cluster.
+nameOverride: ""
+
 # The engine family, mysql, postgresql or mongodb. It cannot change after the installation.
 engine: mysql
 
@@ -90,6 +96,7 @@ nodeSelector: {}
 tolerations: []
 topologySpreadConstraints: []
 priorityClassName: ""
+podLabels: {}
 podAnnotations: {}
 clusterDomain: cluster.local
 

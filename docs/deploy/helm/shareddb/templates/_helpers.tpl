@@ -1,6 +1,7 @@
 {{/* The prefix of all object names. It leaves room for the suffixes of pods and their revision labels. */}}
 {{- define "shareddb.name" -}}
 {{- $name := ternary .Release.Name (printf "%s-shareddb" .Release.Name) (contains "shareddb" .Release.Name) -}}
+{{- with .Values.nameOverride }}{{ $name = printf "%s-%s" $.Release.Name . }}{{ end -}}
 {{- $name | trunc 44 | trimSuffix "-" -}}
 {{- end }}
 
@@ -40,7 +41,7 @@
 {{- end }}
 
 {{- define "shareddb.selector" -}}
-app.kubernetes.io/name: shareddb
+app.kubernetes.io/name: {{ .Values.nameOverride | default "shareddb" | quote }}
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end }}
 
@@ -49,6 +50,17 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
 app.kubernetes.io/managed-by: {{ .Release.Service }}
 helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
+{{- end }}
+
+{{/* The labels of all pods. The Services and StatefulSets select pods by the reserved ones. */}}
+{{- define "shareddb.podLabels" -}}
+{{ include "shareddb.selector" . }}
+{{- range $key, $value := .Values.podLabels }}
+{{- if regexMatch "^app[.]kubernetes[.]io/(name|instance|component|part-of)$" $key }}
+{{- fail (printf "podLabels cannot set %s, because the chart selects its pods by this label" $key) }}
+{{- end }}
+{{ quote $key }}: {{ quote $value }}
+{{- end }}
 {{- end }}
 
 {{/* The fields that all pods share. */}}

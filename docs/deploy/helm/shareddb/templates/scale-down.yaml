@@ -13,7 +13,7 @@ spec:
   template:
     metadata:
       labels:
-        {{- include "shareddb.selector" . | nindent 8 }}
+        {{- include "shareddb.podLabels" . | nindent 8 }}
         app.kubernetes.io/component: scale-down
     spec:
       {{- include "shareddb.pod" . | nindent 6 }}

@@ -1,6 +1,9 @@
 {{- $name := include "shareddb.name" . }}
 {{- $secrets := include "shareddb.secrets" . | fromYaml }}
 {{- $settings := include "shareddb.settings" . | fromYaml }}
+{{- if eq (toString .Values.enabled) "false" }}
+{{- fail "enabled=false works only if a parent chart names this value as the condition of its dependency" }}
+{{- end }}
 {{- if and (eq .Values.engine "mongodb") (or .Values.initSql .Values.auth.database) }}
 {{- fail "initSql and auth.database do not apply to mongodb, which creates a database at its first write" }}
 {{- end }}
@@ -36,7 +39,7 @@ spec:
   template:
     metadata:
       labels:
-        {{- include "shareddb.selector" . | nindent 8 }}
+        {{- include "shareddb.podLabels" . | nindent 8 }}
         app.kubernetes.io/component: {{ $component }}
         app.kubernetes.io/part-of: shareddb-nodes
       annotations:

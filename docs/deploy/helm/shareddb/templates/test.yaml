@@ -6,7 +6,7 @@ kind: Pod
 metadata:
   name: {{ $name }}-test
   labels:
-    {{- include "shareddb.labels" . | nindent 4 }}
+    {{- include "shareddb.podLabels" . | nindent 4 }}
     app.kubernetes.io/component: test
   annotations:
     helm.sh/hook: test
