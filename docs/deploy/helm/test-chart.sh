@@ -5,13 +5,15 @@
 #   [ENGINE=postgresql|mongodb] docs/deploy/helm/test-chart.sh IMAGE:TAG [IMAGE:NEW_TAG]
 #
 # The test needs helm, kubectl and mariadb, psql or pymongo. The machine must reach pods and Services.
-# It works in a new namespace of the current kubectl context, and deletes that namespace after a success.
+# The default storage class must allow volume expansion.
+# The test works in a new namespace of the current kubectl context, and deletes that namespace after a success.
 set -euo pipefail
 
 image=${1:?usage: test-chart.sh IMAGE:TAG [IMAGE:NEW_TAG]}
 new_image=${2:-$image}
 engine=${ENGINE:-mysql}
-chart=$(dirname "$0")/shareddb
+cd "$(dirname "$0")/../../.."
+chart=docs/deploy/helm/shareddb
 namespace=shareddb-test-$$
 work=$(mktemp -d)
 writer=
@@ -52,6 +54,7 @@ esac
 
 finish() {
   local code=$?
+  rm -f "$work/kubeconfig"
   [[ -z $writer ]] || kill "$writer"
   if ((code == 0)); then
     kubectl delete namespace "$namespace"
@@ -138,6 +141,17 @@ refused() {
   grep -q "$1" "$work/refusal" || fail "the refusal lacks '$1': $(<"$work/refusal")"
 }
 
+# Runs the shell blocks under a heading of the guide, in the test's namespace.
+follow() {
+  local commands
+  commands=$(awk -v heading="## $1" '/^## / { found = $0 == heading } /```$/ { code = 0 } found && code
+    /```sh$/ { code = 1 }' docs/how-to/kubernetes.md)
+  [[ -n $commands ]] || fail "the guide has no commands under '$1'"
+  kubectl config view --minify --flatten >"$work/kubeconfig"
+  kubectl --kubeconfig "$work/kubeconfig" config set-context --current --namespace "$namespace" >/dev/null
+  KUBECONFIG=$work/kubeconfig timeout 15m bash -eo pipefail -c "$commands"
+}
+
 verify_sync_keeps_secrets() {
   local before
   before=$(secrets)
@@ -216,6 +230,11 @@ refused 'kubectl delete pvc .* data-shareddb-3 data-shareddb-4' upgrade --set vo
 step "Remove the replica"
 upgrade --set replicas=0
 verify 3 0
+
+step "Enlarge the volumes"
+refused 'Enlarge the volumes' upgrade --set persistence.size=20Gi
+follow "Enlarge the volumes"
+verify 3 0
 expect "the ID of the first pod" "$(k get pod shareddb-0 -o jsonpath='{.metadata.uid}')" "$first_pod"
 
 step "Upgrade the image and a setting"
@@ -232,6 +251,7 @@ step "Delete the volume of a removed node, and scale up again"
 k delete pvc data-shareddb-3
 upgrade --set voters=4
 verify 4 0
+expect "the size of the claims" "$(k get pvc -o jsonpath='{..requests.storage}' | xargs -n 1 | sort -u)" 20Gi
 
 touch "$work/stop"
 wait "$writer"

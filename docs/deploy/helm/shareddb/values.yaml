@@ -72,7 +72,7 @@ settings:
 extraEnv: []
 
 persistence:
-  # Kubernetes does not allow a change of these values after the installation.
+  # To change the size later, follow "Enlarge the volumes" in the guide.
   size: 10Gi
   storageClass: ""
 

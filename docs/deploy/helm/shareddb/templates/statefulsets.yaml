@@ -17,15 +17,25 @@
 {{- range $component := list "voter" "replica" }}
 {{- $voter := eq $component "voter" }}
 {{- $size := printf "%ss" $component }}
+{{- $set := ternary $name (printf "%s-replica" $name) $voter }}
 {{- with $ }}
+{{- /* The annotation keeps the size as the user wrote it. Kubernetes normalizes the size in the claim template. */}}
+{{- $old := lookup "apps/v1" "StatefulSet" .Release.Namespace $set }}
+{{- $oldSize := dig "metadata" "annotations" "shareddb.io/volume-size" .Values.persistence.size $old }}
+{{- if ne $oldSize .Values.persistence.size }}
+{{- $advice := "Follow 'Enlarge the volumes' in docs/how-to/kubernetes.md" }}
+{{- fail (printf "An upgrade alone cannot change persistence.size of %s from %s. %s." $set $oldSize $advice) }}
+{{- end }}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ $name }}{{ if not $voter }}-replica{{ end }}
+  name: {{ $set }}
   labels:
     {{- include "shareddb.labels" . | nindent 4 }}
     app.kubernetes.io/component: {{ $component }}
+  annotations:
+    shareddb.io/volume-size: {{ quote .Values.persistence.size }}
 spec:
   replicas: {{ get .Values $size }}
   serviceName: {{ $name }}-nodes
