@@ -73,9 +73,9 @@ await() {
   done
 }
 
-# Inserts numbered rows through the Service, and records the number and time of each acknowledgement.
+# Inserts rows after the given number through the Service, and records the number and time of each acknowledgement.
 write() {
-  local id=0
+  local id=$1
   until [[ -e $work/stop ]]; do
     id=$((id + 1))
     if sql "$service" "INSERT INTO writes VALUES ($id)" 2>>"$work/errors"; then
@@ -95,6 +95,7 @@ has_members() {
   [[ $(grep -Ec '"votes" *: *true' <<<"$status") == "$1" && $(grep -Ec '"votes" *: *false' <<<"$status") == "$2" ]]
 }
 
+lacks_ready_pods() { [[ $(pods -o jsonpath='{..containerStatuses..ready}') != *true* ]]; }
 has_pods() { [[ $(pods -o name | wc -l) == "$1" ]]; }
 
 # Waits for the expected voters and replicas, then checks that every pod has every acknowledged row.
@@ -103,6 +104,10 @@ verify() {
   await has_pods $(($1 + $2))
   await has_members "$1" "$2"
   await acknowledged_more_than "$(acknowledged)"
+  verify_rows "$@"
+}
+
+verify_rows() {
   cut -d' ' -f1 "$work/acknowledged" | sort >"$work/expected"
   for address in $(pods -o jsonpath='{.items[*].status.podIP}'); do
     await has_rows "$address"
@@ -203,7 +208,7 @@ first_secrets=$(secrets)
 verify_sync_keeps_secrets
 first_pod=$(k get pod shareddb-0 -o jsonpath='{.metadata.uid}')
 touch "$work/acknowledged" "$work/errors"
-write &
+write 0 &
 writer=$!
 verify 1 0
 
@@ -259,5 +264,21 @@ writer=
 pause=$(awk 'NR > 1 && $2 - last > max { max = $2 - last } { last = $2 } END { printf "%.1f", max }' \
   "$work/acknowledged")
 errors=$(grep -Eci "error|fatal" "$work/errors" || true)
-step "Passed: $(acknowledged) acknowledged writes, $errors errors, longest pause ${pause}s"
+step "  $(acknowledged) acknowledged writes, $errors errors, longest pause ${pause}s"
 grep -Ei "error|fatal" "$work/errors" | cut -c1-100 | sort | uniq -c || true
+
+step "Lose the volumes of two of the four voters, and recover"
+verify_rows 4 0 # A recovery keeps only the rows that the survivor has.
+k delete pvc/data-shareddb-{0,1} pod/shareddb-{0,1} --now
+await lacks_ready_pods
+await k exec shareddb-0 -- true 2>/dev/null
+await k exec shareddb-1 -- true 2>/dev/null
+follow "Recover from quorum loss"
+rm "$work/stop"
+write 1000000 &
+writer=$!
+await has_members 3 0 2>/dev/null
+expect "the readiness of the old voter" "$(k get pod shareddb-3 -o jsonpath='{..containerStatuses..ready}')" false
+k delete pvc/data-shareddb-3 pod/shareddb-3
+verify 4 0
+step Passed

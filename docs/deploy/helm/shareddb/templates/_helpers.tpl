@@ -149,3 +149,33 @@ s3-ca: {{ quote . }}
 {{- end }}
 {{- end }}
 {{- end }}
+
+{{/* The environment of a node. The argument is a list of the context, whether the node votes, and its settings. */}}
+{{- define "shareddb.nodeEnv" -}}
+- name: NODE_NAME
+  valueFrom:
+    fieldRef:
+      fieldPath: metadata.name
+- name: NODE_KIND
+  value: {{ ternary "full" "replica" (index . 1) }}
+- name: CLUSTER_SIZE
+  valueFrom:
+    configMapKeyRef: {{- include "shareddb.size" (list (first .) "voters") | nindent 6 }}
+{{- range $key, $value := last . }}
+- name: {{ $key }}
+  value: {{ quote $value }}
+{{- end }}
+{{- with (first .).Values.extraEnv }}
+{{- toYaml . | nindent 0 }}
+{{- end }}
+{{- end }}
+
+{{- define "shareddb.nodeMounts" -}}
+- {name: data, mountPath: {{ include "shareddb.dataDir" . }}}
+- {name: tmp, mountPath: /tmp}
+- {name: shm, mountPath: /dev/shm}
+- {name: init-sql, mountPath: /docker-entrypoint-initdb.d, readOnly: true}
+{{- range $directory, $_ := include "shareddb.secrets" . | fromYaml }}
+- {name: {{ $directory }}, mountPath: /etc/shareddb/{{ $directory }}, readOnly: true}
+{{- end }}
+{{- end }}

@@ -81,47 +81,40 @@ spec:
               podAffinityTerm: {{- toYaml $term | nindent 16 }}
           {{- end }}
       initContainers:
-        # New pods that see an outdated CLUSTER_SIZE could form a second cluster among themselves.
-        - name: check-size
+        # This container has the node's settings and volumes, so offline commands can run in it while a pod is held.
+        - name: offline
           {{- include "shareddb.container" . | nindent 10 }}
           command:
             - sh
             - -c
             - |
-              [ "${POD##*-}" -lt "$SIZE" ] && exit 0
-              echo "$POD exceeds {{ $size }}=$SIZE. Scale with helm upgrade --set {{ $size }}=N." >&2
-              exit 1
+              # New pods that see an outdated CLUSTER_SIZE could form a second cluster among themselves.
+              if ! [ "${NODE_NAME##*-}" -lt "$SIZE" ]; then
+                echo "$NODE_NAME exceeds {{ $size }}=$SIZE. Scale with helm upgrade --set {{ $size }}=N." >&2
+                exit 1
+              fi
+              [ "$HELD_POD" = "$NODE_NAME" ] || exit 0
+              echo "The node is held. To start it, delete the ConfigMap {{ $name }}-hold and then this pod."
+              trap 'exit 1' TERM
+              sleep infinity & wait
           terminationMessagePolicy: FallbackToLogsOnError
           env:
-            - name: POD
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
+            {{- include "shareddb.nodeEnv" (list . $voter $settings) | nindent 12 }}
             - name: SIZE
               valueFrom:
                 configMapKeyRef: {{- include "shareddb.size" (list . $size) | nindent 18 }}
+            # The administrator creates this ConfigMap. It is not part of the release, so a sync does not revert it.
+            - name: HELD_POD
+              valueFrom:
+                configMapKeyRef: {name: {{ $name }}-hold, key: pod, optional: true}
           resources: {{- toYaml .Values.resources | nindent 12 }}
+          volumeMounts: {{- include "shareddb.nodeMounts" . | nindent 12 }}
       containers:
         - name: shareddb
           {{- include "shareddb.container" . | nindent 10 }}
           terminationMessagePolicy: FallbackToLogsOnError
           env:
-            - name: NODE_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
-            - name: NODE_KIND
-              value: {{ ternary "full" "replica" $voter }}
-            - name: CLUSTER_SIZE
-              valueFrom:
-                configMapKeyRef: {{- include "shareddb.size" (list . "voters") | nindent 18 }}
-            {{- range $key, $value := $settings }}
-            - name: {{ $key }}
-              value: {{ quote $value }}
-            {{- end }}
-            {{- with .Values.extraEnv }}
-            {{- toYaml . | nindent 12 }}
-            {{- end }}
+            {{- include "shareddb.nodeEnv" (list . $voter $settings) | nindent 12 }}
           ports:
             - {name: client, containerPort: {{ include "shareddb.clientPort" . }}}
             - {name: cluster, containerPort: 7071}
@@ -147,14 +140,7 @@ spec:
               exec:
                 command: [sleep, "3"]
           resources: {{- toYaml .Values.resources | nindent 12 }}
-          volumeMounts:
-            - {name: data, mountPath: {{ include "shareddb.dataDir" . }}}
-            - {name: tmp, mountPath: /tmp}
-            - {name: shm, mountPath: /dev/shm}
-            - {name: init-sql, mountPath: /docker-entrypoint-initdb.d, readOnly: true}
-            {{- range $directory, $_ := $secrets }}
-            - {name: {{ $directory }}, mountPath: /etc/shareddb/{{ $directory }}, readOnly: true}
-            {{- end }}
+          volumeMounts: {{- include "shareddb.nodeMounts" . | nindent 12 }}
       volumes:
         - name: tmp
           emptyDir: {}
