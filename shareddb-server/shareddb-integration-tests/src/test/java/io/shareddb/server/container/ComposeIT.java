@@ -118,16 +118,34 @@ class ComposeIT {
                 shell.run(up);
                 writer.awaitProgress("the recreation of all containers");
             }
-            for (int node : NODES) {
-                Poll.until("node" + node + " has all acknowledged rows", Host.TIMEOUT, () -> new HashSet<>(
-                                orders.ids(clientPort(node), password))
-                        .containsAll(writer.acknowledged));
-            }
+            awaitRows(orders, password, writer.acknowledged);
+
+            loseQuorumAndRecover(shell, compose);
+            orders.insert(clientPort(1), password, 0);
+            writer.acknowledged.add("0");
+            awaitRows(orders, password, writer.acknowledged);
         } catch (AssertionError | SQLException | MongoException e) {
             log.info("Logs of the containers:\n{}", shell.run(compose + " logs --no-color --tail 150"));
             throw e;
         } finally {
             shell.run(compose + " down --volumes --timeout 0");
+        }
+    }
+
+    private void loseQuorumAndRecover(Shell shell, String compose) throws IOException, InterruptedException {
+        shell.run(compose + " kill node1 node2");
+        assertThat(shell.run(documentedCommand("stop node3", compose))).contains("Nothing was changed");
+        if (shell.run(compose + " config --services").contains("db1")) {
+            shell.run("%1$s rm --stop --force db1 db2; docker volume rm %2$s_db1 %2$s_db2".formatted(compose, project));
+        }
+        shell.run(documentedCommand("cluster recover --yes", compose).replace("shareddb-managed", project));
+    }
+
+    private void awaitRows(Orders orders, String password, Set<String> acknowledged) {
+        for (int node : NODES) {
+            Poll.until("node" + node + " has all acknowledged rows", Host.TIMEOUT, () -> new HashSet<>(
+                            orders.ids(clientPort(node), password))
+                    .containsAll(acknowledged));
         }
     }
 
