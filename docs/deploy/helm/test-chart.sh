@@ -17,7 +17,7 @@ chart=docs/deploy/helm/shareddb
 namespace=shareddb-test-$$
 work=$(mktemp -d)
 writer=
-initial=(--set auth.database=shop --set-file 'initSql.schema\.sql'="$work/schema.sql")
+initial=(--set auth.database=shop --set-file "initSql.schema\.sql=$work/schema.sql")
 
 k() { kubectl --namespace "$namespace" "$@"; }
 step() { echo "[${SECONDS}s] $*"; }
@@ -167,7 +167,7 @@ verify_sync_keeps_secrets() {
 
 step "Render the chart twice, as Argo CD does"
 kubectl create namespace "$namespace"
-sync_secrets
+sync_secrets --server-side=false
 verify_sync_keeps_secrets
 k delete secret shareddb shareddb-tls
 existing=auth.existingSecret=shareddb,tls.existingSecret=shareddb-tls
