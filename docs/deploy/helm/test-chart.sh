@@ -85,6 +85,13 @@ write() {
   done
 }
 
+stop_writer() {
+  touch "$work/stop"
+  wait "$writer"
+  writer=
+  rm "$work/stop"
+}
+
 acknowledged() { wc -l <"$work/acknowledged"; }
 acknowledged_more_than() { (($(acknowledged) > $1)); }
 
@@ -95,7 +102,6 @@ has_members() {
   [[ $(grep -Ec '"votes" *: *true' <<<"$status") == "$1" && $(grep -Ec '"votes" *: *false' <<<"$status") == "$2" ]]
 }
 
-lacks_ready_pods() { [[ $(pods -o jsonpath='{..containerStatuses..ready}') != *true* ]]; }
 has_pods() { [[ $(pods -o name | wc -l) == "$1" ]]; }
 
 # Waits for the expected voters and replicas, then checks that every pod has every acknowledged row.
@@ -212,33 +218,48 @@ write 0 &
 writer=$!
 verify 1 0
 
-step "Scale up to three voters"
-upgrade --set voters=3
-verify 3 0
+step "Scale up to three voters and a replica"
+upgrade --set voters=3,replicas=1
+verify 3 1
+await sql "$(k get service shareddb-replica -o jsonpath='{.spec.clusterIP}')" "SELECT 1" >/dev/null
+expect "the ID of the first pod" "$(k get pod shareddb-0 -o jsonpath='{.metadata.uid}')" "$first_pod"
+
+step "Lose the volumes of two voters, and recover"
+stop_writer
+verify_rows 3 1 # A recovery keeps only the rows that the survivor has.
+k delete pvc/data-shareddb-{0,1} pod/shareddb-{0,1} --now
+await k exec shareddb-0 -- shareddb-healthcheck /livez &>/dev/null
+await k exec shareddb-1 -- shareddb-healthcheck /livez &>/dev/null
+follow "Recover from quorum loss"
+await has_members 3 0 2>/dev/null
+k delete pvc/data-shareddb-replica-0 pod/shareddb-replica-0
+resumed=$(($(acknowledged) + 1))
+write 1000000 &
+writer=$!
+verify 3 1
 verify_pool
+first_pod=$(k get pod shareddb-0 -o jsonpath='{.metadata.uid}')
+
+step "Remove the replica"
+upgrade --set replicas=0
+verify 3 0
 
 step "Scale up to five voters"
 upgrade --set voters=5
 verify 5 0
 expect "the disruption budget" "$(k get pdb shareddb -o jsonpath='{.spec.minAvailable}')" 3
 
-step "Scale down to three voters while a departing voter leads, and add a replica"
+step "Scale down to three voters while a departing voter leads"
 await k exec shareddb-0 -- shareddb cluster switchover shareddb-4
-upgrade --set voters=3 --set replicas=1
-verify 3 1
-await sql "$(k get service shareddb-replica -o jsonpath='{.spec.clusterIP}')" "SELECT 1" >/dev/null
-verify_pool
+upgrade --set voters=3
+verify 3 0
 
 step "Try to scale up on the volumes of the removed nodes"
 refused 'kubectl delete pvc .* data-shareddb-3 data-shareddb-4' upgrade --set voters=5
 
-step "Remove the replica"
-upgrade --set replicas=0
-verify 3 0
-
 step "Enlarge the volumes"
 refused 'Enlarge the volumes' upgrade --set persistence.size=20Gi
-follow "Enlarge the volumes"
+follow "Enlarge the volumes" >/dev/null
 verify 3 0
 expect "the ID of the first pod" "$(k get pod shareddb-0 -o jsonpath='{.metadata.uid}')" "$first_pod"
 
@@ -258,27 +279,9 @@ upgrade --set voters=4
 verify 4 0
 expect "the size of the claims" "$(k get pvc -o jsonpath='{..requests.storage}' | xargs -n 1 | sort -u)" 20Gi
 
-touch "$work/stop"
-wait "$writer"
-writer=
-pause=$(awk 'NR > 1 && $2 - last > max { max = $2 - last } { last = $2 } END { printf "%.1f", max }' \
-  "$work/acknowledged")
+stop_writer
+pause=$(awk -v resumed="$resumed" 'NR > 1 && NR != resumed && $2 - last > max { max = $2 - last } { last = $2 }
+  END { printf "%.1f", max }' "$work/acknowledged")
 errors=$(grep -Eci "error|fatal" "$work/errors" || true)
-step "  $(acknowledged) acknowledged writes, $errors errors, longest pause ${pause}s"
+step "Passed: $(acknowledged) acknowledged writes, $errors errors, longest pause ${pause}s"
 grep -Ei "error|fatal" "$work/errors" | cut -c1-100 | sort | uniq -c || true
-
-step "Lose the volumes of two of the four voters, and recover"
-verify_rows 4 0 # A recovery keeps only the rows that the survivor has.
-k delete pvc/data-shareddb-{0,1} pod/shareddb-{0,1} --now
-await lacks_ready_pods
-await k exec shareddb-0 -- true 2>/dev/null
-await k exec shareddb-1 -- true 2>/dev/null
-follow "Recover from quorum loss"
-rm "$work/stop"
-write 1000000 &
-writer=$!
-await has_members 3 0 2>/dev/null
-expect "the readiness of the old voter" "$(k get pod shareddb-3 -o jsonpath='{..containerStatuses..ready}')" false
-k delete pvc/data-shareddb-3 pod/shareddb-3
-verify 4 0
-step Passed
