@@ -5,17 +5,19 @@
 #   [ENGINE=postgresql|mongodb] docs/deploy/helm/test-chart.sh IMAGE:TAG [IMAGE:NEW_TAG]
 #
 # The test needs helm, kubectl and mariadb, psql or pymongo. The machine must reach pods and Services.
-# It works in a new namespace of the current kubectl context, and deletes that namespace after a success.
+# The default storage class must allow volume expansion.
+# The test works in a new namespace of the current kubectl context, and deletes that namespace after a success.
 set -euo pipefail
 
 image=${1:?usage: test-chart.sh IMAGE:TAG [IMAGE:NEW_TAG]}
 new_image=${2:-$image}
 engine=${ENGINE:-mysql}
-chart=$(dirname "$0")/shareddb
+cd "$(dirname "$0")/../../.."
+chart=docs/deploy/helm/shareddb
 namespace=shareddb-test-$$
 work=$(mktemp -d)
 writer=
-initial=(--set auth.database=shop --set-file 'initSql.schema\.sql'="$work/schema.sql")
+initial=(--set auth.database=shop --set-file "initSql.schema\.sql=$work/schema.sql")
 
 k() { kubectl --namespace "$namespace" "$@"; }
 step() { echo "[${SECONDS}s] $*"; }
@@ -52,6 +54,7 @@ esac
 
 finish() {
   local code=$?
+  rm -f "$work/kubeconfig"
   [[ -z $writer ]] || kill "$writer"
   if ((code == 0)); then
     kubectl delete namespace "$namespace"
@@ -70,9 +73,9 @@ await() {
   done
 }
 
-# Inserts numbered rows through the Service, and records the number and time of each acknowledgement.
+# Inserts rows after the given number through the Service, and records the number and time of each acknowledgement.
 write() {
-  local id=0
+  local id=$1
   until [[ -e $work/stop ]]; do
     id=$((id + 1))
     if sql "$service" "INSERT INTO writes VALUES ($id)" 2>>"$work/errors"; then
@@ -80,6 +83,13 @@ write() {
     fi
     sleep 0.3
   done
+}
+
+stop_writer() {
+  touch "$work/stop"
+  wait "$writer"
+  writer=
+  rm "$work/stop"
 }
 
 acknowledged() { wc -l <"$work/acknowledged"; }
@@ -100,6 +110,10 @@ verify() {
   await has_pods $(($1 + $2))
   await has_members "$1" "$2"
   await acknowledged_more_than "$(acknowledged)"
+  verify_rows "$@"
+}
+
+verify_rows() {
   cut -d' ' -f1 "$work/acknowledged" | sort >"$work/expected"
   for address in $(pods -o jsonpath='{.items[*].status.podIP}'); do
     await has_rows "$address"
@@ -127,50 +141,125 @@ for i in range(600):
 
 upgrade() { helm upgrade shareddb "$chart" --namespace "$namespace" --reuse-values --timeout 10m "$@" >/dev/null; }
 
-step "Install one voter beside a Service named db, under the restricted Pod Security Standard"
+render() { helm template shareddb "$chart" --namespace "$namespace" "$@"; }
+sync_secrets() { render --show-only templates/secrets.yaml | k apply -f - "$@"; }
+
+# Runs a command that must fail with the given message.
+refused() {
+  if "${@:2}" >/dev/null 2>"$work/refusal"; then
+    fail "no refusal of: ${*:2}"
+  fi
+  grep -q "$1" "$work/refusal" || fail "the refusal lacks '$1': $(<"$work/refusal")"
+}
+
+# Runs the shell blocks under a heading of the guide, in the test's namespace.
+follow() {
+  local commands
+  commands=$(awk -v heading="## $1" '/^## / { found = $0 == heading } /```$/ { code = 0 } found && code
+    /```sh$/ { code = 1 }' docs/how-to/kubernetes.md)
+  [[ -n $commands ]] || fail "the guide has no commands under '$1'"
+  kubectl config view --minify --flatten >"$work/kubeconfig"
+  kubectl --kubeconfig "$work/kubeconfig" config set-context --current --namespace "$namespace" >/dev/null
+  KUBECONFIG=$work/kubeconfig timeout 15m bash -eo pipefail -c "$commands"
+}
+
+verify_sync_keeps_secrets() {
+  local before
+  before=$(secrets)
+  refused 'field is immutable' sync_secrets
+  refused 'field is immutable' sync_secrets --server-side --force-conflicts
+  expect "the checksum of the secrets" "$(secrets)" "$before"
+}
+
+step "Render the chart twice, as Argo CD does"
 kubectl create namespace "$namespace"
+sync_secrets --server-side=false
+verify_sync_keeps_secrets
+k delete secret shareddb shareddb-tls
+existing=auth.existingSecret=shareddb,tls.existingSecret=shareddb-tls
+cmp <(render --set "$existing") <(render --set "$existing")
+
+step "Render the chart as three subcharts, of which one is disabled"
+mkdir -p "$work/parent/charts"
+cp -r "$chart" "$work/parent/charts"
+cat >"$work/parent/Chart.yaml" <<END
+apiVersion: v2
+name: parent
+version: 1.0.0
+dependencies:
+  - {name: shareddb, version: "*", alias: first, condition: first.enabled}
+  - {name: shareddb, version: "*", alias: second, condition: second.enabled}
+  - {name: shareddb, version: "*", alias: third, condition: third.enabled}
+END
+expect "the list of Services" "$(helm template shop "$work/parent" --set second.nameOverride=logs,third.enabled=false |
+  k create --dry-run=server -o name -f - | sed -n 's|^service/||p' | sort | xargs)" \
+  "shop-logs shop-logs-nodes shop-shareddb shop-shareddb-nodes"
+refused 'podLabels cannot set' render --set 'podLabels.app\.kubernetes\.io/name=other'
+
+step "Install one voter beside a Service named db, under the restricted Pod Security Standard"
 kubectl label namespace "$namespace" pod-security.kubernetes.io/enforce=restricted
 k create service clusterip db --tcp 3306
+k create serviceaccount backups
 echo "CREATE TABLE writes (id INT PRIMARY KEY);" >"$work/schema.sql"
 helm install shareddb "$chart" --namespace "$namespace" --wait --timeout 10m --set "engine=$engine,voters=1" \
   --set "image.repository=${image%:*}" --set-string "image.tag=${image##*:}" \
+  --set serviceAccountName=backups,podLabels.team=shop \
   "${initial[@]}" --set networkPolicy.enabled=true --set settings.LEADER_TIMEOUT=3s >/dev/null
 expect "the number of service variables" "$(k exec shareddb-0 -- env | grep -Ec '^(SHARED)?DB_PORT=tcp:')" 2
+expect "the labelled pod's account" "$(k get pods --selector team=shop -o jsonpath='{..serviceAccountName}')" backups
 MYSQL_PWD=$(k get secret shareddb -o jsonpath='{.data.password}' | base64 -d)
 export MYSQL_PWD PGPASSWORD=$MYSQL_PWD
 service=$(k get service shareddb -o jsonpath='{.spec.clusterIP}')
 first_secrets=$(secrets)
+verify_sync_keeps_secrets
 first_pod=$(k get pod shareddb-0 -o jsonpath='{.metadata.uid}')
 touch "$work/acknowledged" "$work/errors"
-write &
+write 0 &
 writer=$!
 verify 1 0
 
-step "Scale up to three voters"
-upgrade --set voters=3
-verify 3 0
+step "Scale up to three voters and a replica"
+upgrade --set voters=3,replicas=1
+verify 3 1
+await sql "$(k get service shareddb-replica -o jsonpath='{.spec.clusterIP}')" "SELECT 1" >/dev/null
+expect "the ID of the first pod" "$(k get pod shareddb-0 -o jsonpath='{.metadata.uid}')" "$first_pod"
+
+step "Lose the volumes of two voters, and recover"
+stop_writer
+verify_rows 3 1 # A recovery keeps only the rows that the survivor has.
+k delete pvc/data-shareddb-{0,1} pod/shareddb-{0,1} --now
+await k exec shareddb-0 -- shareddb-healthcheck /livez &>/dev/null
+await k exec shareddb-1 -- shareddb-healthcheck /livez &>/dev/null
+follow "Recover from quorum loss"
+await has_members 3 0 2>/dev/null
+k delete pvc/data-shareddb-replica-0 pod/shareddb-replica-0
+resumed=$(($(acknowledged) + 1))
+write 1000000 &
+writer=$!
+verify 3 1
 verify_pool
+first_pod=$(k get pod shareddb-0 -o jsonpath='{.metadata.uid}')
+
+step "Remove the replica"
+upgrade --set replicas=0
+verify 3 0
 
 step "Scale up to five voters"
 upgrade --set voters=5
 verify 5 0
 expect "the disruption budget" "$(k get pdb shareddb -o jsonpath='{.spec.minAvailable}')" 3
 
-step "Scale down to three voters while a departing voter leads, and add a replica"
+step "Scale down to three voters while a departing voter leads"
 await k exec shareddb-0 -- shareddb cluster switchover shareddb-4
-upgrade --set voters=3 --set replicas=1
-verify 3 1
-await sql "$(k get service shareddb-replica -o jsonpath='{.spec.clusterIP}')" "SELECT 1" >/dev/null
-verify_pool
+upgrade --set voters=3
+verify 3 0
 
 step "Try to scale up on the volumes of the removed nodes"
-if upgrade --set voters=5 2>"$work/refusal"; then
-  fail "the chart reused the volumes of removed nodes"
-fi
-grep -o 'kubectl delete pvc .* data-shareddb-3 data-shareddb-4' "$work/refusal"
+refused 'kubectl delete pvc .* data-shareddb-3 data-shareddb-4' upgrade --set voters=5
 
-step "Remove the replica"
-upgrade --set replicas=0
+step "Enlarge the volumes"
+refused 'Enlarge the volumes' upgrade --set persistence.size=20Gi
+follow "Enlarge the volumes" >/dev/null
 verify 3 0
 expect "the ID of the first pod" "$(k get pod shareddb-0 -o jsonpath='{.metadata.uid}')" "$first_pod"
 
@@ -188,12 +277,11 @@ step "Delete the volume of a removed node, and scale up again"
 k delete pvc data-shareddb-3
 upgrade --set voters=4
 verify 4 0
+expect "the size of the claims" "$(k get pvc -o jsonpath='{..requests.storage}' | xargs -n 1 | sort -u)" 20Gi
 
-touch "$work/stop"
-wait "$writer"
-writer=
-pause=$(awk 'NR > 1 && $2 - last > max { max = $2 - last } { last = $2 } END { printf "%.1f", max }' \
-  "$work/acknowledged")
+stop_writer
+pause=$(awk -v resumed="$resumed" 'NR > 1 && NR != resumed && $2 - last > max { max = $2 - last } { last = $2 }
+  END { printf "%.1f", max }' "$work/acknowledged")
 errors=$(grep -Eci "error|fatal" "$work/errors" || true)
 step "Passed: $(acknowledged) acknowledged writes, $errors errors, longest pause ${pause}s"
 grep -Ei "error|fatal" "$work/errors" | cut -c1-100 | sort | uniq -c || true

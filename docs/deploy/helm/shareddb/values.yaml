@@ -1,5 +1,11 @@
 # The guide for this chart is docs/how-to/kubernetes.md.
 
+# The value for the "condition" of a dependency in a parent chart.
+enabled: true
+
+# Replaces "shareddb" in the names of the objects, RELEASE-shareddb. A later change starts a new, empty cluster.
+nameOverride: ""
+
 # The engine family, mysql, postgresql or mongodb. It cannot change after the installation.
 engine: mysql
 
@@ -24,6 +30,7 @@ auth:
   # The chart generates the password if this value is empty. Only the first installation reads it.
   password: ""
   # A Secret with the keys "password" and "cluster-secret", in place of the generated one.
+  # With Argo CD or "helm template", set this value and tls.existingSecret. Otherwise, the second sync is refused.
   existingSecret: ""
 
 tls:
@@ -65,7 +72,7 @@ settings:
 extraEnv: []
 
 persistence:
-  # Kubernetes does not allow a change of these values after the installation.
+  # To change the size later, follow "Enlarge the volumes" in the guide.
   size: 10Gi
   storageClass: ""
 
@@ -89,6 +96,7 @@ nodeSelector: {}
 tolerations: []
 topologySpreadConstraints: []
 priorityClassName: ""
+podLabels: {}
 podAnnotations: {}
 clusterDomain: cluster.local
 

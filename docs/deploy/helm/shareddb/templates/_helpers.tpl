@@ -1,6 +1,7 @@
 {{/* The prefix of all object names. It leaves room for the suffixes of pods and their revision labels. */}}
 {{- define "shareddb.name" -}}
 {{- $name := ternary .Release.Name (printf "%s-shareddb" .Release.Name) (contains "shareddb" .Release.Name) -}}
+{{- with .Values.nameOverride }}{{ $name = printf "%s-%s" $.Release.Name . }}{{ end -}}
 {{- $name | trunc 44 | trimSuffix "-" -}}
 {{- end }}
 
@@ -40,7 +41,7 @@
 {{- end }}
 
 {{- define "shareddb.selector" -}}
-app.kubernetes.io/name: shareddb
+app.kubernetes.io/name: {{ .Values.nameOverride | default "shareddb" | quote }}
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end }}
 
@@ -49,6 +50,17 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
 app.kubernetes.io/managed-by: {{ .Release.Service }}
 helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
+{{- end }}
+
+{{/* The labels of all pods. The Services and StatefulSets select pods by the reserved ones. */}}
+{{- define "shareddb.podLabels" -}}
+{{ include "shareddb.selector" . }}
+{{- range $key, $value := .Values.podLabels }}
+{{- if regexMatch "^app[.]kubernetes[.]io/(name|instance|component|part-of)$" $key }}
+{{- fail (printf "podLabels cannot set %s, because the chart selects its pods by this label" $key) }}
+{{- end }}
+{{ quote $key }}: {{ quote $value }}
+{{- end }}
 {{- end }}
 
 {{/* The fields that all pods share. */}}
@@ -135,5 +147,35 @@ s3: {{ quote . }}
 {{- with .Values.backup.s3.caSecret }}
 s3-ca: {{ quote . }}
 {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* The environment of a node. The argument is a list of the context, whether the node votes, and its settings. */}}
+{{- define "shareddb.nodeEnv" -}}
+- name: NODE_NAME
+  valueFrom:
+    fieldRef:
+      fieldPath: metadata.name
+- name: NODE_KIND
+  value: {{ ternary "full" "replica" (index . 1) }}
+- name: CLUSTER_SIZE
+  valueFrom:
+    configMapKeyRef: {{- include "shareddb.size" (list (first .) "voters") | nindent 6 }}
+{{- range $key, $value := last . }}
+- name: {{ $key }}
+  value: {{ quote $value }}
+{{- end }}
+{{- with (first .).Values.extraEnv }}
+{{- toYaml . | nindent 0 }}
+{{- end }}
+{{- end }}
+
+{{- define "shareddb.nodeMounts" -}}
+- {name: data, mountPath: {{ include "shareddb.dataDir" . }}}
+- {name: tmp, mountPath: /tmp}
+- {name: shm, mountPath: /dev/shm}
+- {name: init-sql, mountPath: /docker-entrypoint-initdb.d, readOnly: true}
+{{- range $directory, $_ := include "shareddb.secrets" . | fromYaml }}
+- {name: {{ $directory }}, mountPath: /etc/shareddb/{{ $directory }}, readOnly: true}
 {{- end }}
 {{- end }}

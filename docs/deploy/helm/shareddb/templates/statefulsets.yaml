@@ -1,6 +1,9 @@
 {{- $name := include "shareddb.name" . }}
 {{- $secrets := include "shareddb.secrets" . | fromYaml }}
 {{- $settings := include "shareddb.settings" . | fromYaml }}
+{{- if eq (toString .Values.enabled) "false" }}
+{{- fail "enabled=false works only if a parent chart names this value as the condition of its dependency" }}
+{{- end }}
 {{- if and (eq .Values.engine "mongodb") (or .Values.initSql .Values.auth.database) }}
 {{- fail "initSql and auth.database do not apply to mongodb, which creates a database at its first write" }}
 {{- end }}
@@ -14,15 +17,25 @@
 {{- range $component := list "voter" "replica" }}
 {{- $voter := eq $component "voter" }}
 {{- $size := printf "%ss" $component }}
+{{- $set := ternary $name (printf "%s-replica" $name) $voter }}
 {{- with $ }}
+{{- /* The annotation keeps the size as the user wrote it. Kubernetes normalizes the size in the claim template. */}}
+{{- $old := lookup "apps/v1" "StatefulSet" .Release.Namespace $set }}
+{{- $oldSize := dig "metadata" "annotations" "shareddb.io/volume-size" .Values.persistence.size $old }}
+{{- if ne $oldSize .Values.persistence.size }}
+{{- $advice := "Follow 'Enlarge the volumes' in docs/how-to/kubernetes.md" }}
+{{- fail (printf "An upgrade alone cannot change persistence.size of %s from %s. %s." $set $oldSize $advice) }}
+{{- end }}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ $name }}{{ if not $voter }}-replica{{ end }}
+  name: {{ $set }}
   labels:
     {{- include "shareddb.labels" . | nindent 4 }}
     app.kubernetes.io/component: {{ $component }}
+  annotations:
+    shareddb.io/volume-size: {{ quote .Values.persistence.size }}
 spec:
   replicas: {{ get .Values $size }}
   serviceName: {{ $name }}-nodes
@@ -36,7 +49,7 @@ spec:
   template:
     metadata:
       labels:
-        {{- include "shareddb.selector" . | nindent 8 }}
+        {{- include "shareddb.podLabels" . | nindent 8 }}
         app.kubernetes.io/component: {{ $component }}
         app.kubernetes.io/part-of: shareddb-nodes
       annotations:
@@ -68,47 +81,40 @@ spec:
               podAffinityTerm: {{- toYaml $term | nindent 16 }}
           {{- end }}
       initContainers:
-        # New pods that see an outdated CLUSTER_SIZE could form a second cluster among themselves.
-        - name: check-size
+        # This container has the node's settings and volumes, so offline commands can run in it while a pod is held.
+        - name: offline
           {{- include "shareddb.container" . | nindent 10 }}
           command:
             - sh
             - -c
             - |
-              [ "${POD##*-}" -lt "$SIZE" ] && exit 0
-              echo "$POD exceeds {{ $size }}=$SIZE. Scale with helm upgrade --set {{ $size }}=N." >&2
-              exit 1
+              # New pods that see an outdated CLUSTER_SIZE could form a second cluster among themselves.
+              if ! [ "${NODE_NAME##*-}" -lt "$SIZE" ]; then
+                echo "$NODE_NAME exceeds {{ $size }}=$SIZE. Scale with helm upgrade --set {{ $size }}=N." >&2
+                exit 1
+              fi
+              [ "$HELD_POD" = "$NODE_NAME" ] || exit 0
+              echo "The node is held. To start it, delete the ConfigMap {{ $name }}-hold and then this pod."
+              trap 'exit 1' TERM
+              sleep infinity & wait
           terminationMessagePolicy: FallbackToLogsOnError
           env:
-            - name: POD
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
+            {{- include "shareddb.nodeEnv" (list . $voter $settings) | nindent 12 }}
             - name: SIZE
               valueFrom:
                 configMapKeyRef: {{- include "shareddb.size" (list . $size) | nindent 18 }}
+            # The administrator creates this ConfigMap. It is not part of the release, so a sync does not revert it.
+            - name: HELD_POD
+              valueFrom:
+                configMapKeyRef: {name: {{ $name }}-hold, key: pod, optional: true}
           resources: {{- toYaml .Values.resources | nindent 12 }}
+          volumeMounts: {{- include "shareddb.nodeMounts" . | nindent 12 }}
       containers:
         - name: shareddb
           {{- include "shareddb.container" . | nindent 10 }}
           terminationMessagePolicy: FallbackToLogsOnError
           env:
-            - name: NODE_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
-            - name: NODE_KIND
-              value: {{ ternary "full" "replica" $voter }}
-            - name: CLUSTER_SIZE
-              valueFrom:
-                configMapKeyRef: {{- include "shareddb.size" (list . "voters") | nindent 18 }}
-            {{- range $key, $value := $settings }}
-            - name: {{ $key }}
-              value: {{ quote $value }}
-            {{- end }}
-            {{- with .Values.extraEnv }}
-            {{- toYaml . | nindent 12 }}
-            {{- end }}
+            {{- include "shareddb.nodeEnv" (list . $voter $settings) | nindent 12 }}
           ports:
             - {name: client, containerPort: {{ include "shareddb.clientPort" . }}}
             - {name: cluster, containerPort: 7071}
@@ -134,14 +140,7 @@ spec:
               exec:
                 command: [sleep, "3"]
           resources: {{- toYaml .Values.resources | nindent 12 }}
-          volumeMounts:
-            - {name: data, mountPath: {{ include "shareddb.dataDir" . }}}
-            - {name: tmp, mountPath: /tmp}
-            - {name: shm, mountPath: /dev/shm}
-            - {name: init-sql, mountPath: /docker-entrypoint-initdb.d, readOnly: true}
-            {{- range $directory, $_ := $secrets }}
-            - {name: {{ $directory }}, mountPath: /etc/shareddb/{{ $directory }}, readOnly: true}
-            {{- end }}
+          volumeMounts: {{- include "shareddb.nodeMounts" . | nindent 12 }}
       volumes:
         - name: tmp
           emptyDir: {}
